@@ -55,7 +55,8 @@ func resolve(h *container.HostConfig, s backend.Spec) {
 		return
 	}
 	// The engine's resolver stays in between, and an old one does not answer if its upstream fails.
-	h.DNS, h.DNSSearch, h.DNSOptions = []netip.Addr{backend.NoNameServer}, []string{"."}, []string{"timeout:1", "attempts:1"}
+	h.DNS = []netip.Addr{backend.NoNameServer}
+	h.DNSSearch, h.DNSOptions = []string{"."}, []string{"timeout:1", "attempts:1"}
 }
 
 // Create makes a container through testcontainers; it is not started.
@@ -71,7 +72,7 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 			if ownsNames(s) {
 				c.Hostname = s.Names[0]
 			}
-			// The namespace is as empty, but the engine starts no helper to set it up.
+			// This has the effect of the mode "none", but saves the engine a helper process.
 			c.NetworkDisabled = s.Network == "" && s.Bridge == ""
 			if s.Agent {
 				c.OpenStdin, c.StdinOnce = true, true
@@ -89,7 +90,9 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 	}
 	if s.Addr.IsValid() {
 		req.EndpointSettingsModifier = func(m map[string]*network.EndpointSettings) {
-			m[s.Bridge] = &network.EndpointSettings{Aliases: s.Names, IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.Addr}}
+			m[s.Bridge] = &network.EndpointSettings{
+				Aliases: s.Names, IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.Addr},
+			}
 		}
 	}
 	c, err := e.containers.CreateContainer(ctx, req)
@@ -129,14 +132,16 @@ func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
 		h.SecurityOpt = []string{"no-new-privileges"}
 		h.ReadonlyRootfs = true
 		h.IpcMode = container.IPCModeNone // no /dev/shm
-		h.LogConfig.Type = "none"         // all that it says goes over its channel
+		h.LogConfig.Type = "none"         // its output goes to its channel
 	}
 	if s.Agent && len(s.Binds) > 0 {
 		// SELinux denies a confined container the engine's socket and the machine's files.
 		h.SecurityOpt = append(h.SecurityOpt, "label=disable")
 	}
 	if s.FUSE {
-		h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
+		h.Devices = []container.DeviceMapping{
+			{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"},
+		}
 	}
 	if s.Loop {
 		h.DeviceCgroupRules = []string{"c 10:237 rwm", "b 7:* rwm"} // loop-control, and the devices

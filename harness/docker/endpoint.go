@@ -46,7 +46,9 @@ func currentContext() (dockerContext, error) {
 	}
 	c, err := loadContext(dir, name)
 	if err != nil {
-		return dockerContext{}, fmt.Errorf("%w in the Docker context %q: %w; select a different context with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, name, err)
+		return dockerContext{}, fmt.Errorf("%w in the Docker context %q: %w; "+
+			"select a different context with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST",
+			ErrNoEngine, name, err)
 	}
 	return c, nil
 }
@@ -99,5 +101,6 @@ func (c dockerContext) export() error {
 	if c.certs != "" && !c.skipVerify {
 		verify = "1"
 	}
-	return errors.Join(os.Setenv(client.EnvOverrideHost, c.host), os.Setenv(client.EnvOverrideCertPath, c.certs), os.Setenv(client.EnvTLSVerify, verify))
+	return errors.Join(os.Setenv(client.EnvOverrideHost, c.host), os.Setenv(client.EnvOverrideCertPath, c.certs),
+		os.Setenv(client.EnvTLSVerify, verify))
 }

@@ -21,9 +21,8 @@ import (
 	tclog "github.com/testcontainers/testcontainers-go/log"
 )
 
-// engine is the container engine, seen through its two client libraries:
-// testcontainers makes and starts containers, docker's own client does what
-// testcontainers has no words for (attach, pause, kill, networks).
+// engine implements [backend.Daemon] with two client libraries. Testcontainers creates and starts
+// containers, and Docker's client does the rest.
 type engine struct {
 	*client.Client
 	containers *testcontainers.DockerProvider
@@ -59,10 +58,10 @@ var prepareEnv = sync.OnceValues(func() (dockerContext, error) {
 	return c, c.export()
 })
 
-// pingTimeout bounds how long an engine may take to answer that it is there.
+// pingTimeout bounds a simple query of the engine.
 const pingTimeout = 10 * time.Second
 
-// connecting keeps concurrent starts from fighting over testcontainers' logger.
+// connecting guards testcontainers' global logger.
 var connecting sync.Mutex
 
 func connect(ctx context.Context) (*engine, error) {
@@ -70,14 +69,16 @@ func connect(ctx context.Context) (*engine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("docker: %w", err)
 	}
-	// Testcontainers quietly takes another engine if the one in DOCKER_HOST
-	// does not answer. Faults must not go where nobody meant them to go.
+	// Testcontainers silently falls back to another engine if DOCKER_HOST does not respond. Faults must
+	// not reach an engine that the user did not select.
 	wanted := os.Getenv(client.EnvOverrideHost)
 	fromContext := wanted != "" && wanted == selected.host
 	if wanted != "" {
 		cli, _, err := dial(ctx, wanted)
 		if err != nil && fromContext {
-			return nil, fmt.Errorf("docker: %w reachable at %s, which is the Docker context %q: %w\nStart that engine, or select a different one with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, wanted, selected.name, err)
+			return nil, fmt.Errorf("docker: %w reachable at %s, which is the Docker context %q: "+
+				"%w\nStart that engine, or select a different one with `docker context use`, "+
+				"DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, wanted, selected.name, err)
 		} else if err != nil {
 			return nil, noEngine(wanted, err)
 		}
@@ -90,10 +91,12 @@ func connect(ctx context.Context) (*engine, error) {
 	address := provider.Client().DaemonHost()
 	// Testcontainers keeps the engine that it found first, which the program may have used already.
 	if fromContext && address != wanted && !sameEngine(ctx, address, wanted) {
-		return nil, fmt.Errorf("docker: the Docker context %q is %s, but testcontainers already uses %s in this process: set DOCKER_HOST", selected.name, wanted, address)
+		return nil, fmt.Errorf("docker: the Docker context %q is %s, "+
+			"but testcontainers already uses %s in this process: set DOCKER_HOST", selected.name, wanted, address)
 	}
 	if !fromContext && wanted != "" && address != wanted {
-		return nil, fmt.Errorf("docker: DOCKER_HOST is %s, but testcontainers is set to use %s: make ~/.testcontainers.properties and DOCKER_HOST agree", wanted, address)
+		return nil, fmt.Errorf("docker: DOCKER_HOST is %s, but testcontainers is set to use %s: "+
+			"make ~/.testcontainers.properties and DOCKER_HOST agree", wanted, address)
 	}
 	host, err := client.ParseHostURL(address)
 	if err != nil {
@@ -105,7 +108,8 @@ func connect(ctx context.Context) (*engine, error) {
 	}
 	if version.Os != "linux" {
 		cli.Close()
-		return nil, fmt.Errorf("docker: the engine at %s runs %s containers: switch it to Linux containers", address, version.Os)
+		return nil, fmt.Errorf("docker: the engine at %s runs %s containers: switch it to Linux containers",
+			address, version.Os)
 	}
 	e := &engine{
 		Client: cli, containers: provider, host: host, arch: version.Arch, auth: registryAuth,
@@ -136,12 +140,13 @@ func sameEngine(ctx context.Context, a, b string) bool {
 	return first != "" && first == id(b)
 }
 
-// findTimeout bounds the search for an engine, in which it is asked for all that it knows of itself.
+// findTimeout bounds the search for an engine, which includes the slow info request.
 const findTimeout = time.Minute
 
-// findProvider is newProvider for an engine that may hang, for which testcontainers would wait for good.
+// findProvider adds a timeout to newProvider, which would wait forever for an engine that hangs.
 func findProvider(ctx context.Context) (*testcontainers.DockerProvider, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout, fmt.Errorf("the engine has not responded for %v and may need a restart", findTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout,
+		fmt.Errorf("the engine has not responded for %v and may need a restart", findTimeout))
 	defer cancel()
 	var provider *testcontainers.DockerProvider
 	found := make(chan error, 1)
@@ -168,7 +173,7 @@ func newProvider() (*testcontainers.DockerProvider, error) {
 	return testcontainers.NewDockerProvider(testcontainers.WithLogger(tclog.NewNoopLogger()))
 }
 
-// dial makes a client for the engine at an address, and sees that it answers.
+// dial creates a client for the engine at an address, and checks that the engine responds.
 func dial(ctx context.Context, address string) (*client.Client, types.Version, error) {
 	cli, err := client.NewClientWithOpts(client.FromEnv, client.WithHost(address), client.WithAPIVersionNegotiation())
 	if err != nil {
@@ -189,7 +194,8 @@ func noEngine(address string, cause error) error {
 		address = "the default addresses (DOCKER_HOST is not set)"
 	}
 	return fmt.Errorf("docker: %w reachable at %s: %w\n"+
-		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, check that this user can access its socket, "+
+		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, "+
+		"check that this user can access its socket, "+
 		"or set DOCKER_HOST to a remote engine. --world sim and, on Linux, --world local need no engine",
 		ErrNoEngine, address, cause)
 }
@@ -200,8 +206,8 @@ func (e *engine) socketPath() string {
 	if path := os.Getenv("TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE"); path != "" {
 		return path
 	}
-	// On Linux the engine listens where we reach it, rootless ones in the
-	// user's own directory. Anywhere else a virtual machine is between.
+	// On Linux the engine's host uses the same path, also for a rootless engine. Elsewhere the engine runs
+	// in a virtual machine.
 	if e.host.Scheme == "unix" && runtime.GOOS == "linux" && !e.desktop {
 		return e.self.outside(e.host.Path + e.host.Host)
 	}

@@ -25,7 +25,8 @@ func exportImage(ctx context.Context, img Image, logf backend.Logf, use func(nam
 	if err != nil {
 		// Not wrapped: a test must not be skipped for lack of an engine in a world that has none.
 		reason, _, _ := strings.Cut(err.Error(), "\n")
-		return fmt.Errorf("an image reference needs a container engine to export it from: start one, or use a `docker save` archive, a directory or installed programs as the image (%s)", reason)
+		return fmt.Errorf("an image reference needs a container engine to export it from: "+
+			"start one, or use a `docker save` archive, a directory or installed programs as the image (%s)", reason)
 	}
 	defer e.Close()
 	ref, err := e.findOrPull(ctx, img, logf)
@@ -37,7 +38,8 @@ func exportImage(ctx context.Context, img Image, logf backend.Logf, use func(nam
 		return err
 	}
 	if img.Platform == "" && found.Architecture != runtime.GOARCH {
-		return fmt.Errorf("it is built for %s, but this machine is %s: use --world docker", found.Architecture, runtime.GOARCH)
+		return fmt.Errorf("it is built for %s, but this machine is %s: use --world docker",
+			found.Architecture, runtime.GOARCH)
 	}
 	image := namespaces.Exported{
 		Key:  strings.ReplaceAll(found.ID, ":", "-"),
@@ -65,7 +67,9 @@ func exportImage(ctx context.Context, img Image, logf backend.Logf, use func(nam
 
 // export reads the file system of an image through a container that never starts.
 func (e *engine) export(ctx context.Context, id string, read func(io.Reader) error) (err error) {
-	config := &container.Config{Image: id, Entrypoint: []string{"none"}, NetworkDisabled: true, Labels: map[string]string{labelImage: "export"}}
+	config := &container.Config{
+		Image: id, Entrypoint: []string{"none"}, NetworkDisabled: true, Labels: map[string]string{labelImage: "export"},
+	}
 	c, err := e.ContainerCreate(context.WithoutCancel(ctx), config, nil, nil, nil, "")
 	if err != nil {
 		return err

@@ -81,7 +81,8 @@ func importChanges(img Image) (changes []string, err error) {
 	slices.Reverse(changes) // an ENTRYPOINT may reset the CMD before it
 	add := func(prefix, value string) {
 		if strings.ContainsAny(prefix+value, "\r\n") {
-			err = fmt.Errorf("the value of %q has a line break, which an engine cannot import: set it in the Container", prefix)
+			err = fmt.Errorf("the value of %q has a line break, which an engine cannot import: "+
+				"set it in the Container", prefix)
 		}
 		changes = append(changes, prefix+`"`+strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`).Replace(value)+`"`)
 	}
@@ -99,7 +100,7 @@ func importChanges(img Image) (changes []string, err error) {
 	return changes, err
 }
 
-// importImage needs no builder, which engines differ in.
+// importImage creates an image without a builder, because builders differ between engines.
 func (e *engine) importImage(ctx context.Context, ref string, archive io.Reader, changes []string) error {
 	resp, err := e.ImageImport(ctx,
 		image.ImportSource{Source: archive, SourceName: "-"}, ref,
@@ -116,8 +117,7 @@ func (e *engine) addFiles(ctx context.Context, id string, archive []byte) error 
 	return e.CopyToContainer(ctx, id, "/", bytes.NewReader(archive), container.CopyToContainerOptions{})
 }
 
-// removeOldImages keeps the cache small. What fails here fails again, and is
-// tried again, when the next image is made.
+// removeOldImages prunes the cache. It ignores errors, because the next build tries again.
 func (e *engine) removeOldImages(ctx context.Context, name, but string) {
 	images, err := e.ImageList(ctx, image.ListOptions{Filters: filters.NewArgs(filters.Arg("label", labelImage+"="+name))})
 	if err != nil {

@@ -49,7 +49,8 @@ func BuildImage(ctx context.Context, b Build) (Image, error) {
 		return readBuild(resp.Body)
 	})
 	if err != nil {
-		return Image{}, fmt.Errorf("%w\nIf the Dockerfile needs BuildKit or a registry login, run `docker build -t NAME` and use the image NAME", err)
+		return Image{}, fmt.Errorf("%w\nIf the Dockerfile needs BuildKit or a registry login, "+
+			"run `docker build -t NAME` and use the image NAME", err)
 	}
 	e.removeOldImages(ctx, "built", ref)
 	return Image{Ref: ref, Platform: b.Platform}, nil

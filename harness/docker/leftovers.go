@@ -98,7 +98,7 @@ func (e *engine) RemoveLeftovers(ctx context.Context, logf backend.Logf) {
 	}
 }
 
-// object is one thing of a run on the engine.
+// An object is a resource of a run on the engine.
 type object struct {
 	kind    string // container, network, volume
 	name    string
@@ -112,8 +112,7 @@ func (e *engine) leftovers(ctx context.Context) (dead []Leftover, alive int, err
 	if err != nil {
 		return nil, 0, err
 	}
-	// The engine starts several programs when it is asked for its time. That is of no
-	// interest if all runs count as alive however late it is.
+	// Reading the engine's clock is slow, and unnecessary if all runs are alive regardless of the time.
 	if dead, alive = sortOut(found, time.Now().AddDate(100, 0, 0)); len(dead) == 0 {
 		return nil, alive, nil
 	}
@@ -146,7 +145,7 @@ func (e *engine) objects(ctx context.Context) ([]object, error) {
 		return nil, fmt.Errorf("docker: list volumes: %w", err)
 	}
 	for _, v := range volumes.Volumes {
-		created, _ := time.Parse(time.RFC3339, v.CreatedAt) // some drivers do not say: old
+		created, _ := time.Parse(time.RFC3339, v.CreatedAt) // a missing time counts as old
 		found = append(found, object{kind: "volume", name: v.Name, labels: v.Labels, created: created})
 	}
 	containers, err := e.ContainerList(ctx, container.ListOptions{All: true, Filters: f})
@@ -160,12 +159,10 @@ func (e *engine) objects(ctx context.Context) ([]object, error) {
 	return found, nil
 }
 
-// starting is how long an agent may take from being made to running. Until then nothing
-// else shows that its run has only just begun.
+// starting is how long an agent that is created but not running keeps its run alive.
 const starting = time.Minute
 
-// sortOut tells the runs that are alive from those of which something was left. What is
-// younger than a lease is left to the run's own reaper.
+// sortOut separates live runs from dead ones. Resources younger than a lease are left to their own reaper.
 func sortOut(found []object, now time.Time) (dead []Leftover, alive int) {
 	runs := map[string]*Leftover{}
 	living := map[string]bool{}

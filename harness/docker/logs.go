@@ -31,7 +31,7 @@ func (e *engine) ReadLog(ctx context.Context, id string, part backend.LogPart) (
 	return log.text, err
 }
 
-// logTime is a time as the engine's log takes it.
+// logTime formats a time for the engine's log API.
 func logTime(unixNano int64) string { return fmt.Sprintf("%d.%09d", unixNano/1e9, unixNano%1e9) }
 
 // engineLog converts the messages of an engine's log to stamped lines.

@@ -56,7 +56,10 @@ func (e *engine) createBridge(ctx context.Context, name string, labels map[strin
 	for _, p := range freeSubnets(rand.IntN(subnetCount), interfaces) {
 		_, err = e.NetworkCreate(ctx, name, network.CreateOptions{
 			Driver: "bridge",
-			IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: backend.HostIn(p, gateway).String()}}},
+			IPAM: &network.IPAM{
+				Driver: "default",
+				Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: backend.HostIn(p, gateway).String()}},
+			},
 			Labels: labels,
 		})
 		if err == nil {
@@ -69,17 +72,14 @@ func (e *engine) createBridge(ctx context.Context, name string, labels map[strin
 	return netip.Prefix{}, fmt.Errorf("docker: create network %s: %w", name, err)
 }
 
-// isOverlap recognises the engines' texts for a subnet that is taken; they have
-// no code of their own.
+// isOverlap recognizes the engines' messages for a subnet that is in use, which has no error code.
 func isOverlap(err error) bool {
 	return slices.ContainsFunc([]string{"overlap", "Address already in use", "conflicts with network", "is already used on the host"},
 		func(text string) bool { return strings.Contains(err.Error(), text) })
 }
 
-// isLocal says whether this process lives in the engine's network namespace: it
-// does if the bridge's own address is one of ours. Then nodes can be reached
-// without the engine's port proxy, which is slower and, worse, accepts
-// connections for a node that is down.
+// isLocal reports whether an address belongs to this network namespace. If the bridge's does, clients can
+// bypass the engine's port proxy, which is slower and accepts connections for a node that is down.
 func isLocal(bridge netip.Addr) bool {
 	addrs, err := net.InterfaceAddrs()
 	if err != nil {

@@ -21,8 +21,10 @@ import (
 
 // findOrPull returns the reference under which the engine has an image, after pulling it if needed.
 func (e *engine) findOrPull(ctx context.Context, img Image, logf backend.Logf) (string, error) {
-	if parts := strings.Split(img.Platform, "/"); img.Platform != "" && (len(parts) < 2 || len(parts) > 3 || parts[0] != "linux" || parts[1] == "") {
-		return "", fmt.Errorf("docker: image %s: platform is %q: use linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
+	parts := strings.Split(img.Platform, "/")
+	if img.Platform != "" && (len(parts) < 2 || len(parts) > 3 || parts[0] != "linux" || parts[1] == "") {
+		return "", fmt.Errorf("docker: image %s: platform is %q: use linux/ARCH, such as linux/amd64",
+			img.Ref, img.Platform)
 	}
 	source := withHubPrefix(e.hubPrefix, img.Ref)
 	for _, ref := range []string{img.Ref, source} {
@@ -40,7 +42,8 @@ func (e *engine) findOrPull(ctx context.Context, img Image, logf backend.Logf) (
 	}
 	found, err := e.hasImage(ctx, source, img.Platform)
 	if !found && err == nil {
-		err = fmt.Errorf("docker: the engine does not have the image %s after pulling it", strings.TrimSpace(source+" "+img.Platform))
+		err = fmt.Errorf("docker: the engine does not have the image %s after pulling it",
+			strings.TrimSpace(source+" "+img.Platform))
 	}
 	return source, err
 }

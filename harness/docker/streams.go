@@ -35,7 +35,8 @@ const execPoll = 50 * time.Millisecond
 
 func (e *engine) Exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (int, error) {
 	env := []string{antithesis.EnvOutput + "="} // or the command might truncate the server's file
-	command, err := e.ContainerExecCreate(ctx, id, container.ExecOptions{Cmd: argv, Env: env, AttachStdout: true, AttachStderr: true})
+	command, err := e.ContainerExecCreate(ctx, id,
+		container.ExecOptions{Cmd: argv, Env: env, AttachStdout: true, AttachStderr: true})
 	if err != nil {
 		return 0, err
 	}

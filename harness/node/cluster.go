@@ -42,7 +42,8 @@ func ValidateWithJobs(nodes []Container, initial int, jobs []Job) error {
 		}
 		errs := []error{c.Validate(), c.checkAfter(len(ordered))}
 		if len(c.Init) > 0 && c.DataDir == "" {
-			errs = append(errs, errors.New("init is set without a data directory, so all that it writes would be discarded: set the key data"))
+			errs = append(errs, errors.New("init is set without a data directory, "+
+				"so all that it writes would be discarded: set the key data"))
 		}
 		name := strings.ToLower(c.Hostname)
 		if owner, used := owners[name]; used {

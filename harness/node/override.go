@@ -42,7 +42,8 @@ func (o Override) command(entrypoint, cmd []string) ([]string, []string) {
 	for _, arg := range o.Args {
 		name, value, hasValue := strings.Cut(arg, "=")
 		// A flag that Args repeat is a list, so only its first value replaces anything.
-		if hasValue && strings.HasPrefix(name, "-") && !slices.Contains(replaced, name) && (setFlag(cmd, name, value) || setFlag(entrypoint, name, value)) {
+		mayReplace := hasValue && strings.HasPrefix(name, "-") && !slices.Contains(replaced, name)
+		if mayReplace && (setFlag(cmd, name, value) || setFlag(entrypoint, name, value)) {
 			replaced = append(replaced, name)
 		} else {
 			added = append(added, arg)

@@ -27,7 +27,8 @@ func Requirement(c harness.Capability) string {
 	case harness.CanLimitCPU, harness.CanLimitMemory:
 		return "the matching controller in the node's cgroup; write access to /sys/fs/cgroup"
 	case harness.CanLimitDescriptors:
-		return "Linux 5.8 with system call tracepoints; BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
+		return "Linux 5.8 with system call tracepoints; " +
+			"BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
 	case harness.CanCut, harness.CanCutClients:
 		return "Linux 4.18 with NF_TABLES_BRIDGE or NF_TABLES_IPV4; NET_ADMIN"
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:

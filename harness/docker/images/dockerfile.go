@@ -27,7 +27,8 @@ func (s Source) build(ctx context.Context) (docker.Image, error) {
 	}
 	image, err := docker.BuildImage(ctx, docker.Build{Context: files, Dockerfile: sentDockerfile, Args: s.Args, Platform: s.Platform})
 	if errors.Is(err, docker.ErrNoEngine) {
-		err = fmt.Errorf("a Dockerfile needs a container engine in every world; without one, use an archive, a directory or installed programs: %w", err)
+		err = fmt.Errorf("a Dockerfile needs a container engine in every world; "+
+			"without one, use an archive, a directory or installed programs: %w", err)
 	}
 	return image, err
 }

@@ -36,7 +36,8 @@ type collector struct {
 
 func installed(ctx context.Context, s Source, arch string) (docker.Image, error) {
 	if arch != runtime.GOARCH {
-		return docker.Image{}, fmt.Errorf("the programs installed here are for %s, but the engine runs %s: use an image reference, an archive or a Dockerfile", runtime.GOARCH, arch)
+		return docker.Image{}, fmt.Errorf("the programs installed here are for %s, but the engine runs %s: "+
+			"use an image reference, an archive or a Dockerfile", runtime.GOARCH, arch)
 	}
 	from, err := overlayOf(ctx, s.Packages, s.Version)
 	if err != nil {
@@ -112,13 +113,15 @@ func (o overlay) findPrograms(name string) ([]string, error) {
 			slices.SortStableFunc(programs, func(a, b string) int { return compareVersions(b, a) })
 			return programs, nil
 		} else if len(matches) > 0 && pattern == name {
-			return nil, fmt.Errorf("program %q is not an executable file: list directories and other files under paths", name)
+			return nil, fmt.Errorf("program %q is not an executable file: "+
+				"list directories and other files under paths", name)
 		}
 	}
 	if strings.Contains(name, "/") {
 		return nil, fmt.Errorf("program %q is not installed: no file matches", name)
 	}
-	return nil, fmt.Errorf("program %q is not installed: it is in neither PATH nor an sbin directory; install it, or give its path", name)
+	return nil, fmt.Errorf("program %q is not installed: it is in neither PATH nor an sbin directory; "+
+		"install it, or give its path", name)
 }
 
 // glob returns absolute paths. A file whose name looks like a pattern matches itself.

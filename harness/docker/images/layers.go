@@ -153,7 +153,10 @@ func (t *tree) apply(h *tar.Header, content io.Reader) error {
 		}
 		return nil
 	}
-	e := &entry{layer: t.layer, file: docker.File{Mode: h.FileInfo().Mode() & modeBits &^ fs.ModeDir, ExactMode: true, UID: h.Uid, GID: h.Gid}}
+	e := &entry{
+		layer: t.layer,
+		file:  docker.File{Mode: h.FileInfo().Mode() & modeBits &^ fs.ModeDir, ExactMode: true, UID: h.Uid, GID: h.Gid},
+	}
 	switch h.Typeflag {
 	case tar.TypeDir:
 		e.file.Mode, e.children = e.file.Mode|fs.ModeDir, map[string]*entry{}

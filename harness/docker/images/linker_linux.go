@@ -36,7 +36,8 @@ var loadedByLibc = []string{"libgcc_s.so.1", "libnss_files.so.2", "libnss_dns.so
 func newLinker(files overlay) *linker {
 	l := &linker{files: files, objects: map[string]*object{}}
 	l.env = slices.DeleteFunc(filepath.SplitList(os.Getenv("LD_LIBRARY_PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
-	l.system = append(configuredDirs("/etc/ld.so.conf", map[string]bool{}), "/lib64", "/usr/lib64", "/lib", "/usr/lib", "/usr/local/lib")
+	l.system = append(configuredDirs("/etc/ld.so.conf", map[string]bool{}), "/lib64", "/usr/lib64", "/lib", "/usr/lib",
+		"/usr/local/lib")
 	return l
 }
 
@@ -115,7 +116,8 @@ func (l *linker) closure(file string) (paths []string, missing error) {
 			if path := l.find(expandOrigin([]string{name}, from)[0], root, first, expandOrigin(o.runpath, from)); path != "" {
 				paths, queue = append(paths, path), append(queue, load{path, rpath})
 			} else if i < len(o.needed) {
-				missing = errors.Join(missing, fmt.Errorf("the library %q, which %s needs, is not installed", name, from))
+				missing = errors.Join(missing, fmt.Errorf("the library %q, which %s needs, is not installed",
+					name, from))
 			}
 		}
 	}

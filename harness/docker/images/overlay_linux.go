@@ -105,7 +105,8 @@ func (o overlay) readDir(dir string) (entries []fs.DirEntry, err error) {
 func (o overlay) checkServer(programs []string) error {
 	for _, program := range programs {
 		if real := o.resolve(program); o != nil && o[real] == "" {
-			return fmt.Errorf("the image's packages do not have its first program, %s: list the server first, and add the package that has it", real)
+			return fmt.Errorf("the image's packages do not have its first program, %s: "+
+				"list the server first, and add the package that has it", real)
 		}
 	}
 	return nil

@@ -114,5 +114,6 @@ func newRole(role string) (player, error) {
 	case RoleReaper:
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
-	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, filter, clock, disks, mount-probe, process or reaper", role, EnvRole)
+	return nil, fmt.Errorf("unknown role %q in %s: "+
+		"want holder, link, host, filter, clock, disks, mount-probe, process or reaper", role, EnvRole)
 }

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file has what the library for nftables cannot say. It must go over the library's own
-// socket, as that is the owner of a table.
+// This file builds the messages that the nftables library lacks. They must use the library's socket,
+// because that socket owns the table.
 
 // openRules connects to nftables, and also returns the socket.
 func openRules() (conn *nftables.Conn, socket *netlink.Conn, err error) {
@@ -68,8 +68,11 @@ func create(c *netlink.Conn, family nftables.TableFamily, message netlink.Header
 	_, err = c.SendMessages([]netlink.Message{
 		{Header: netlink.Header{Type: unix.NFNL_MSG_BATCH_BEGIN, Flags: netlink.Request}, Data: bound},
 		{
-			Header: netlink.Header{Type: unix.NFNL_SUBSYS_NFTABLES<<8 | message, Flags: netlink.Request | netlink.Acknowledge | netlink.Create | flags},
-			Data:   append([]byte{byte(family), unix.NFNETLINK_V0, 0, 0}, attrs...),
+			Header: netlink.Header{
+				Type:  unix.NFNL_SUBSYS_NFTABLES<<8 | message,
+				Flags: netlink.Request | netlink.Acknowledge | netlink.Create | flags,
+			},
+			Data: append([]byte{byte(family), unix.NFNETLINK_V0, 0, 0}, attrs...),
 		},
 		{Header: netlink.Header{Type: unix.NFNL_MSG_BATCH_END, Flags: netlink.Request}, Data: bound},
 	})

@@ -16,12 +16,11 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent/internal/vdso"
 )
 
-// clock changes the wall clock of the processes in its process namespace,
-// which is a node's. It gives the true time back when its input ends, or when it
-// is asked to. The lease is kept by the processes themselves.
+// clock changes the wall clock of the processes in a node's PID namespace. It restores the true time on
+// request, or when its input ends. The processes enforce the lease themselves.
 type clock struct {
 	mu      sync.Mutex
-	setting *vdso.Setting // nil: this agent has only looked so far
+	setting *vdso.Setting // nil until the first OpSet
 	looked  time.Time     // when the last OpRead began
 	counted map[int]uint64
 	trace   bool // see SetArgs
@@ -54,7 +53,7 @@ func (c *clock) handle(ctx context.Context, op string, raw json.RawMessage) (any
 	return nil, unknownOp(op)
 }
 
-// set changes all processes or none: which of them is the server is not known.
+// set changes all processes or none, because any of them may be the server.
 func (c *clock) set(ctx context.Context, s vdso.Setting) error {
 	before := c.setting
 	if before == nil {
@@ -65,7 +64,7 @@ func (c *clock) set(ctx context.Context, s vdso.Setting) error {
 	err := c.apply()
 	if err != nil && s.InForce(time.Now()) {
 		c.setting = before
-		_ = c.apply() // it can only fail where it just has
+		_ = c.apply() // it can only repeat the same error
 	}
 	return err
 }
@@ -146,8 +145,7 @@ func (c *clock) close() error {
 	return c.apply()
 }
 
-// eachProcess calls f for the node's processes, in ascending order. That one ends
-// meanwhile is no error.
+// eachProcess calls f for the node's processes, in ascending order. It ignores those that exit meanwhile.
 func eachProcess(f func(pid int) error) error {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {

@@ -85,8 +85,7 @@ func (f *fabric) layout() layout {
 	return onBridge
 }
 
-// start makes the table, with nothing cut. Owner says that the kernel removes
-// it with us.
+// start creates the table, without cuts. If owner is true, the kernel removes it when this process exits.
 func (f *fabric) start() (owner bool, err error) {
 	if f.name == "" {
 		return false, fmt.Errorf("no table name in %s", EnvTable)
@@ -96,7 +95,8 @@ func (f *fabric) start() (owner bool, err error) {
 		return false, err
 	}
 	if err := f.build(); err != nil {
-		return false, errors.Join(fmt.Errorf("set up table %s: %w (this needs Linux 4.18 with the option %s)", f.name, err, f.layout().option), f.close())
+		return false, errors.Join(fmt.Errorf("set up table %s: %w (this needs Linux 4.18 with the option %s)",
+			f.name, err, f.layout().option), f.close())
 	}
 	return owner, nil
 }

@@ -11,26 +11,24 @@ import (
 	"time"
 )
 
-// probeMagic starts every probe packet, so that stray traffic is no proof.
+// probeMagic starts every probe packet, and distinguishes it from other traffic.
 const probeMagic = "assay-probe "
 
 // maxSeen bounds the memory for probes that nobody has asked about yet.
 const maxSeen = 4096
 
-// turn is the time between the ends of two holders that have lost their harness. Docker 20.10 can
-// deadlock for good, with all that it runs, if containers leave a network at the same moment:
-// https://github.com/moby/libnetwork/issues/2649.
+// turn is the interval between the exits of two holders after the harness has died. Docker 20.10 can
+// deadlock if containers leave a network simultaneously: https://github.com/moby/libnetwork/issues/2649.
 const turn = 300 * time.Millisecond
 
-// number is that of a node in a label or the environment, and 0 if there is none.
+// number parses a node's number from a label or a variable. It returns 0 if there is none.
 func number(node string) int {
 	n, _ := strconv.Atoi(node)
 	return n
 }
 
-// holder owns a node's place in the network. A probe goes one way: the sender
-// sends, and the receiver's agent is asked over its own channel whether it
-// came. So a link that is cut in one direction only is seen as that.
+// holder owns a node's network namespace. Probes travel in one direction, and the receiving holder reports
+// their arrival over its own channel, so one-way cuts are detected.
 type holder struct {
 	node int
 	conn net.PacketConn

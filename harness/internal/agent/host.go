@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/proctree"
 )
 
-// host is the agent in the namespaces of the engine's machine. That it cannot
-// cut links, or count packets, is no reason not to start: the rest still works.
+// host is the agent in the namespaces of the runtime's host. It starts even if it cannot cut links or
+// count packets, because its other operations still work.
 type host struct {
 	fabric fabric
 	usable bool
@@ -20,7 +20,7 @@ type host struct {
 
 func (h *host) hello() (any, error) { return h.greeting(), nil }
 
-// greeting sets up the rules, and says what they cannot do.
+// greeting installs the rules, and reports unsupported features.
 func (h *host) greeting() HostHello {
 	owner, err := h.fabric.start()
 	if err != nil {

@@ -32,7 +32,7 @@ type links struct {
 	from    map[netip.Addr]*link
 	pending []delivery  // by time. With a timer for each they would lose their order.
 	alarm   *time.Timer // for the first of them
-	err     error       // the first failure to handle a packet; no count is true after it
+	err     error       // the first failure to handle a packet, which invalidates all counts
 }
 
 // link is one link from one change of its impairment to the next.
@@ -46,7 +46,7 @@ type link struct {
 	entered map[header][]int64
 }
 
-// The mechanisms, as proofs name them.
+// The names of the mechanisms in a fault's evidence.
 const (
 	byQueue = "the user-space queue"
 	byNetem = "netem"
@@ -70,7 +70,7 @@ func newLinks(network string) (player, error) {
 
 func (s *links) now() int64 { return int64(time.Since(s.began)) }
 
-// locked does work that no request waits for. Its error answers the next question.
+// locked runs background work under the lock. A later request reports its error.
 func (s *links) locked(work func() error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -170,9 +170,8 @@ func (s *links) timeDelayed(seen sighting) {
 	}
 }
 
-// carried adds what the kernel has seen to the agent's own counts. So packets that escape
-// the queue contradict the fault, and a loss, a copy, a reset or a flipped bit counts only if the
-// node's kernel bears it out.
+// carried adds the kernel's counts to the agent's. Packets that bypass the queue thus contradict the
+// fault, and a loss, copy, reset or flipped bit counts only if the node's kernel confirms it.
 func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 	l := s.from[from]
 	if l == nil || s.err != nil {
@@ -199,7 +198,7 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 	return c, nil
 }
 
-// take decides the fate of a packet that waits in the queue.
+// take applies the link's impairment to a queued packet.
 func (s *links) take(p held) error {
 	sender := p.source()
 	if !s.network.Contains(sender) {
@@ -259,5 +258,6 @@ func (s *links) deliverDue() (err error) {
 
 func (s *links) done() <-chan struct{} { return nil }
 
-// close has nothing to undo: the queue and the way to netem end with this process, however that ends.
+// close has nothing to undo: the kernel removes the queue and the redirection to netem when this process
+// exits.
 func (s *links) close() error { return nil }

@@ -35,7 +35,9 @@ func compareMeta(key expr.MetaKey, op expr.CmpOp, value []byte) rule {
 
 // loadHeader puts bytes of the IP header into register 1.
 func loadHeader(at, bytes int) rule {
-	return rule{&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: uint32(at), Len: uint32(bytes)}}
+	return rule{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: uint32(at), Len: uint32(bytes)},
+	}
 }
 
 // inSet matches if register 1 begins with a key of the set.

@@ -65,8 +65,11 @@ func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, nam
 	if err := conn.AddSet(set, nil); err != nil {
 		return nil, err
 	}
-	update := rule{&expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: uint32(unix.NFT_DYNSET_OP_UPDATE), Exprs: rule{&expr.Counter{}}}}
-	addChains(conn, table, name, priority, slices.Concat([]rule{skipProbes}, except, onLinks(network, update)), hooks...)
+	update := rule{
+		&expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: uint32(unix.NFT_DYNSET_OP_UPDATE), Exprs: rule{&expr.Counter{}}},
+	}
+	addChains(conn, table, name, priority, slices.Concat([]rule{skipProbes}, except, onLinks(network, update)),
+		hooks...)
 	return set, nil
 }
 

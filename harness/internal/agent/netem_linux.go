@@ -45,12 +45,13 @@ var delayedMark = binary.NativeEndian.AppendUint32(nil, 0xa55a0000)
 var skipDelayed = slices.Concat(metaIs(expr.MetaKeyMARK, delayedMark...), setMark(make([]byte, 4)), skip)
 
 func setMark(mark []byte) rule {
-	return rule{&expr.Immediate{Register: 2, Data: mark}, &expr.Meta{Key: expr.MetaKeyMARK, SourceRegister: true, Register: 2}}
+	return rule{
+		&expr.Immediate{Register: 2, Data: mark}, &expr.Meta{Key: expr.MetaKeyMARK, SourceRegister: true, Register: 2},
+	}
 }
 
-// suitsNetem reports whether netem does just what package impair would. It cannot be sure to strike
-// the first packet of a share, and its buffer is in packets and not in time: that leaves delays
-// that fit its 32 bits.
+// suitsNetem reports whether netem behaves exactly like package impair. It cannot target the first packet,
+// and bounds its buffer by packets instead of time, so only delays that fit its 32 bits qualify.
 func suitsNetem(i harness.Impairment) bool {
 	return i.Effect == harness.LinkDelay && i.Share == 1 && i.Delay <= time.Minute && i.Jitter <= 4*time.Second
 }
@@ -91,7 +92,10 @@ func (n *netem) build() error {
 		return err
 	}
 	n.rules = rules
-	n.delayed = &nftables.Set{Table: table, Name: "delayed", KeyType: nftables.TypeIPAddr, IsMap: true, DataType: nftables.TypeIFIndex, HasTimeout: true}
+	n.delayed = &nftables.Set{
+		Table: table, Name: "delayed", KeyType: nftables.TypeIPAddr, IsMap: true,
+		DataType: nftables.TypeIFIndex, HasTimeout: true,
+	}
 	chain := rules.AddChain(&nftables.Chain{
 		Name: "ingress", Table: table, Type: nftables.ChainTypeFilter, Device: n.in.Attrs().Name,
 		Hooknum: nftables.ChainHookIngress, Priority: nftables.ChainPriorityFilter,
@@ -116,20 +120,21 @@ func addDevice(name string) (*netlink.Ifb, error) {
 	return device, netlink.LinkSetUp(device)
 }
 
-// setDelay leaves the packets as they are that the device holds already.
+// setDelay does not affect the packets that the device already holds.
 func setDelay(device *netlink.Ifb, i harness.Impairment) error {
 	// The jitter of netem goes both ways. Rounding must make no packet early.
 	jitter := uint32(i.Jitter.Microseconds() / 2)
 	err := netlink.QdiscReplace(netlink.NewNetem(
 		netlink.QdiscAttrs{LinkIndex: device.Index, Parent: netlink.HANDLE_ROOT, Handle: netlink.MakeHandle(1, 0)},
-		netlink.NetemQdiscAttrs{Latency: uint32(i.Delay.Microseconds()) + 2 + jitter, Jitter: jitter, Limit: queueLength}))
+		netlink.NetemQdiscAttrs{Latency: uint32(i.Delay.Microseconds()) + 2 + jitter, Jitter: jitter,
+			Limit: queueLength}))
 	if err != nil {
 		return fmt.Errorf("set up netem: %w", err)
 	}
 	return nil
 }
 
-// delay makes a sender's packets late for a time.
+// delay delays a sender's packets until the lease expires.
 func (n *netem) delay(from netip.Addr, i harness.Impairment, lease time.Duration) error {
 	if n.devices[from] == nil {
 		device, err := addDevice(fmt.Sprintf("assay%x", from.AsSlice()))

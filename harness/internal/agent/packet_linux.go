@@ -29,7 +29,7 @@ func (p packet) isTCP() bool {
 	return p[9] == unix.IPPROTO_TCP && !fragment && len(p.payload()) >= tcpHeader
 }
 
-// hasTCPData reports whether it is one with bytes that a process wrote.
+// hasTCPData reports whether the packet is a TCP segment with a payload.
 func (p packet) hasTCPData() bool {
 	tcp := p.payload()
 	return p.isTCP() && len(tcp) > 4*int(tcp[12]>>4)
@@ -77,7 +77,8 @@ func reset(from, to netip.AddrPort, seq uint32) packet {
 	const version, ttl, flagRST = 4, 64, 0x04
 	addresses := slices.Concat(from.Addr().AsSlice(), to.Addr().AsSlice())
 
-	ip := append([]byte{0: version<<4 | ipHeader/4, 3: ipHeader + tcpHeader, 8: ttl, 9: unix.IPPROTO_TCP, 11: 0}, addresses...)
+	ip := append([]byte{0: version<<4 | ipHeader/4, 3: ipHeader + tcpHeader, 8: ttl, 9: unix.IPPROTO_TCP, 11: 0},
+		addresses...)
 	binary.BigEndian.PutUint16(ip[10:], checksum(ip))
 
 	tcp := make([]byte, tcpHeader)

@@ -21,13 +21,13 @@ type processes struct {
 	targets map[int]*target // by main process
 }
 
-// target is what was done to one node.
+// target holds the active faults of one node.
 type target struct {
 	mu      sync.Mutex
 	main    proctree.Process
 	stopped bool
 	limited limited          // nil: it is not
-	met     harness.Pressure // when last seen: a control group goes with its node
+	met     harness.Pressure // the latest reading; a control group disappears with its node
 }
 
 type limited interface {

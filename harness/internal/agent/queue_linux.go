@@ -58,8 +58,8 @@ const (
 	// segment, and is taken whole, which is much faster. One of datagrams has to be split. So
 	// there are two queues, with numbers that the node is unlikely to use itself.
 	queueTCP, queueRest = 0xa55a, 0xa55b
-	// Beyond so many packets that are held, or bytes that the agent has not read yet, the
-	// kernel drops what comes, as a router does whose buffer is full.
+	// The kernel drops packets beyond these numbers of held packets and unread bytes, like a router with a
+	// full buffer.
 	queueLength = 1 << 16
 	queueBytes  = 16 << 20
 	// queuePriority is after fragments are joined and before connections are tracked.
@@ -76,7 +76,9 @@ func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (e
 		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
 	}
 	if err := q.build(network); err != nil {
-		return fmt.Errorf("redirect packets to the queue: %w (this needs nftables with dynamic sets, and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
+		return fmt.Errorf("redirect packets to the queue: "+
+			"%w (this needs nftables with dynamic sets, "+
+			"and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
 	}
 	_, err = q.counts(ClientsAddr(network))
 	return err
@@ -154,11 +156,11 @@ func (q *queue) divert(from netip.Addr, d time.Duration) error {
 
 // leaseSender puts a sender into a set for a time, with a value if that is a map; 0 takes it out.
 func leaseSender(rules *nftables.Conn, set *nftables.Set, from netip.Addr, value []byte, d time.Duration) error {
-	// Only what is there can be deleted, so the same transaction adds it first.
+	// Deleting a missing element fails, so the same transaction adds it first.
 	sender := []nftables.SetElement{{Key: from.AsSlice(), Val: value}}
 	err := errors.Join(rules.SetAddElements(set, sender), rules.SetDeleteElements(set, sender))
 	if d > 0 {
-		// The kernel rounds down to its ticks, and takes none for no timeout at all.
+		// The kernel rounds down to ticks, and treats zero ticks as no timeout.
 		const longestTick = 10 * time.Millisecond
 		sender[0].Timeout = d + longestTick
 		err = errors.Join(err, rules.SetAddElements(set, sender))
@@ -180,8 +182,8 @@ func (h held) accept() error { return h.in.SetVerdict(h.id, nfqueue.NfAccept) }
 
 func (h held) drop() error { return h.in.SetVerdict(h.id, nfqueue.NfDrop) }
 
-// replace puts a packet in the place of one that is held. Not by the verdict: in a user
-// namespace the kernel drops what a verdict has altered.
+// replace substitutes a packet for a held one. It does not use the verdict, because in a user namespace
+// the kernel drops packets that a verdict has altered.
 func (q *queue) replace(h held, p packet) error { return errors.Join(h.drop(), q.inject(p)) }
 
 // inject sends a packet as it is, to this node or to another.

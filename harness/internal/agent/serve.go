@@ -12,7 +12,7 @@ import (
 
 // A player is one role of an agent.
 type player interface {
-	// hello prepares the role and gives what to greet with.
+	// hello prepares the role, and returns its greeting.
 	hello() (any, error)
 	// handle answers one request. Calls overlap.
 	handle(ctx context.Context, op string, args json.RawMessage) (any, error)
@@ -25,7 +25,7 @@ type player interface {
 // maxLine bounds one request: a full mesh of 100 nodes fits many times over.
 const maxLine = 4 << 20
 
-// serve plays a role until its input ends, it is done, or ctx is.
+// serve runs a role until its input ends, the role finishes, or ctx is done.
 func serve(ctx context.Context, p player, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -64,7 +64,7 @@ func serve(ctx context.Context, p player, in io.Reader, out io.Writer) error {
 	cancel()
 	pending.Wait()
 	if over {
-		// Only now: the last answer comes before it. Nobody may be listening.
+		// The farewell must follow the last response. The harness may be gone.
 		_ = w.respond(0, nil, nil)
 	}
 	return errors.Join(err, p.close())

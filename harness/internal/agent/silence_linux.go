@@ -37,7 +37,7 @@ func (f *fabric) silence(a SilenceArgs) error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// To delete what is not there is an error, so it is added first.
+	// Deleting a missing element fails, so it is added first.
 	err := errors.Join(f.conn.SetAddElements(f.silent, keys), f.conn.SetDeleteElements(f.silent, keys))
 	if a.Lease > 0 {
 		err = errors.Join(err, f.conn.SetAddElements(f.silent, leased))

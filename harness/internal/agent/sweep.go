@@ -50,7 +50,7 @@ type listed struct {
 	Labels map[string]string
 }
 
-// round removes what it finds and says how much that was.
+// round removes the resources that it finds, and returns their number.
 func (s sweeper) round() (found int, err error) {
 	var containers []listed
 	if err := s.list("/containers/json?all=1&", &containers); err != nil {
@@ -123,7 +123,8 @@ func (s sweeper) list(path string, into any) error {
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequestWithContext(s.ctx, http.MethodGet, "http://engine"+path+"filters="+url.QueryEscape(string(filters)), nil)
+	req, err := http.NewRequestWithContext(s.ctx, http.MethodGet,
+		"http://engine"+path+"filters="+url.QueryEscape(string(filters)), nil)
 	if err != nil {
 		return err
 	}
@@ -139,8 +140,8 @@ func (s sweeper) list(path string, into any) error {
 	return json.NewDecoder(resp.Body).Decode(into)
 }
 
-// call does one change. That the object is gone, or going, is success; that a
-// network or volume is still in use shows in the next round.
+// call requests one change. An object that is gone or being removed counts as success; a network or volume
+// that is still in use reappears in the next round.
 func (s sweeper) call(method, path string) error { return s.send(method, path, nil) }
 
 // send is call with a body of JSON.

@@ -17,7 +17,7 @@ type tap struct {
 	senders []netip.Addr
 }
 
-// header is as much of a packet as tells it from others: up to TCP's sequence number.
+// header is the prefix that identifies a packet, up to the TCP sequence number.
 type header [ipHeader + 8]byte
 
 // sighting is a packet at an interface.
@@ -58,7 +58,8 @@ func (t *tap) filter() error {
 			unix.SockFilter{Code: unix.BPF_RET, K: uint32(len(header{}))})
 	}
 	program = append(program, unix.SockFilter{Code: unix.BPF_RET})
-	return unix.SetsockoptSockFprog(t.socket, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})
+	return unix.SetsockoptSockFprog(t.socket, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER,
+		&unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})
 }
 
 // read hands each sighting to see, until it fails.

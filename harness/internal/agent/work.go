@@ -11,9 +11,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/proctree"
 )
 
-// processorTime is how long the threads of a node's processes have run so far, in
-// nanoseconds. The engine's own figure is made once a second, which is too seldom
-// to see a process stand still.
+// processorTime returns the CPU time of a node's threads, in nanoseconds. The engine updates its own
+// figure only once per second, which is too coarse to verify a pause.
 func processorTime(proc string, tree []proctree.Process) (uint64, error) {
 	var sum uint64
 	for _, p := range tree {

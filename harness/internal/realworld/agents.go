@@ -78,7 +78,7 @@ func (w *World) startAgent(ctx context.Context, s backend.Spec, role string, hel
 	return ch, c, nil
 }
 
-// labels are what everything of a run carries.
+// labels returns the labels that every resource of a run has.
 func labels(run, role string) map[string]string {
 	return map[string]string{agent.LabelRun: run, agent.LabelRole: role}
 }

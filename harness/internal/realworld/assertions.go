@@ -38,7 +38,8 @@ func (w *World) withAssertions(s backend.Spec, n *member, variable string) backe
 	}
 	env := map[string]string{variable: fmt.Sprintf("%s/node%d/output.jsonl", assertionsDir, n.number)}
 	maps.Copy(env, s.Env)
-	s.Env, s.Binds = env, append(slices.Clip(s.Binds), backend.Bind{Source: w.assertionsVolume(), Target: assertionsDir})
+	s.Env, s.Binds = env, append(slices.Clip(s.Binds),
+		backend.Bind{Source: w.assertionsVolume(), Target: assertionsDir})
 	return s
 }
 

@@ -95,7 +95,9 @@ func (w *World) describeNodes() (err error) {
 		}
 		n.run = w.cfg.Override.Apply(w.cfg.System.Container(i, known))
 		if w.cfg.FaultyDisks && n.run.DataDir == "" {
-			return fmt.Errorf("%s: node %d has no data directory: set the key data to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
+			return fmt.Errorf("%s: node %d has no data directory: "+
+				"set the key data to the directory that power and disk faults should act on",
+				w.cfg.System.Name(), n.number)
 		}
 		containers[i] = n.run
 	}
@@ -112,7 +114,8 @@ func (w *World) describeNodes() (err error) {
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("the cluster was not ready within %s (--start-timeout, or the key start-timeout)", textfmt.Span(w.cfg.StartTimeout)))
+		fmt.Errorf("the cluster was not ready within %s (--start-timeout, or the key start-timeout)",
+			textfmt.Span(w.cfg.StartTimeout)))
 }
 
 // earlyImages prepares the agents' image. Meanwhile it asks for the system's image, if the nodes can

@@ -17,9 +17,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// channel talks to one agent over its container's standard input and output,
-// through the engine, wherever that is. When this process ends in any way, the
-// engine closes the agent's input.
+// A channel sends requests to one agent over its standard input and output. However this process exits,
+// the runtime closes the agent's input.
 type channel struct {
 	name string // of the container, for errors
 	conn backend.Input
@@ -33,7 +32,7 @@ type channel struct {
 	closed  chan struct{} // when the agent's output has ended
 	stderr  tail
 
-	released atomic.Bool // this process has let it go: its end is no loss
+	released atomic.Bool // its exit is expected, and is not a loss
 	parted   atomic.Bool // it has said farewell
 }
 
@@ -84,7 +83,7 @@ func (c *channel) hello(ctx context.Context, into any) error {
 	return c.await(ctx, "start", c.greeting, into)
 }
 
-// call does one operation. Calls may overlap.
+// call performs one operation. It is safe for concurrent use.
 func (c *channel) call(ctx context.Context, op string, args, into any) error {
 	raw, err := json.Marshal(args)
 	if err != nil {
@@ -142,7 +141,7 @@ func (c *channel) await(ctx context.Context, op string, answer <-chan agent.Resp
 
 var errAgentGone = errors.New("the agent has exited")
 
-// close ends the agent's input, on which it undoes what it did and exits.
+// close closes the agent's input, which makes the agent undo its faults and exit.
 func (c *channel) close() {
 	c.released.Store(true)
 	_ = c.conn.CloseWrite() // the connection may be gone already
@@ -167,7 +166,7 @@ func (t *tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// note is the tail as a suffix of an error.
+// note formats the tail as the suffix of an error message.
 func (t *tail) note() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -37,7 +37,8 @@ func ServeClients(name string, cfg Config) error {
 func Serve(s harness.System, invariants []harness.Invariant) error {
 	ops, err := os.OpenFile(remote.Device, os.O_RDWR, 0)
 	if err != nil {
-		return fmt.Errorf("docker: this program was built as the clients of a simulated cluster and cannot run outside it: %w", err)
+		return fmt.Errorf("docker: this program was built as the clients of a simulated cluster and cannot run "+
+			"outside it: %w", err)
 	}
 	defer ops.Close()
 	return remote.Serve(ops, s, func(c remote.Cluster) harness.World {
@@ -87,7 +88,8 @@ func (w *World) Kill(ctx context.Context, node int, lease time.Duration) error {
 }
 
 // errClients is why the rest of a [harness.World] cannot be had.
-var errClients = fmt.Errorf("docker: clients cannot inspect or change the cluster's machines: %w", errors.ErrUnsupported)
+var errClients = fmt.Errorf("docker: clients cannot inspect or change the cluster's machines: %w",
+	errors.ErrUnsupported)
 
 func (w *World) Supports(harness.Capability) error                                { return errClients }
 func (w *World) Cut(context.Context, string, []harness.Link, time.Duration) error { return errClients }

@@ -15,10 +15,9 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
-// clock is the clock fault of one node. Its agent shares the node's process
-// namespace, so it dies with the node and is started anew after it. It
-// stays when the fault is healed: a container takes its time to
-// start, on a busy machine longer than a fault lasts.
+// clock is the clock fault of one node. Its agent shares the node's PID namespace, so it exits with the
+// node and must be restarted. The agent is kept after healing, because starting a container on a busy
+// machine can take longer than a fault lasts.
 type clock struct {
 	set   harness.Clock
 	since int64 // when it was set, on the executor's clock
@@ -26,7 +25,7 @@ type clock struct {
 	agent *channel
 
 	watched    bool          // an agent was asked for the node's own readings
-	reads      uint64        // how many there were, in all its lives
+	reads      uint64        // the number of readings, across restarts
 	readOffset time.Duration // how far the latest was from the true time
 }
 
@@ -45,7 +44,6 @@ const (
 	maxDrift  = 100
 )
 
-// errTimers is why only wall clocks are changed.
 var errTimers = errors.New("the monotonic clock of a real process cannot be changed: use a simulated world")
 
 // SetClock implements [harness.World]. It changes what programs read through the
@@ -66,7 +64,9 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 		return errTimers
 	}
 	if c.Offset.Abs() > maxOffset || !(c.Drift >= minDrift && c.Drift <= maxDrift) {
-		return fmt.Errorf("clock of node %d: offset %v or drift %v is out of range: use an offset within ±%v and a drift of %v to %v", number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)
+		return fmt.Errorf("clock of node %d: offset %v or drift %v is out of range: "+
+			"use an offset within ±%v and a drift of %v to %v",
+			number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)
 	}
 	if err := refuse.Clock(c); err != nil {
 		return fmt.Errorf("clock of node %d: %w", number, err)
@@ -101,7 +101,7 @@ func (w *World) restoreClock(ctx context.Context, n *member) error {
 	}
 	err := n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil)
 	if errors.Is(err, errAgentGone) {
-		// It was killed, and may not have restored the clock as it went.
+		// The agent was killed, possibly before it restored the clock.
 		n.clock.drop()
 		err = w.setTrueTime(ctx, n, 0)
 	}
@@ -111,8 +111,8 @@ func (w *World) restoreClock(ctx context.Context, n *member) error {
 	return nil
 }
 
-// setTrueTime gives a node the true time, if it runs. With a lease that is done by the
-// means that make a clock wrong.
+// setTrueTime sets a running node's clock to the true time. With a lease, it uses the same mechanism as a
+// fault.
 func (w *World) setTrueTime(ctx context.Context, n *member, lease time.Duration) error {
 	if s, _, err := w.inspect(ctx, n); err != nil || !s.Up {
 		return err
@@ -122,7 +122,7 @@ func (w *World) setTrueTime(ctx context.Context, n *member, lease time.Duration)
 	})
 }
 
-// reapplyClock gives a node that runs again the clock in force.
+// reapplyClock applies the active clock fault to a restarted or resumed node.
 func (w *World) reapplyClock(ctx context.Context, n *member) error {
 	if n.clock.set == (harness.Clock{}) || n.clock.until <= w.Now() {
 		return nil
@@ -130,12 +130,12 @@ func (w *World) reapplyClock(ctx context.Context, n *member) error {
 	return w.applyClock(ctx, n)
 }
 
-// applyClock sets a running node's clock as it must be now.
+// applyClock applies the active clock fault to a running node.
 func (w *World) applyClock(ctx context.Context, n *member) error {
 	return w.withClockAgent(ctx, n, func() error { return w.tellClock(ctx, n) })
 }
 
-// withClockAgent calls f with a running node's agent there, a new one if need be.
+// withClockAgent calls f, after starting the node's clock agent if necessary.
 func (w *World) withClockAgent(ctx context.Context, n *member, f func() error) error {
 	if n.clock.agent != nil {
 		if err := f(); !errors.Is(err, errAgentGone) {
@@ -176,8 +176,7 @@ func (w *World) clockAgent(ctx context.Context, n *member) (*channel, error) {
 	return a, err
 }
 
-// mindClock notes a loss when a clock's agent is killed. That it ends with the node's
-// process, in whose namespace it lives, is none.
+// mindClock records a loss if a clock agent exits, unless it exited together with the node's process.
 func (w *World) mindClock(n *member, incarnation uint64, a *channel) {
 	<-a.closed
 	if a.released.Load() {
@@ -199,9 +198,8 @@ func (w *World) mindClock(n *member, incarnation uint64, a *channel) {
 	}
 }
 
-// prepareClock starts the agent of a node that was started again, in the background, so
-// that it is there when the next clock fault of the run wants it. That it fails is no matter: then the
-// fault does it.
+// prepareClock starts a restarted node's clock agent in the background, ahead of the next clock fault.
+// Errors are ignored, because that fault starts the agent if it is missing.
 func (w *World) prepareClock(n *member) {
 	if !w.clockTrial.passed.Load() {
 		return
@@ -233,8 +231,8 @@ func (w *World) tellClock(ctx context.Context, n *member) error {
 	}, nil)
 }
 
-// ClockOffset implements [harness.World]. The clock is read back from the pages of the
-// node's processes, where it is exact. Whether they use it is for [World.Felt] to say.
+// ClockOffset implements [harness.World]. It reads the exact offset from the memory of the node's
+// processes. [World.Felt] reports whether they use that clock.
 func (w *World) ClockOffset(ctx context.Context, number int) (offset, within time.Duration, err error) {
 	if err := w.losses.err(); err != nil {
 		return 0, 0, err
@@ -254,15 +252,14 @@ func (w *World) ClockOffset(ctx context.Context, number int) (offset, within tim
 	return offset, 0, nil
 }
 
-// Felt implements [harness.World]. Two things can be seen from outside: calls to a disk of
-// [Config.FaultyDisks], and readings of the wall clock by processes whose clock was set, once
-// [World.ClockOffset] has looked.
+// Felt implements [harness.World]. It counts disk calls if [Config.FaultyDisks] is set, and wall clock
+// reads by processes whose clock was set, once [World.ClockOffset] has been called.
 func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
 	n, err := w.node(number)
 	if err != nil {
 		return harness.Felt{}, err
 	}
-	n.mu.state.Lock() // it is asked on the way to healing
+	n.mu.state.Lock() // healing calls Felt, and must not wait for another change
 	defer n.mu.state.Unlock()
 	if !n.clock.watched && !w.cfg.FaultyDisks {
 		return harness.Felt{}, fmt.Errorf("reading a node's fault counters: %w", errors.ErrUnsupported)

@@ -11,30 +11,30 @@ import (
 	"time"
 )
 
-// clockTrial is whether the nodes' clocks can be changed, once that was tried.
+// clockTrial caches the result of [World.tryClocks].
 type clockTrial struct {
 	mu   sync.Mutex
 	done bool
 	err  error
 
-	passed atomic.Bool // read while a node is locked, as mu must not be
+	passed atomic.Bool // atomic, because mu must not be acquired under a node's lock
 }
 
 // trialTime bounds the trial of all clocks.
 const trialTime = 30 * time.Second
 
-// clockable says what is known to be missing for clock faults without trying one.
+// clockable returns an error if the architecture does not support clock faults.
 func (w *World) clockable() error {
 	if w.traits.Arch != "amd64" && w.traits.Arch != "arm64" {
-		return fmt.Errorf("clock faults are not tested: they require amd64 or arm64, but the engine runs %s", w.traits.Arch)
+		return fmt.Errorf("clock faults are not tested: they require amd64 or arm64, but the engine runs %s",
+			w.traits.Arch)
 	}
 	return nil
 }
 
-// tryClocks sets the clock of every node that runs to the true time, in the way in
-// which it would be made wrong. So a program whose clock cannot be reached, or a kernel
-// that forbids it, is found before the first operation and not in the middle of a run.
-// It is done once, and only where somebody asks for clock faults.
+// tryClocks sets every running node's clock to the true time with the mechanism of a fault, which detects
+// an unsupported program or kernel before the first operation. It runs once, and only if the test has
+// clock faults.
 func (w *World) tryClocks() error {
 	t := &w.clockTrial
 	t.mu.Lock()
@@ -53,9 +53,10 @@ func (w *World) tryClocks() error {
 		}
 	}
 	_ = all(tasks...) // none returns an error
-	// One is enough to tell: the nodes mostly run the same program.
+	// One error suffices, because the nodes usually run the same program.
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		t.err = fmt.Errorf("clock faults are not tested: the clock of node %d cannot be changed from outside: %w", i, errs[i])
+		t.err = fmt.Errorf("clock faults are not tested: the clock of node %d cannot be changed from outside: %w",
+			i, errs[i])
 	}
 	t.done = ctx.Err() == nil
 	t.passed.Store(t.err == nil)

@@ -36,9 +36,11 @@ func (c *Config) validate(world string) error {
 	case c.Nodes < 1 || c.Nodes > maxNodes:
 		return fmt.Errorf("%s.Config.Nodes is %d: use 1 to %d", world, c.Nodes, maxNodes)
 	case c.DiskMechanism != "" && !slices.Contains(diskMechanisms, c.DiskMechanism):
-		return fmt.Errorf("%s.Config.DiskMechanism is %q: use one of %q, or leave it empty", world, c.DiskMechanism, diskMechanisms)
+		return fmt.Errorf("%s.Config.DiskMechanism is %q: use one of %q, or leave it empty",
+			world, c.DiskMechanism, diskMechanisms)
 	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
-		return fmt.Errorf("%s.Config.Spares is %d: with %d nodes, use 0 to %d", world, c.Spares, c.Nodes, maxNodes-c.Nodes)
+		return fmt.Errorf("%s.Config.Spares is %d: with %d nodes, use 0 to %d",
+			world, c.Spares, c.Nodes, maxNodes-c.Nodes)
 	}
 	if c.Name == "" {
 		c.Name = "assay"

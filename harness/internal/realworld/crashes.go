@@ -16,41 +16,39 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
-// watcher follows what the engine tells of the nodes' containers, and tells three
-// things apart: what this process asked for, what a node did by itself, and what
-// somebody else did to it.
+// watcher classifies the events of the nodes' containers as requested changes, crashes or external
+// interference.
 type watcher struct {
 	mu      sync.Mutex
 	nodes   map[int]*asked
 	crashes []*crash // by time
-	// open are closed when it is known whether an event was somebody else's doing.
+	// open has a channel for each ambiguous event, which is closed once the event is classified.
 	open []chan struct{}
 }
 
-// crash is one whose log is being read until told is closed.
+// A crash is complete once told is closed. Until then, its log is being read.
 type crash struct {
 	harness.Crash
-	// since and until are when the process before it and this one had ended, by the
-	// engine's clock in Unix nanoseconds: all that was logged between is its own. Its
-	// start would not do, for the engine notes that when the process is already running.
+	// since and until are the exit times of the previous process and of this one, in the runtime's Unix
+	// nanoseconds. They delimit this process's log. The start time is unsuitable, because an engine
+	// records it after the process has begun to run.
 	since, until int64
 	told         chan struct{}
 	read         bool // its container is no longer needed; under the watcher's lock
 	stopping     bool // it had been asked to stop
-	void         bool // it has done so, or the world had lost its disk
+	void         bool // not a crash: a clean stop, a job, or a lost disk
 }
 
-// asked is what this process wants of one node, and what became of the node.
+// asked holds the requested changes and the observed state of one node.
 type asked struct {
-	// acts are the changes that were asked for and have not been seen yet, in
-	// order. Some never will be: killing who is dead changes nothing.
+	// acts are the requested changes that have not been observed yet, in order. Some never will be:
+	// killing a stopped container emits no event.
 	acts []backend.Action
 	up   bool
-	// ended says that somebody asked for the end of the process that runs, or ran
-	// last.
+	// ended is set if the latest process was signalled through the runtime.
 	ended    bool
 	stopping bool  // by SIGTERM, after which it may still crash
-	last     int64 // when a process of it ended last, by the engine's clock; 0 before the first end
+	last     int64 // the latest exit, on the runtime's clock; 0 if there was none
 }
 
 func (s *watcher) node(n int) *asked {
@@ -75,7 +73,7 @@ func (s *watcher) expectStop(node int) {
 	s.node(node).stopping = true
 }
 
-// ask runs f, which finds out about an event, without holding up those after it.
+// ask runs f, which classifies an event, without delaying later events.
 func (s *watcher) ask(f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -87,8 +85,8 @@ func (s *watcher) ask(f func()) {
 	}()
 }
 
-// met says whether an act was expected. The engine does one thing after the other, so
-// what was asked for earlier and was not seen has changed nothing.
+// met reports whether an action was expected. Events arrive in order, so it also discards earlier
+// requests, which evidently had no effect.
 func (a *asked) met(act backend.Action) bool {
 	i := slices.Index(a.acts, act)
 	if i >= 0 {
@@ -97,17 +95,15 @@ func (a *asked) met(act backend.Action) bool {
 	return i >= 0
 }
 
-// interference is what somebody else did to a node.
+// interference is a change to a node that this process did not request.
 type interference struct {
 	what, command string
-	// fatal: the node is worse off than the run knows, and whatever it fails to do
-	// from now on would be held against it.
+	// fatal is set if the change harms the node, so that continuing could report a false violation.
 	fatal bool
 }
 
-// see takes one event, which the engine's clock dates engineAt and the run's at. It
-// returns what somebody else has done, or the crash if the node's process ended by
-// itself, to be told more of.
+// see processes an event, given its time on the executor's clock (at) and on the runtime's (engineAt). It
+// returns the interference or the crash, if any. The caller completes the crash.
 func (s *watcher) see(node int, act backend.Action, at, engineAt int64) (other *interference, own *crash) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,7 +121,10 @@ func (s *watcher) see(node int, act backend.Action, at, engineAt int64) (other *
 		}
 	case backend.Exited:
 		if a.up && (!a.ended || a.stopping) {
-			own = &crash{Crash: harness.Crash{Node: node, At: at}, since: a.last, until: engineAt, stopping: a.stopping, told: make(chan struct{})}
+			own = &crash{
+				Crash: harness.Crash{Node: node, At: at}, since: a.last, until: engineAt,
+				stopping: a.stopping, told: make(chan struct{}),
+			}
 			s.crashes = append(s.crashes, own)
 		}
 		a.up, a.stopping, a.last = false, false, engineAt
@@ -152,7 +151,7 @@ func (w *World) watch(ctx context.Context) {
 	w.losses.add(true, fmt.Sprintf("the connection to the container engine was lost: %v", err))
 }
 
-// see takes one event of the engine, which may have to do with another run.
+// see dispatches an event, and ignores those of other runs.
 func (w *World) see(e backend.Event) {
 	switch {
 	case w.closing.Load():
@@ -168,8 +167,8 @@ func (w *World) see(e backend.Event) {
 	}
 }
 
-// seeAgent notes what keeps an agent from its work without ending it. This process never
-// does such a thing, and whoever minds the agent notices only its end.
+// seeAgent records a loss if an agent is paused or stopped, which is always external. [World.mind] detects
+// only exits.
 func (w *World) seeAgent(e backend.Event) {
 	what, vital := duty(e.Labels[agent.LabelRole], e.Labels[agent.LabelNode])
 	switch {
@@ -207,18 +206,17 @@ func (w *World) seeNode(e backend.Event) {
 	}
 }
 
-// tellTimeout bounds the questions about one crash.
+// tellTimeout bounds the queries that investigate one event.
 const tellTimeout = 10 * time.Second
 
-// What a crash keeps of a node's log: so many of its last lines are looked at, and so
-// many bytes are kept.
+// A crash report examines the last crashLines lines of the log, and keeps crashLog bytes.
 const (
 	crashLines  = 5000
 	crashLog    = 4000
-	crashBefore = 1000 // of them from before the last words
+	crashBefore = 1000 // bytes that precede the fatal message
 )
 
-// tellCrash reads how a node ended, and what that process had logged by then.
+// tellCrash completes a crash with its exit status, log and cause.
 func (w *World) tellCrash(c *crash, e backend.Event) {
 	defer close(c.told)
 	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
@@ -258,7 +256,8 @@ func (w *World) tellCrash(c *crash, e backend.Event) {
 func (w *World) awaitCrashLogs(ctx context.Context, node int, started int64) error {
 	for began := time.Now(); started > 0 && time.Since(began) < eventsTimeout && !w.losses.fatal.Load() && !w.closing.Load(); {
 		w.watcher.mu.Lock()
-		done := w.watcher.node(node).last >= started && !slices.ContainsFunc(w.watcher.crashes, func(c *crash) bool { return c.Node == node && !c.read })
+		unread := slices.ContainsFunc(w.watcher.crashes, func(c *crash) bool { return c.Node == node && !c.read })
+		done := w.watcher.node(node).last >= started && !unread
 		w.watcher.mu.Unlock()
 		if done {
 			break
@@ -270,8 +269,8 @@ func (w *World) awaitCrashLogs(ctx context.Context, node int, started int64) err
 	return nil
 }
 
-// endOfLog returns the last words in a log, if there are any, and the part to keep: what
-// is around them, or the end.
+// endOfLog returns a log's fatal message and the text around it. Without such a message, text is the end
+// of the log.
 func endOfLog(log string) (last, text string) {
 	at, last := harness.LastWords(log)
 	if at < 0 {
@@ -281,19 +280,19 @@ func endOfLog(log string) (last, text string) {
 	return last, log[:min(len(log), crashLog)]
 }
 
-// Crashes implements [harness.World]. What somebody else did to a node through the
-// engine is no crash, but a loss.
+// Crashes implements [harness.World]. External interference with a node through the engine is reported by
+// [World.Losses] instead.
 func (w *World) Crashes(ctx context.Context) ([]harness.Crash, error) {
 	err := w.awaitEvents(ctx)
 	w.watcher.mu.Lock()
 	seen, open := slices.Clone(w.watcher.crashes), slices.Clone(w.watcher.open)
 	w.watcher.mu.Unlock()
 	for _, known := range open {
-		<-known // so that the losses are complete as well; its own time is bounded
+		<-known // completes the losses; bounded by tellTimeout
 	}
 	var crashes []harness.Crash
 	for _, c := range seen {
-		<-c.told // its own time is bounded
+		<-c.told // tellCrash has a timeout
 		if !c.void {
 			crashes = append(crashes, c.Crash)
 		}
@@ -307,8 +306,8 @@ const (
 	eventsPoll    = 50 * time.Millisecond
 )
 
-// awaitEvents returns when the events that came agree with the nodes' state, so that a
-// process which has just ended is not missed.
+// awaitEvents waits until the observed events agree with the nodes' state, so that a recent exit is not
+// missed.
 func (w *World) awaitEvents(ctx context.Context) error {
 	if w.losses.fatal.Load() || w.closing.Load() {
 		return nil // no more will come

@@ -14,8 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
-// cuts is which links are cut, by whom and until when. Cuts of different ids
-// overlap; a link is cut until the last of them is over.
+// cuts holds the active cuts. They may overlap; a link stays cut until the last of them expires.
 type cuts struct {
 	mu   sync.Mutex // held over the agent's call too, so that sets arrive in order
 	byID map[string]cut
@@ -26,8 +25,8 @@ type cut struct {
 	until int64 // on the executor's clock
 }
 
-// union is the links in force at a time, each with what is left of its lease,
-// in order. What is over is forgotten.
+// union returns the links that are cut at a time, sorted, with their remaining leases. It deletes expired
+// cuts.
 func (c *cuts) union(now int64) ([]harness.Link, []time.Duration) {
 	until := map[harness.Link]int64{}
 	for id, one := range c.byID {

@@ -40,12 +40,16 @@ func (w *World) chooseDisks(ctx context.Context, s backend.Spec) (disks, error) 
 			continue
 		}
 		if m != node.FUSE {
-			d.limited = errors.New(strings.Join(append([]string{"with " + string(m) + " the only disk fault is a power loss with random data loss; all others require FUSE"}, failures...), "; "))
+			limit := "with " + string(m) +
+				" the only disk fault is a power loss with random data loss; all others require FUSE"
+			d.limited = errors.New(strings.Join(append([]string{limit}, failures...), "; "))
 			w.cfg.Logf("%v", d.limited)
 		}
 		return d, nil
 	}
-	return disks{}, fmt.Errorf("power and disk faults require /dev/fuse and permission to create and share mounts; power also works with a loop device, or with Go programs that assay can rebuild (omit these faults, or use a simulated world): %s", strings.Join(failures, "; "))
+	return disks{}, fmt.Errorf("power and disk faults require /dev/fuse and permission to create and share mounts; "+
+		"power also works with a loop device, or with Go programs that assay can rebuild (omit these faults, "+
+		"or use a simulated world): %s", strings.Join(failures, "; "))
 }
 
 // tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.
@@ -116,7 +120,7 @@ func (d *disks) supports(c harness.Capability) error {
 	return d.limited
 }
 
-// canLose is supports for one loss of power.
+// canLose returns an error if the disks do not support this kind of power loss.
 func (d *disks) canLose(loss harness.PowerLoss) error {
 	if loss == harness.LoseAny {
 		return d.supports(harness.CanLosePower)

@@ -31,7 +31,7 @@ import (
 type disks struct {
 	agent   *channel // nil: the nodes use their volumes directly
 	mounts  string   // where that volume is on the engine's machine; "" under [node.UndoLog]
-	limited error    // why they can do no more than lose their power; nil: they can
+	limited error    // why only power loss is supported; nil if all faults are
 }
 
 // disk is the state of one node's disk, under the node's lock.
@@ -39,12 +39,12 @@ type disk struct {
 	fault  harness.Disk
 	lease  lease
 	rng    *rand.Rand // for its losses of power
-	gaveUp bool       // the node's last process has ended over an error of it
+	gaveUp bool       // the latest process exited because of a disk error
 }
 
 var errPlainDisks = errors.New("disk fault injection is not enabled: set Config.FaultyDisks")
 
-// usable returns why the disks can have no faults, if so.
+// usable returns an error unless the run has faulty disks.
 func (d *disks) usable() error {
 	if d.agent == nil {
 		return errPlainDisks
@@ -61,7 +61,7 @@ func (d *disks) call(ctx context.Context, op string, n *member, a agent.DiskArgs
 	return d.agent.call(ctx, op, a, into)
 }
 
-// felt returns what a node has met of its disk: nothing, if that is a plain volume.
+// felt returns the counters of a node's disk, which are zero for a plain volume.
 func (d *disks) felt(ctx context.Context, n *member) (f harness.Felt, err error) {
 	if d.agent != nil {
 		err = d.call(ctx, agent.OpDiskFelt, n, agent.DiskArgs{}, &f)
@@ -103,8 +103,8 @@ func (w *World) startDisks(ctx context.Context) error {
 	return nil
 }
 
-// fillVolume gives a node's empty volume the files and the owner that the image has there.
-// The engine does that when it makes a container: this one is made for nothing else.
+// fillVolume copies the image's files and owner to a node's empty volume. The runtime does that when it
+// creates a container, so a temporary one is created.
 func (w *World) fillVolume(ctx context.Context, s backend.Spec) error {
 	s.Name, s.Labels = s.Name+"-filler", labels(w.run, backend.RoleNode)
 	c, err := w.runtime.Create(ctx, s)
@@ -114,7 +114,7 @@ func (w *World) fillVolume(ctx context.Context, s backend.Spec) error {
 	return w.runtime.Remove(ctx, c.ID)
 }
 
-// interpose turns the container of a node on its volume into one on its disk.
+// interpose replaces the plain volumes in a node's container with its faulty disk.
 func (w *World) interpose(n *member, s backend.Spec) backend.Spec {
 	switch {
 	case w.disks.mounts != "":
@@ -163,14 +163,14 @@ func (w *World) mountDisk(ctx context.Context, n *member) error {
 	return nil
 }
 
-// diskLost ends the run over an error after which a disk may not hold what it should.
+// diskLost records a fatal loss for an error that leaves a disk's content uncertain.
 func (w *World) diskLost(err error) error {
 	w.losses.add(true, "a disk was lost: "+err.Error())
 	return err
 }
 
-// LosePower implements [harness.World]. From one moment on no sync of the nodes ends; then
-// they fall silent and are killed, and then their disks forget.
+// LosePower implements [harness.World]. It blocks the nodes' syncs, silences and kills the nodes, and then
+// discards unsynced data.
 func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.PowerLoss, lease time.Duration) error {
 	if err := errors.Join(w.disks.canLose(loss), checkLease(lease)); err != nil {
 		return err
@@ -183,7 +183,7 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 			return err
 		}
 		defer unlock()
-		n.mu.state.Unlock() // it keeps its turn while it waits for the others, and for the moment
+		n.mu.state.Unlock() // lets faults heal during the wait for the other nodes and for OpHold
 		defer n.mu.state.Lock()
 		tasks = append(tasks, func() error {
 			n.mu.state.Lock()
@@ -192,7 +192,7 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 				return err
 			}
 			n.lostPower.Store(true)
-			// Whoever has asked may give up, but no process may start before this is done.
+			// This must complete before the next start, even if the caller cancels.
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
 			defer cancel()
 			if err := w.disks.call(ctx, agent.OpLosePower, n, agent.DiskArgs{Loss: loss, Seed: n.disk.rng.Uint64()}, nil); err != nil {
@@ -210,8 +210,8 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 	return w.checkWritten(ctx)
 }
 
-// silence drops all that some nodes send, where that can be done: their kernel would tell the
-// other ends of their connections. A lease of 0 ends it. The nodes must be locked.
+// silence drops the nodes' outgoing packets if links can be cut, so that their kernel cannot close
+// connections. A lease of 0 ends the silence. The nodes must be locked.
 func (w *World) silence(ctx context.Context, numbers []int, lease time.Duration) error {
 	if w.cutErr != nil || len(numbers) == 0 {
 		return nil
@@ -238,7 +238,8 @@ func (w *World) checkWritten(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data to the directory in which the server keeps its data",
+	return fmt.Errorf("no node has written to %s, so the fault was only a kill: "+
+		"set the key data to the directory in which the server keeps its data",
 		strings.Join(w.nodes[0].run.DataDirs(), " or "))
 }
 
@@ -304,8 +305,8 @@ func (w *World) freeze(ctx context.Context, n *member) error {
 	return n.mu.waiting(func() error { return errors.Join(tell(true), w.turn(ctx, n, true), tell(false)) })
 }
 
-// revive starts a node that has ended over an error of its disk, if the disk works again.
-// A node that was killed or wiped since stays down.
+// revive restarts a node that exited on a disk error, if the disk works again. A node that was killed or
+// wiped since stays down.
 func (w *World) revive(ctx context.Context, n *member) error {
 	if !n.disk.gaveUp || n.disk.fault.Failing() || n.killed.timer != nil || n.container.Load() == nil {
 		return nil
@@ -313,7 +314,7 @@ func (w *World) revive(ctx context.Context, n *member) error {
 	return w.start(ctx, n)
 }
 
-// blameDisk finds out whether a process has ended, with that exit status, because of its disk.
+// blameDisk attributes a crash to a disk fault, if one explains it.
 func (w *World) blameDisk(ctx context.Context, c *crash, status int) {
 	if !w.cfg.FaultyDisks {
 		return
@@ -342,8 +343,8 @@ func (w *World) blameDisk(ctx context.Context, c *crash, status int) {
 	}
 }
 
-// gaveUp reports whether a process has ended as one may after an error of its disk: of its own
-// accord, or by SIGBUS, which is how mapped memory fails.
+// gaveUp reports whether an exit is an acceptable response to a disk error: deliberate, or by SIGBUS,
+// which is how mapped memory fails.
 func gaveUp(status int, log string) bool {
 	switch status {
 	case 132, 136, 137, 139: // SIGILL, SIGFPE, SIGKILL, SIGSEGV
@@ -352,7 +353,7 @@ func gaveUp(status int, log string) bool {
 	return strings.Contains(log, "SIGBUS") || !harness.Unintended([]byte(log))
 }
 
-// ProbeDisk implements [harness.World]. Nothing is written for a trial, so nothing is spared.
+// ProbeDisk implements [harness.World]. It writes no trial data, so Spared is always zero.
 func (w *World) ProbeDisk(ctx context.Context, number int) (p harness.DiskProbe, err error) {
 	n, err := w.node(number)
 	if err == nil {

@@ -11,12 +11,12 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// turns are the pauses and resumptions that the engine has made of a node for this process.
+// turns records the pauses and resumptions of a node that this process requested.
 //
-// Docker notes a pause twice: when it has asked its runtime for it, and when the runtime's event
-// arrives. If the node was resumed in between, the engine takes it for paused once more, tells of
-// that, and refuses to pause it, until the next event puts it right. A resumption echoes likewise.
-// So the engine is not believed where it goes back to a turn that is less than eventsTimeout old.
+// Docker records a pause twice: when it requests it, and when its runtime's event arrives. If the node was
+// resumed in between, Docker reports it as paused again, and rejects pauses until the next event. This is
+// called an echo, and resumptions have one too. A reported state that repeats a turn less than
+// eventsTimeout old is therefore not trusted.
 type turns struct {
 	mu                  sync.Mutex
 	paused              bool // by the last one
@@ -26,7 +26,7 @@ type turns struct {
 // echoPoll is how often the engine is asked whether an echo is over.
 const echoPoll = 5 * time.Millisecond
 
-// note takes a turn that has just been made.
+// note records a completed turn.
 func (t *turns) note(paused bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -44,7 +44,7 @@ func (t *turns) last() (paused bool) {
 	return t.paused
 }
 
-// echo reports whether a pause, or a resumption, may still have echoed at some time.
+// echo reports whether an echo of a pause, or of a resumption, was possible at the given time.
 func (t *turns) echo(paused bool, at time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -76,8 +76,8 @@ func (w *World) turn(ctx context.Context, n *member, paused bool) error {
 	}
 }
 
-// state is what the engine says of a node's container, but for what may be an echo. It does not
-// wait for that to end: if it is none, the node's work shows it.
+// state returns the state of a node's container, corrected for a possible echo. It does not wait for the
+// echo to end: a real change shows in the node's CPU time.
 func (w *World) state(ctx context.Context, n *member) (backend.State, error) {
 	asked := time.Now()
 	c, err := w.runtime.Inspect(ctx, n.id())
@@ -90,8 +90,8 @@ func (w *World) state(ctx context.Context, n *member) (backend.State, error) {
 	return c, nil
 }
 
-// wasEcho reports whether a pause or a resumption that nobody here had asked for, and of which the
-// engine told at some time, was an echo: one may have come then, and the engine takes it back.
+// wasEcho reports whether an unrequested pause or resumption, reported at told, was an echo: one was
+// possible then, and the engine has reverted it.
 func (w *World) wasEcho(n *member, paused bool, told time.Time) bool {
 	n.mu.Lock() // the echo of a turn may overtake the engine's answer
 	may := n.turns.echo(paused, told)

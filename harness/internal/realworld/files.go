@@ -79,7 +79,10 @@ func (w *World) checkVolumes(ctx context.Context) error {
 			}
 			for _, dir := range n.run.DataDirs() {
 				if nested := rootfs.Below(dir, volumes); nested != nil {
-					return fmt.Errorf("%s: the image %s declares VOLUME %q below the data directory %q of node %d, so power and disk faults would miss the files there: set the key data to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, dir, n.number)
+					return fmt.Errorf("%s: the image %s declares VOLUME %q below the data directory %q of node %d, "+
+						"so power and disk faults would miss the files there: "+
+						"set the key data to the volume that holds the data, or use an image without that volume",
+						w.cfg.System.Name(), img.ref, nested, dir, n.number)
 				}
 			}
 		}

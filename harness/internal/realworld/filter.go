@@ -48,7 +48,8 @@ func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error 
 			if ctx.Err() != nil {
 				return err
 			}
-			w.cutErr = fmt.Errorf("partitions are not tested because links cannot be cut here: %s; cutting them in the nodes' namespaces also failed: %w", reason, err)
+			w.cutErr = fmt.Errorf("partitions are not tested because links cannot be cut here: %s; "+
+				"cutting them in the nodes' namespaces also failed: %w", reason, err)
 			w.cfg.Logf("%v", w.cutErr)
 			hello.CountError = reason
 		} else {

@@ -21,11 +21,11 @@ type limit struct {
 	agent        *channel // nil: it is not in force
 	lease        lease
 	since, until int64 // when it was set and lifted, on the executor's clock
-	hit          bool  // the node had met it when it was lifted
-	ended        bool  // the node's process has ended over it, and is to be started again
+	hit          bool  // the node reached it before it was lifted
+	ended        bool  // the node exited because of it, and must be restarted
 }
 
-// tryLimit asks an agent whether it could limit a node. One that runs stands for all.
+// tryLimit checks that the agent can limit a resource, using the first running node.
 func (w *World) tryLimit(ctx context.Context, a *channel, r harness.Resource) error {
 	for _, n := range w.nodes {
 		if pid, err := w.mainProcess(ctx, n); err == nil {
@@ -80,7 +80,7 @@ func (w *World) setLimit(ctx context.Context, n *member, l harness.Limit, lease 
 	return nil
 }
 
-// knock connects to an address and hangs up. Whether anybody has noticed is counted elsewhere.
+// knock opens and closes a connection, so that the node needs a new descriptor.
 func knock(ctx context.Context, addr string) {
 	dialer := net.Dialer{Timeout: time.Second}
 	if conn, err := dialer.DialContext(ctx, "tcp", addr); err == nil {
@@ -88,7 +88,7 @@ func knock(ctx context.Context, addr string) {
 	}
 }
 
-// lift gives a node its own limits back.
+// lift restores a node's original limits.
 func (w *World) lift(ctx context.Context, n *member) error {
 	l := &n.limit
 	if l.agent == nil {
@@ -103,8 +103,8 @@ func (w *World) lift(ctx context.Context, n *member) error {
 	return nil
 }
 
-// healLimit lifts a limit, and starts a node that has ended over it. A node that was killed or
-// wiped since stays down.
+// healLimit lifts a limit, and restarts a node that exited because of it. A node that was killed or wiped
+// since stays down.
 func (w *World) healLimit(ctx context.Context, n *member) error {
 	if err := w.lift(ctx, n); err != nil || !n.limit.ended || n.killed.timer != nil || n.container.Load() == nil {
 		return err
@@ -142,7 +142,7 @@ func (l *limit) pressure(ctx context.Context) (p harness.Pressure, err error) {
 	return p, err
 }
 
-// blameLimit finds out whether a process has ended, with that exit status, because of a limit.
+// blameLimit attributes a crash to a resource limit, if one explains it.
 func (w *World) blameLimit(c *crash, status int) {
 	n := w.nodes[c.Node]
 	n.mu.Lock()
@@ -162,8 +162,8 @@ func (w *World) blameLimit(c *crash, status int) {
 	}
 }
 
-// covers reports whether an end that was heard of at a time may be due to the limit. A process that
-// the kernel has killed did not take its time, but the news of it may have.
+// covers reports whether an exit that was observed at a time may be due to the limit. An OOM kill is
+// immediate, but its event may arrive late.
 func (l *limit) covers(at int64, present bool, status int) bool {
 	var grace time.Duration
 	switch {
@@ -175,15 +175,16 @@ func (l *limit) covers(at int64, present bool, status int) bool {
 	return at >= l.since && (l.agent != nil || at <= l.until+int64(grace))
 }
 
-// noMemory is how programs and their runtimes tell of ENOMEM.
+// noMemory matches the messages that programs and their runtimes print for ENOMEM.
 var noMemory = regexp.MustCompile(`(?i)out ?of ?memory|cannot allocate memory|failed to create new OS thread`)
 
-// explains reports whether a process has ended as one may under the limit.
+// explains reports whether an exit is an expected result of the limit.
 func (l *limit) explains(ctx context.Context, c *crash, status int) bool {
-	met, _ := l.pressure(ctx) // what cannot be seen excuses nothing
+	met, _ := l.pressure(ctx) // on failure, the zero value excuses no crash
 	switch l.args.Limit.Of {
 	case harness.Memory:
-		return status == statusKilled || met.OOMKills > 0 || strings.HasPrefix(c.How, harness.OOMKilled) || noMemory.MatchString(c.Log)
+		return status == statusKilled || met.OOMKills > 0 || strings.HasPrefix(c.How,
+			harness.OOMKilled) || noMemory.MatchString(c.Log)
 	case harness.Descriptors:
 		return (l.hit || met.Hits > 0) && gaveUp(status, c.Log)
 	}

@@ -15,15 +15,15 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
-// linkAgents make links bad, each those that lead to one node. They live in the holders'
-// namespaces, so a link stays as it is when a node restarts.
+// linkAgents has one agent per node, which impairs the links to that node. They run in the holders'
+// namespaces, so impairments survive restarts.
 type linkAgents struct {
 	start  sync.Once
 	byNode []*channel
-	err    error // why links cannot be made bad
+	err    error // why links cannot be impaired
 }
 
-// close waits for a start that is under way, and lets the agents go.
+// close waits for a pending start, and stops the agents.
 func (l *linkAgents) close() {
 	l.start.Do(func() { l.err = harness.ErrClosed })
 	for _, c := range l.byNode {
@@ -33,8 +33,8 @@ func (l *linkAgents) close() {
 	}
 }
 
-// startLinks starts the agents when it is first called. Each sets up its queue and its rules
-// before it greets, so what the kernel lacks is found here.
+// startLinks starts the agents on its first call. Each sets up its queue and rules before its greeting, so
+// missing kernel features are detected here.
 func (w *World) startLinks() error {
 	l := &w.links
 	l.start.Do(func() {

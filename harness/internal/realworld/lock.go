@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
-// nodeLock lets one change of a node happen at a time, and lets healing pass a change that waits.
+// nodeLock serializes the changes to a node, but lets healing overtake a change that is waiting.
 type nodeLock struct {
 	turn  sync.Mutex // held over a whole change
 	state sync.Mutex // guards the node's fields; taken after turn, or alone
@@ -34,8 +34,8 @@ func (l *nodeLock) waiting(f func() error) error {
 	return f()
 }
 
-// healAhead undoes a fault without waiting for a change of the node that is under way. It reports
-// whether that was all. If it has failed, or a process has to be started, the caller heals in its turn.
+// healAhead undoes a fault without waiting for a pending change to the node. It returns false if that
+// failed or a process must be started; the caller then heals under the full lock.
 func (w *World) healAhead(ctx context.Context, number int, undo func(context.Context, *member) (done bool)) bool {
 	n, err := w.node(number)
 	if err != nil {

@@ -17,9 +17,8 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// losses are the parts of the world that were lost, and whether this process itself
-// was there all the time. After a fatal loss nothing more is noted: what follows from
-// it would only hide it.
+// losses records the failures of the world itself, including stalls of this process. Nothing is recorded
+// after a fatal loss, because its consequences would obscure it.
 type losses struct {
 	now    func() int64 // the executor's clock
 	closed *atomic.Bool // the world is closing: nothing is lost any more
@@ -31,17 +30,16 @@ type losses struct {
 	noted []*harness.Loss
 }
 
-// A process that did not run for longer than standstill cannot tell what happened
-// meanwhile: operations ran into their time limits, phases and leases went by, and
-// from [agent.RunLease] on the reaper has removed the cluster. A laptop's lid, Ctrl-Z
-// and a debugger do that; a busy machine gives every process its turn far sooner.
+// A stall longer than standstill invalidates the run: operations time out, phases and leases expire, and
+// after [agent.RunLease] the reaper removes the cluster. Suspension, Ctrl-Z and debuggers cause such
+// stalls; a busy machine causes much shorter ones.
 const (
 	standstill = 3 * time.Second
 	pulse      = 500 * time.Millisecond
 )
 
-// add notes a loss, at once. What is known of it may come later: replace gives it
-// other words, or takes it back when there are none.
+// add records a loss immediately. The result replaces its description later, or withdraws the loss if
+// passed "".
 func (l *losses) add(fatal bool, what string) (replace func(what string)) {
 	l.look()
 	l.mu.Lock()
@@ -79,7 +77,7 @@ func (l *losses) all() []harness.Loss {
 	return out
 }
 
-// err is why nothing more may be asked of the cluster: its addresses may be another's.
+// err returns an error after a fatal loss, when the cluster's addresses may belong to another run.
 func (l *losses) err() error {
 	l.look()
 	if !l.fatal.Load() {
@@ -90,8 +88,8 @@ func (l *losses) err() error {
 	return fmt.Errorf("%w: %s", harness.ErrWorldLost, l.noted[len(l.noted)-1].What)
 }
 
-// look finds out whether this process stood still. Whoever runs first after that
-// notes it, so that nobody goes on as if nothing had been.
+// look records a loss if this process has stalled. Every accessor calls it, so the first goroutine to run
+// after a stall detects it.
 func (l *losses) look() {
 	if last := l.awake.Load(); last == 0 || l.now()-last <= int64(standstill) {
 		return
@@ -104,12 +102,13 @@ func (l *losses) look() {
 func (l *losses) lookLocked() {
 	now := l.now()
 	if still := time.Duration(now - l.awake.Load()); still > standstill {
-		l.note(true, fmt.Sprintf("the harness stalled for %s (it was stopped, or got no CPU time), so that interval was not observed", textfmt.Span(still)))
+		l.note(true, fmt.Sprintf("the harness stalled for %s (it was stopped, or got no CPU time), "+
+			"so that interval was not observed", textfmt.Span(still)))
 	}
 	l.awake.Store(now)
 }
 
-// watch looks again and again, until the world is closed.
+// watch checks for stalls until the world is closed.
 func (l *losses) watch(closed <-chan struct{}) {
 	l.awake.Store(l.now())
 	tick := time.NewTicker(pulse)
@@ -142,14 +141,13 @@ func (w *World) Workers(n int, do func(ctx context.Context, worker int, op *hist
 }
 
 const (
-	// explainSoon is how long a loss may wait for its reason, so that whoever acts
-	// on it at once can tell it.
+	// explainSoon is how long recording a loss waits for its cause, so that the first report includes it.
 	explainSoon = 100 * time.Millisecond
-	// explainTimeout bounds the question for it.
+	// explainTimeout bounds the query for that cause.
 	explainTimeout = 2 * time.Second
 )
 
-// mind notes a loss when an agent ends before it was let go.
+// mind records a loss if an agent exits unexpectedly.
 func (w *World) mind(c *channel, role, node string) {
 	what, fatal := duty(role, node)
 	<-c.closed
@@ -171,8 +169,8 @@ func (w *World) mind(c *channel, role, node string) {
 	}
 }
 
-// tellDisconnected notes a loss when somebody took a container of the run out of the
-// cluster's network. One that ends leaves it too: that is told by whoever minds it.
+// tellDisconnected records a loss if a running container was disconnected from the cluster's network. An
+// exit also disconnects a container, but [World.mind] reports that.
 func (w *World) tellDisconnected(id string) {
 	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 	defer cancel()
@@ -180,14 +178,15 @@ func (w *World) tellDisconnected(id string) {
 	switch {
 	case errors.Is(err, backend.ErrNotFound):
 	case err != nil:
-		w.losses.add(true, fmt.Sprintf("a container left the cluster's network, but the container engine did not report which one: %v", err))
+		w.losses.add(true, fmt.Sprintf("a container left the cluster's network, "+
+			"but the container engine did not report which one: %v", err))
 	case c.Running && c.Labels[agent.LabelRun] == w.run:
 		what, _ := duty(c.Labels[agent.LabelRole], c.Labels[agent.LabelNode])
 		w.losses.add(true, what+" was disconnected externally (docker network disconnect)")
 	}
 }
 
-// duty says what an agent is there for, and whether the cluster is lost without it.
+// duty describes an agent's purpose, and reports whether its loss is fatal.
 func duty(role, node string) (what string, vital bool) {
 	switch role {
 	case agent.RoleReaper:
@@ -206,10 +205,11 @@ func duty(role, node string) (what string, vital bool) {
 	return "the agent that cuts links between nodes", false
 }
 
-// endOf says how an agent ended, as far as the engine knows.
+// endOf describes how an agent exited.
 func (w *World) endOf(ctx context.Context, c *channel) string {
 	if c.parted.Load() {
-		return fmt.Sprintf("it received no heartbeat from the harness for %s and is removing the cluster", textfmt.Span(agent.RunLease))
+		return fmt.Sprintf("it received no heartbeat from the harness for %s and is removing the cluster",
+			textfmt.Span(agent.RunLease))
 	}
 	s, err := w.runtime.Inspect(ctx, c.name)
 	switch {
@@ -223,7 +223,7 @@ func (w *World) endOf(ctx context.Context, c *channel) string {
 	return "it " + ending(s) + c.stderr.note()
 }
 
-// ending says how a container's main process ended.
+// ending describes how a container's main process exited.
 func ending(s backend.State) string {
 	switch {
 	case s.OOMKilled:

@@ -17,8 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 )
 
-// A member is one node: its place in the network, which lasts as long as the world,
-// and its process, which comes and goes.
+// A member is one node of the cluster. Its address lasts as long as the world, across restarts.
 type member struct {
 	number    int
 	name      string
@@ -36,12 +35,12 @@ type member struct {
 	assertionsLost atomic.Pointer[error] // why its assertions were not read before a start
 
 	mu     nodeLock // held over every change of the process
-	past   []byte   // what containers before this one have logged, as from readLog
+	past   []byte   // the stamped logs of its earlier containers
 	killed lease
 	paused lease
 	limit  limit
 	disk   disk
-	silent bool // since it has lost its power
+	silent bool // its packets are dropped after a power loss
 	clock  clock
 
 	hasDisk  bool     // its volume is there, and Init has run
@@ -50,7 +49,7 @@ type member struct {
 	variants []string // with which its container was created
 }
 
-// id is the container's, which the engine knows nothing of if there is none.
+// id returns the container's ID. Without a container, it returns a name that the runtime does not know.
 func (n *member) id() string {
 	if c := n.container.Load(); c != nil {
 		return c.ID
@@ -58,10 +57,10 @@ func (n *member) id() string {
 	return n.name
 }
 
-// lease heals a fault by itself. Its methods are called under the node's lock.
+// A lease heals a fault when it expires. Its methods require the node's lock.
 type lease struct{ timer *time.Timer }
 
-// set makes heal run when d is over, in place of what was set before.
+// set schedules heal after d, and cancels the previous schedule.
 func (l *lease) set(n *member, d time.Duration, heal func()) {
 	l.end()
 	var own *time.Timer
@@ -87,7 +86,7 @@ func (l *lease) end() {
 // healTimeout bounds a change that the world makes by itself.
 const healTimeout = 30 * time.Second
 
-// heal runs f for a lease that is over, unless the world is going down.
+// heal returns the function for an expired lease. It calls f unless the world is closing.
 func (w *World) heal(n *member, what string, f func(ctx context.Context) error) func() {
 	return func() {
 		if w.closing.Load() {
@@ -120,13 +119,12 @@ func (w *World) killFor(ctx context.Context, n *member, lease time.Duration) err
 		return fmt.Errorf("kill node %d: it is a spare that was never started", n.number)
 	}
 	n.paused.end()
-	// The lease runs from before the deed: if that fails half-way, the node
-	// comes back all the same.
+	// The lease is set first, so that the node restarts even if the kill fails halfway.
 	n.killed.set(n, lease, w.heal(n, "start", func(ctx context.Context) error { return w.start(ctx, n) }))
 	return w.kill(ctx, n)
 }
 
-// signal sends a node's process, if there is one, a signal that is to end it.
+// signal sends a terminating signal to a node's process, if it has one.
 func (w *World) signal(ctx context.Context, n *member, signal backend.Signal) error {
 	w.watcher.expect(n.number, backend.Signalled)
 	if n.turns.last() { // the engine resumes it first
@@ -216,8 +214,7 @@ func (w *World) startWith(ctx context.Context, n *member, variant string) error 
 	return nil
 }
 
-// startProcess starts a node's container. That it runs already is no error to the
-// engine.
+// startProcess starts a node's container, unless it is running.
 func (w *World) startProcess(ctx context.Context, n *member) error {
 	if n.silent {
 		if err := w.silence(ctx, []int{n.number}, 0); err != nil {
@@ -385,8 +382,7 @@ func (w *World) Status(ctx context.Context, number int) (harness.Status, error) 
 	return s, err
 }
 
-// work asks the agent on the engine's machine or, where that cannot see the
-// node's processes, the engine, which is much slower.
+// work returns a node's CPU time from the host agent, or else from the daemon, which is much slower.
 func (w *World) work(ctx context.Context, n *member, pid int) (agent.WorkResult, error) {
 	var r agent.WorkResult
 	agentErr := w.host.call(ctx, agent.OpWork, agent.WorkArgs{PID: pid}, &r)
@@ -403,8 +399,7 @@ func (w *World) work(ctx context.Context, n *member, pid int) (agent.WorkResult,
 	return agent.WorkResult{NS: uint64(used)}, nil
 }
 
-// inspect is Status without the work, and the main process as the engine's
-// machine numbers it.
+// inspect returns a node's status without Work, and the PID of its main process on the runtime's host.
 func (w *World) inspect(ctx context.Context, n *member) (s harness.Status, pid int, err error) {
 	before := n.container.Load()
 	if before == nil {

@@ -71,7 +71,8 @@ func (w *World) askImage(ctx context.Context, name string) (img node.Image, err 
 	}
 	set, ok := system.(node.ImageSet)
 	if !ok {
-		return img, fmt.Errorf("%s: a node uses the image %q, but the system does not implement docker.ImageSet", system.Name(), name)
+		return img, fmt.Errorf("%s: a node uses the image %q, but the system does not implement docker.ImageSet",
+			system.Name(), name)
 	}
 	if img, err = set.NamedImage(ctx, w.traits.Arch, name); err != nil {
 		return img, fmt.Errorf("image %q of %s: %w", name, system.Name(), err)

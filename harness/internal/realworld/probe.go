@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
-// A probe is sent a few times over, so that one lost packet is no partition.
+// A probe is sent several times, so that one lost packet is not mistaken for a partition.
 const (
 	probeTries  = 4
 	probeGapMS  = 25
@@ -21,9 +21,8 @@ const (
 	probeLateMS = 50 // after the last one was surely sent
 )
 
-// Probe implements [harness.World]: the holder of one node sends, and the holder
-// of the other is asked whether it came. Both are on the nodes' own network
-// interfaces; nothing travels back over the link.
+// Probe implements [harness.World]. The sender's holder sends a packet, and the receiver's reports whether
+// it arrived. Both use the nodes' interfaces; no reply crosses the link.
 func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
 	arrived := make([]bool, len(links))
 	tasks := make([]func() error, len(links))
@@ -53,7 +52,7 @@ func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error)
 func probe(ctx context.Context, from, to *member) (bool, error) {
 	nonce := rand.Text()
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // lets go of the sender's answer when the packet is there
+	defer cancel() // stops waiting for the sender once the packet has arrived
 	sent := make(chan error, 1)
 	go func() {
 		sent <- from.holder.call(ctx, agent.OpSend, agent.SendArgs{

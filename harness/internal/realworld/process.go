@@ -44,7 +44,7 @@ func (p *processAgents) of(c harness.Capability) (*processAgent, harness.Resourc
 	return &p.signals, "", backend.Spec{Caps: []string{"KILL"}}
 }
 
-// close waits for starts that are under way, and lets the agents go.
+// close waits for pending starts, and stops the agents.
 func (p *processAgents) close() {
 	for _, a := range []*processAgent{&p.signals, &p.cpu, &p.memory, &p.descriptors} {
 		a.start.Do(func() { a.err = harness.ErrClosed })
@@ -77,8 +77,8 @@ func (w *World) processAgent(c harness.Capability) (*channel, error) {
 	return a.channel, nil
 }
 
-// startProcessAgent starts one. Docker 20.10 knows CAP_BPF and CAP_PERFMON only as
-// parts of CAP_SYS_ADMIN.
+// startProcessAgent falls back to CAP_SYS_ADMIN, because Docker 20.10 does not know CAP_BPF and
+// CAP_PERFMON.
 func (w *World) startProcessAgent(ctx context.Context, s backend.Spec) (*channel, error) {
 	c, _, err := w.startAgent(ctx, s, agent.RoleProcess, nil)
 	if err != nil && strings.Contains(err.Error(), `unknown capability: "CAP_BPF"`) {

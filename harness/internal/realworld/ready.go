@@ -18,13 +18,10 @@ const (
 	// twentieth of the time so far, up to slowestPoll.
 	readyPoll   = 5 * time.Millisecond
 	slowestPoll = 250 * time.Millisecond
-	// aliveness is how often the engine is asked whether the node's process is
-	// still there. It costs the engine something.
+	// aliveness is the interval between checks that the node is still running, which are more expensive.
 	aliveness = 100 * time.Millisecond
-	// The first question to a node has firstAttempt to be answered, and each that
-	// is not gives the next one twice as long. So a connection into nowhere, as
-	// there is one when a node is about to listen, is given up soon, and a node that
-	// needs its time gets it.
+	// firstAttempt is the timeout of the first readiness check, and doubles whenever it expires. A
+	// connection that hangs during start-up is thus abandoned early, while a slow node gets enough time.
 	firstAttempt = time.Second
 	// firstNotice is how long a node may take before a notice says why it is not ready.
 	firstNotice = 10 * time.Second
@@ -34,8 +31,7 @@ const (
 // notice, or 0.
 func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*last) }
 
-// awaitReady asks a node whether it serves until it does. A node that does not is
-// reported with the last thing that it said itself.
+// awaitReady polls a node until it is ready. An error includes the node's last answer.
 func (w *World) awaitReady(ctx context.Context, n *member) error {
 	var said error // the last real answer
 	began := time.Now()
@@ -61,7 +57,8 @@ func (w *World) awaitReady(ctx context.Context, n *member) error {
 		}
 		if waited := time.Since(began); waited >= notice {
 			w.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
-				textfmt.Span(waited.Round(time.Second)), textfmt.Span(w.cfg.StartTimeout), lastAnswer(said, silent), n.portHint())
+				textfmt.Span(waited.Round(time.Second)), textfmt.Span(w.cfg.StartTimeout), lastAnswer(said,
+					silent), n.portHint())
 			notice = nextNotice(waited)
 		}
 		select {
@@ -78,10 +75,10 @@ func pollInterval(waited time.Duration) time.Duration {
 	return min(waited/20, slowestPoll)
 }
 
-// errSilent says that one attempt had no answer in its time.
+// errSilent means that one readiness check timed out.
 var errSilent = errors.New("no answer")
 
-// askReady asks once. Its time is over when it is, whatever the system's code does.
+// askReady checks readiness once. It returns after limit even if the system ignores its context.
 func (w *World) askReady(ctx context.Context, n *member, limit time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
@@ -114,7 +111,8 @@ func (w *World) notReady(ctx context.Context, n *member, dead bool, said error, 
 		last += n.portHint() + w.routeHint(context.WithoutCancel(ctx), n)
 	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
-	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s", n.number, why, last, lastBytes(logs, 2000))
+	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s",
+		n.number, why, last, lastBytes(logs, 2000))
 }
 
 func lastAnswer(said error, silent int) string {
@@ -129,7 +127,8 @@ func lastAnswer(said error, silent int) string {
 
 // portHint names the node's own port, because errors have only the address that forwards to it.
 func (n *member) portHint() string {
-	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports", n.first, n.run.Ports[0])
+	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports",
+		n.first, n.run.Ports[0])
 }
 
 var _ harness.ReadyChecker = (*World)(nil)

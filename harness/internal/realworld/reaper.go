@@ -64,12 +64,11 @@ const closeTimeout = time.Minute
 func (w *World) Close(ctx context.Context) error {
 	return w.shut(ctx, func(ctx context.Context) error {
 		w.unwatch()
-		// The reaper goes last: until then it stands by if this process dies.
+		// The reaper is removed last, in case this process dies meanwhile.
 		if err := w.runtime.Sweep(ctx, w.run, w.reaperID(ctx)); err != nil {
 			return err
 		}
-		// A change that was under way may still have made something. It
-		// has nothing to hold on to now, and no other begins.
+		// Pending changes may still create resources. Wait for them, and sweep again.
 		for _, n := range w.nodes {
 			n.mu.Lock()
 			n.killed.end()
@@ -86,8 +85,8 @@ func (w *World) Close(ctx context.Context) error {
 	})
 }
 
-// abandon is Close for a start that failed. Requests may still be on their way
-// inside the engine, so the last word is the reaper's, which looks twice.
+// abandon is Close for a failed start. The engine may still be processing requests, so the reaper, which
+// sweeps twice, finishes the cleanup.
 func (w *World) abandon(ctx context.Context) error {
 	return w.shut(ctx, func(ctx context.Context) error {
 		reaper := w.reaperID(ctx)
@@ -112,7 +111,7 @@ func (w *World) shut(ctx context.Context, remove func(context.Context) error) er
 		ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 		defer cancel()
 		if w.host != nil {
-			w.host.close() // it takes its rules along
+			w.host.close() // this also removes its rules
 		}
 		err := remove(ctx)
 		for _, n := range w.nodes {

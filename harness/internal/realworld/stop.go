@@ -52,7 +52,7 @@ func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Dura
 	if err != nil {
 		return e, err
 	}
-	// This can be asked only while the process is there, and matters only if it stays.
+	// The handler must be queried while the process runs, but matters only if it does not exit.
 	var heeds bool
 	heedsErr := w.host.call(ctx, agent.OpHeeds, agent.HeedsArgs{PID: pid, Signal: int(signal)}, &heeds)
 

@@ -11,9 +11,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
-// Traffic implements [harness.World]. What it counts are IPv4 packets, as the bridge
-// between the nodes takes them in and gives them out: those of the connections' own
-// upkeep too, such as what TCP sends again over a link that is cut.
+// Traffic implements [harness.World]. It counts the IPv4 packets that enter and leave the bridge between
+// the nodes, including TCP control packets and retransmissions over a cut link.
 func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Traffic, error) {
 	if w.countErr != nil {
 		return nil, w.countErr
@@ -50,7 +49,6 @@ func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Tr
 	return counts, nil
 }
 
-// noCount is why packets cannot be counted.
 func noCount(why string) error {
 	return fmt.Errorf("the nodes' traffic cannot be counted here: %s: %w", why, errors.ErrUnsupported)
 }

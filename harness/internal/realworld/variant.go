@@ -30,7 +30,8 @@ func (w *World) StartVariant(ctx context.Context, number int, variant string) er
 	}
 	defer unlock()
 	if !n.run.HasVariant(variant) {
-		return fmt.Errorf("start node %d: it has no variant %q (its variants are %q)", number, variant, slices.Sorted(maps.Keys(n.run.Variants)))
+		return fmt.Errorf("start node %d: it has no variant %q (its variants are %q)",
+			number, variant, slices.Sorted(maps.Keys(n.run.Variants)))
 	}
 	switch s, _, err := w.inspect(ctx, n); {
 	case err != nil:

@@ -192,8 +192,7 @@ func (w *World) node(number int) (*member, error) {
 	return w.nodes[number], nil
 }
 
-// lock gives a node to change, for as long as nobody else does. Waiting for it
-// may take the caller past the closing of the world.
+// lock locks a node for a change. It fails if the world is closed, also during the wait.
 func (w *World) lock(number int) (n *member, unlock func(), err error) {
 	if n, err = w.node(number); err != nil {
 		return nil, nil, err
@@ -210,7 +209,7 @@ func lastBytes(b []byte, n int) []byte {
 	return b[max(0, len(b)-n):]
 }
 
-// all runs tasks side by side and joins their errors in order.
+// all runs tasks concurrently, and joins their errors in order.
 func all(tasks ...func() error) error {
 	errs := make([]error, len(tasks))
 	var wg sync.WaitGroup

@@ -82,7 +82,9 @@ func writeFiles(out io.Writer, files []node.File) error {
 	w := tar.NewWriter(out)
 	written := map[string]string{} // the first name of each Source with hard links
 	for _, f := range files {
-		h := &tar.Header{Typeflag: tar.TypeReg, Name: path.Join("/", f.Path)[1:], Mode: fileMode(f), Uid: f.UID, Gid: f.GID}
+		h := &tar.Header{
+			Typeflag: tar.TypeReg, Name: path.Join("/", f.Path)[1:], Mode: fileMode(f), Uid: f.UID, Gid: f.GID,
+		}
 		switch {
 		case f.Link != "":
 			h.Typeflag, h.Linkname = tar.TypeSymlink, f.Link

@@ -25,9 +25,11 @@ func CheckImage(img node.Image) error {
 	case img.Ref != "" && len(img.Files) > 0:
 		return errors.New("both Ref and Files are set: set only one of them")
 	case img.Ref != "" && configured:
-		return errors.New("the fields Cmd, Env, User, WorkDir and StopSignal apply only to Files: to override those of Ref, use the Container")
+		return errors.New("the fields Cmd, Env, User, WorkDir and StopSignal apply only to Files: " +
+			"to override those of Ref, use the Container")
 	case img.Ref == "" && img.Platform != "":
-		return errors.New("the field Platform is set without Ref: an image built from Files always has the engine's platform")
+		return errors.New("the field Platform is set without Ref: " +
+			"an image built from Files always has the engine's platform")
 	case img.Ref == "" && len(img.Files) == 0:
 		return errors.New("neither Ref nor Files is set")
 	case img.WorkDir != "" && !path.IsAbs(img.WorkDir):
@@ -37,13 +39,14 @@ func CheckImage(img node.Image) error {
 	return err
 }
 
-// ImageKey stands for the content of an image of files. Every start computes it, so it uses a fast
-// hash, and the size and times of a Source in place of its content.
+// ImageKey identifies the content of an image of files. Every start computes it, so it uses a fast hash,
+// and the size and times of a Source in place of its content.
 func ImageKey(img node.Image) (string, error) {
 	sum := xxhash.New()
 	fmt.Fprintf(sum, "%q %q %q %q %q %q\n", img.Entrypoint, img.Cmd, img.Env, img.User, img.WorkDir, img.StopSignal)
 	for _, f := range byPath(img.Files) {
-		fmt.Fprintf(sum, "%q %q %o %t %d %d %t %x", f.Path, f.Link, fileMode(f), IsDir(f), f.UID, f.GID, f.HardLink, xxhash.Sum64(f.Data))
+		fmt.Fprintf(sum, "%q %q %o %t %d %d %t %x", f.Path, f.Link, fileMode(f), IsDir(f), f.UID, f.GID, f.HardLink,
+			xxhash.Sum64(f.Data))
 		if fromSource(f) {
 			info, err := os.Stat(f.Source)
 			if err != nil {

@@ -45,13 +45,16 @@ var readSelf = sync.OnceValues(func() ([]byte, error) {
 	return mapProgram(path)
 })
 
-// checkStatic says whether a program runs in an empty image on the platform.
+// checkStatic returns an error unless a program can run in an empty image on arch.
 func checkStatic(program []byte, arch string) error {
 	f, err := elf.NewFile(bytes.NewReader(program))
 	if err != nil {
 		return fmt.Errorf("not a Linux program: %w", err)
 	}
-	machines := map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64, "s390x": elf.EM_S390, "ppc64le": elf.EM_PPC64, "riscv64": elf.EM_RISCV}
+	machines := map[string]elf.Machine{
+		"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64, "s390x": elf.EM_S390,
+		"ppc64le": elf.EM_PPC64, "riscv64": elf.EM_RISCV,
+	}
 	if want, known := machines[arch]; !known || f.Machine != want {
 		return fmt.Errorf("built for %v, but the engine runs %s", f.Machine, arch)
 	}
@@ -63,8 +66,8 @@ func checkStatic(program []byte, arch string) error {
 	return nil
 }
 
-// goBinaries remembers what this process has built: sources do not change under
-// a test. A failure is not remembered, as the next caller may have more time.
+// goBinaries caches successful builds, because sources do not change during a test. Failures are not
+// cached: the next caller may have a longer timeout.
 var goBinaries sync.Map // of goTarget to *goBinary
 
 type goTarget struct {
@@ -158,7 +161,8 @@ func goBuild(ctx context.Context, from, pkg, arch string, versions []string, fla
 		from, pkg = dir, path
 	}
 	if len(versions) > 0 {
-		pinned, err := pin.Versions(ctx, pin.Build{Dir: from, Env: env, Args: append(slices.Clone(flags), pkg)}, versions, dir)
+		pinned, err := pin.Versions(ctx, pin.Build{Dir: from, Env: env, Args: append(slices.Clone(flags), pkg)},
+			versions, dir)
 		if err != nil {
 			return nil, fmt.Errorf("build %s: %w", pkg, err)
 		}

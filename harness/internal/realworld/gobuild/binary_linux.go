@@ -6,8 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// mapProgram returns the file of the running program without copying it. Linux lets nobody
-// change that file. The memory is never given back.
+// mapProgram maps the running executable, which Linux keeps from being modified. It is never unmapped.
 func mapProgram(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {

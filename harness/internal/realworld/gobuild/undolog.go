@@ -50,7 +50,8 @@ func undoOverlay(ctx context.Context, from, dir string) (string, error) {
 		if bytes.Count(text, head) != 1 {
 			return "", fmt.Errorf("%s has no func %s: use Go 1.26", pkg, h.function)
 		}
-		text = bytes.Replace(text, head, fmt.Appendf(nil, "%s if r1, r2, err, done := %s; done { return r1, r2, err }", head, h.call), 1)
+		text = bytes.Replace(text, head, fmt.Appendf(nil, "%s if r1, r2, err, done := %s; done { return r1, r2, err }",
+			head, h.call), 1)
 	}
 	replace := map[string]string{}
 	for name, content := range map[string][]byte{"syscall_linux.go": text, "undo_linux.go": undoSource} {

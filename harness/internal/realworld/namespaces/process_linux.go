@@ -13,9 +13,10 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor/enter"
 )
 
-// nodeCaps are those that an engine gives a container, but for MKNOD: nothing here would keep
-// it from the devices that it makes.
-var nodeCaps = strings.Fields("AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID SYS_CHROOT")
+// nodeCaps are an engine's default capabilities without MKNOD, because no device cgroup restricts a node
+// here.
+var nodeCaps = strings.Fields("AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL NET_BIND_SERVICE NET_RAW SETFCAP " +
+	"SETGID SETPCAP SETUID SYS_CHROOT")
 
 // process returns what the container runs, in an image with that entry point.
 func process(s backend.Spec, entrypoint []string) enter.Process {
@@ -65,7 +66,10 @@ func furnish(s backend.Spec, p *enter.Process) {
 	for _, h := range s.Hosts {
 		hosts += h.Addr.String() + " " + strings.Join(h.Names, " ") + "\n"
 	}
-	p.Etc = map[string]string{"hosts": hosts, "hostname": p.Hostname + "\n", "resolv.conf": "nameserver " + backend.NoNameServer.String() + "\n"}
+	p.Etc = map[string]string{
+		"hosts": hosts, "hostname": p.Hostname + "\n",
+		"resolv.conf": "nameserver " + backend.NoNameServer.String() + "\n",
+	}
 	for _, f := range s.Files {
 		switch name, inEtc := strings.CutPrefix(f.Path, "/etc/"); {
 		case inEtc && name == "hosts":

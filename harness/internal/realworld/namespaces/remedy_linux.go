@@ -14,12 +14,14 @@ func namespaceRemedy(sysctls fs.FS) string {
 		{"kernel.unprivileged_userns_clone", "0", "1"},
 		{"user.max_user_namespaces", "0", "15000"},
 	} {
-		if value, err := fs.ReadFile(sysctls, strings.ReplaceAll(s.name, ".", "/")); err == nil && string(bytes.TrimSpace(value)) == s.forbids {
+		value, err := fs.ReadFile(sysctls, strings.ReplaceAll(s.name, ".", "/"))
+		if err == nil && string(bytes.TrimSpace(value)) == s.forbids {
 			settings = append(settings, s.name+"="+s.permits)
 		}
 	}
 	if len(settings) == 0 {
 		return "An unprivileged user needs user namespaces, and a container must be privileged"
 	}
-	return "This machine restricts user namespaces. To permit them for all users until the next boot, run `sudo sysctl -w " + strings.Join(settings, " ") + "`"
+	return "This machine restricts user namespaces. " +
+		"To permit them for all users until the next boot, run `sudo sysctl -w " + strings.Join(settings, " ") + "`"
 }

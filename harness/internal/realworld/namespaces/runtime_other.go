@@ -13,5 +13,6 @@ import (
 
 // Open fails, because only Linux has namespaces.
 func Open(context.Context) (backend.Runtime, error) {
-	return nil, fmt.Errorf("local: %w: they require Linux, but this is %s: use --world docker", node.ErrNoNamespaces, runtime.GOOS)
+	return nil, fmt.Errorf("local: %w: they require Linux, but this is %s: use --world docker",
+		node.ErrNoNamespaces, runtime.GOOS)
 }

@@ -16,20 +16,20 @@ import (
 	"syscall"
 )
 
-// Process is a process or a thread, as it was when it was looked at.
+// Process is a snapshot of a process or a thread.
 type Process struct {
 	PID, Parent int
 	state       string
-	started     string // tells it from a later one of its number
+	started     string // distinguishes it from a later process with the same PID
 	faults      uint64 // minor page faults
 }
 
-// Gone reports whether an error says that a process, or its control group, is no more.
+// Gone reports whether an error means that a process or its control group no longer exists.
 func Gone(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ESRCH) || errors.Is(err, syscall.ENODEV)
 }
 
-// Find looks at a process.
+// Find returns the process with a PID.
 func Find(pid int) (Process, error) { return read(Process{PID: pid}.Path("stat")) }
 
 // Path returns the name of one of its files in /proc.

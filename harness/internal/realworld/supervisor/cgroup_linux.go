@@ -26,8 +26,8 @@ const (
 	unified = ""
 )
 
-// parentGroups returns those in which this user can make groups: this process's own. In version 2 a
-// group with processes passes on no controllers, so there it is the one above, as for runc.
+// parentGroups returns the groups in which this user can create groups: those of this process. In cgroup
+// v2 a group with processes cannot delegate controllers, so its parent is used, as in runc.
 func parentGroups() groups {
 	mounts := map[string][]string{cpu: {cpu}, memory: {memory}, unified: {"", "unified"}}
 	text, _ := os.ReadFile("/proc/self/cgroup") // a kernel may have none
@@ -67,10 +67,11 @@ func (c *container) makeGroups() error {
 	return errors.Join(c.groups.limitCPU(c.spec.CPUs), c.groups.limitMemory(c.spec.Memory))
 }
 
-// canLimit returns why containers get no group with a controller, "cpu" or "memory", if so.
+// canLimit returns an error if containers get no group with the controller, "cpu" or "memory".
 func canLimit(controller string) error {
 	if g := parentGroups(); g[controller] == "" && !delegates(g[unified], controller) {
-		return fmt.Errorf("this user cannot create a control group with the controller %s: run as root, or under systemd-run --user --scope where systemd delegates it", controller)
+		return fmt.Errorf("this user cannot create a control group with the controller %s: "+
+			"run as root, or under systemd-run --user --scope where systemd delegates it", controller)
 	}
 	return nil
 }
@@ -99,7 +100,7 @@ func (g groups) limitMemory(bytes int64) error {
 	return g.set(memory, "memory.limit_in_bytes", "memory.max", bytes)
 }
 
-// file returns one of a controller, by its names in the two versions; "" without a group.
+// file returns the path of a controller's file, given its names in v1 and v2, or "" without a group.
 func (g groups) file(controller, v1, v2 string) string {
 	if dir, ok := g[controller]; ok {
 		return filepath.Join(dir, v1)
@@ -127,7 +128,7 @@ func (g groups) tasks() (files []string) {
 	return files
 }
 
-// binds show a process its groups. The runtimes of Go and Java size themselves by them.
+// binds mount a process's groups, from which the Go and Java runtimes derive their limits.
 func (g groups) binds() (binds []enter.Bind) {
 	for hierarchy, dir := range g {
 		if hierarchy != unified || len(g) == 1 {
@@ -143,7 +144,7 @@ func (g groups) oomKilled() bool {
 	return err == nil && !strings.Contains(string(text), "oom_kill 0\n")
 }
 
-// remove is for groups without processes. What fails, removeRun tries again and reports.
+// remove removes groups without processes. After a failure, removeRun retries and reports the error.
 func (g groups) remove() {
 	for _, dir := range g {
 		_ = unix.Rmdir(dir)

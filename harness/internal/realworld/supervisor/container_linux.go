@@ -61,7 +61,7 @@ func (s *supervisor) create(name string, spec Spec) (err error) {
 	return nil
 }
 
-// handle takes the lock that the other methods expect, but for reap, kill and exec.
+// handle acquires the lock that all other methods require, except for reap, kill and exec.
 func (c *container) handle(q request, files []*os.File) (a response, err error) {
 	switch q.Op {
 	case opRemove:
@@ -75,7 +75,7 @@ func (c *container) handle(q request, files []*os.File) (a response, err error) 
 	switch q.Op {
 	case opState:
 		if c.process != nil && c.process.Signal(syscall.Signal(0)) != nil {
-			c.wait() // it is gone, and reap is about to note how
+			c.wait() // it has exited, and reap is about to record the status
 		}
 	case opAttach:
 		c.attached = files
@@ -168,14 +168,14 @@ func onOwnThread(f func() error) error {
 			done <- f()
 			return
 		}
-		// The first thread cannot end, and stands for the process in /proc.
+		// The main thread cannot exit, and represents the process in /proc.
 		defer runtime.UnlockOSThread()
 		done <- onOwnThread(f)
 	}()
 	return <-done
 }
 
-// network returns the one that the container's processes are in.
+// network returns the network namespace of the container's processes.
 func (c *container) network() (*network, error) {
 	switch c.spec.Network {
 	case "":
@@ -213,7 +213,7 @@ func (c *container) joinPID(attr *syscall.SysProcAttr) error {
 	return os.NewSyscallError("setns", unix.Setns(int(ns.Fd()), unix.CLONE_NEWPID))
 }
 
-// reap notes the end of a process.
+// reap records the exit of a process.
 func (c *container) reap(cmd *exec.Cmd, net *network, log *logWriter) {
 	_ = cmd.Wait() // its status tells
 	log.endLine()
@@ -284,5 +284,6 @@ func (c *container) remove() error {
 	if c.net != nil {
 		c.net.ns.Close()
 	}
-	return errors.Join(c.log.Close(), os.Remove(c.log.Name()), unix.Unmount(c.spec.Root, unix.MNT_DETACH), os.RemoveAll(c.layer()))
+	return errors.Join(c.log.Close(), os.Remove(c.log.Name()), unix.Unmount(c.spec.Root, unix.MNT_DETACH),
+		os.RemoveAll(c.layer()))
 }

@@ -1,8 +1,8 @@
 package supervisor
 
-// EnvProc is where gopsutil looks for processes, and NoProc a place without any. In a program
-// that has testcontainers, the initialization reads up on every process that it sees there.
-// Agents and the supervisor have no use for that, and some see all of the machine.
+// EnvProc is the variable that directs gopsutil to /proc, and NoProc a value that hides all processes. The
+// initialization of testcontainers reads every visible process, which wastes time in agents and the
+// supervisor.
 const EnvProc, NoProc = "HOST_PROC", "/nonexistent"
 
 // RTOMax is the file that bounds the time between TCP's retransmissions, in milliseconds.

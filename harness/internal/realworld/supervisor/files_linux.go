@@ -26,12 +26,13 @@ func (s *supervisor) createVolume(name string, shared bool) (string, error) {
 		os.MkdirAll(s.volume(""), 0o755), os.Symlink(dir, s.volume(name)))
 }
 
-// layer is the directory of what a container has changed of its image.
+// layer returns the directory of the container's writable layer.
 func (c *container) layer() string { return filepath.Join(c.super.dir, memoryDir, c.name) }
 
 // mountRoot makes the container's file system, which lasts over its restarts.
 func (c *container) mountRoot() error {
-	lower, upper, work := filepath.Join(c.layer(), "lower"), filepath.Join(c.layer(), "upper"), filepath.Join(c.layer(), "work")
+	lower, upper, work := filepath.Join(c.layer(), "lower"), filepath.Join(c.layer(), "upper"), filepath.Join(c.layer(),
+		"work")
 	if err := errors.Join(os.MkdirAll(upper, 0o755), os.Mkdir(work, 0o755), os.Symlink(c.spec.Image, lower)); err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ type bridge struct{ index, bits int }
 
 func (b *bridge) create(gateway netip.Prefix) error {
 	link := &netlink.Bridge{LinkAttrs: linkAttrs("br0")}
-	// Or else it takes the lowest address of its ports, which changes as they come.
+	// By default a bridge uses the lowest address of its ports, which changes as ports are added.
 	link.HardwareAddr = append(net.HardwareAddr{2, 0}, gateway.Addr().AsSlice()...)
 	if err := netlink.LinkAdd(link); err != nil {
 		return fmt.Errorf("create a bridge (kernel option BRIDGE): %w", err)

@@ -24,7 +24,7 @@ import (
 type port struct {
 	network *network
 	target  netip.AddrPort
-	socket  *os.File // bound all the time, so that nobody else gets its number
+	socket  *os.File // always bound, which reserves the port number
 
 	mu       sync.Mutex
 	listener net.Listener // nil: it refuses
@@ -41,7 +41,7 @@ const (
 
 // reservePort returns a TCP socket that is bound to a free port of 127.0.0.1.
 func reservePort() (*os.File, int, error) {
-	// A port that the kernel has chosen is given up with the listening; one asked for is kept.
+	// A socket that stops listening loses an ephemeral port, but keeps one that it bound explicitly.
 	first, number, err := bind(0)
 	if err != nil {
 		return nil, 0, err
@@ -80,7 +80,7 @@ func (n *network) changed() {
 	}
 }
 
-// follow opens or closes the port as its target is, and looks again until it is open.
+// follow opens or closes the port to match its target, and polls until it is open.
 func (p *port) follow(since time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -100,8 +100,8 @@ func (p *port) follow(since time.Time) {
 	}
 }
 
-// must ends the supervisor, and so the run, over an error that no call waits for. To go on with
-// a broken port would hold it against the program behind it.
+// must exits the supervisor on a background error, which ends the run. A broken port would otherwise be
+// blamed on the node.
 func must(err error) {
 	if err != nil {
 		log.Fatalf("forward a port: %v", err)

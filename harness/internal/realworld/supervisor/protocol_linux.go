@@ -34,7 +34,7 @@ type Spec struct {
 	AutoRemove bool // when its process ends
 }
 
-// State is that of a container's main process.
+// State describes a container's main process.
 type State struct {
 	PID       int // as the supervisor numbers it; 0 if there is none
 	Paused    bool

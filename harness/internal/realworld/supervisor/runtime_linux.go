@@ -22,7 +22,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// Runtime is a supervisor as the process that has started it sees it. Calls may overlap.
+// Runtime is the client of a supervisor. It is safe for concurrent use.
 type Runtime struct {
 	control *net.UnixConn
 	close   func() error
@@ -61,8 +61,8 @@ func Start(ctx context.Context, program string) (*Runtime, error) {
 	return r, nil
 }
 
-// isolated returns the namespaces of a supervisor. In a session of its own it gets no Ctrl-C,
-// after which the harness still wants to heal and to read logs.
+// isolated returns the namespaces of a supervisor. Its own session shields it from Ctrl-C, after which the
+// harness still heals faults and reads logs.
 func isolated() *syscall.SysProcAttr {
 	a := &syscall.SysProcAttr{Setsid: true, Cloneflags: unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWNET}
 	if !privileged() {
@@ -84,7 +84,7 @@ func privileged() bool {
 // Close removes everything, and waits for that. It may be called again.
 func (r *Runtime) Close() error { return r.close() }
 
-// call makes one request. The files are the supervisor's from then on.
+// call sends one request, and transfers the files to the supervisor.
 func (r *Runtime) call(ctx context.Context, q request, files ...*os.File) (a response, err error) {
 	conn, far, err := socketPair(unix.SOCK_STREAM)
 	if err != nil {
@@ -116,8 +116,8 @@ func (r *Runtime) Bridge(ctx context.Context, gateway netip.Prefix) error {
 	return r.do(ctx, request{Op: opBridge, Gateway: gateway})
 }
 
-// Volume makes a volume if it is not there, and returns its path. A shared one is in memory,
-// and passes on what is mounted in it.
+// Volume creates a volume unless it exists, and returns its path. A shared volume is in memory, and
+// propagates mounts.
 func (r *Runtime) Volume(ctx context.Context, name string, shared bool) (string, error) {
 	a, err := r.call(ctx, request{Op: opVolume, Name: name, Shared: shared})
 	return a.Path, err

@@ -36,7 +36,7 @@ type supervisor struct {
 	dir    string // of the run
 	bridge bridge
 	events journal
-	// busy is held for reading by calls that make something, and for good at the end.
+	// busy is read-locked by calls that create resources, and locked permanently at shutdown.
 	busy sync.RWMutex
 
 	mu         sync.Mutex
@@ -97,7 +97,7 @@ func (s *supervisor) close() error {
 	s.mu.Lock()
 	all := slices.Collect(maps.Values(s.containers))
 	s.mu.Unlock()
-	// At once: one may wait for a file system that another serves.
+	// Concurrently, because one container may be blocked on a file system that another serves.
 	var killed sync.WaitGroup
 	for _, c := range all {
 		killed.Go(c.kill)

@@ -86,7 +86,7 @@ func (g Group) write(limit string) error {
 	return errors.Join(err, f.Close())
 }
 
-// number reads a field; 0 if the controller has no such one.
+// number reads a field, or returns 0 if the controller lacks it.
 func (g Group) number(f field) (int64, error) {
 	if f.file == "" {
 		return 0, nil
@@ -103,7 +103,7 @@ func (g Group) number(f field) (int64, error) {
 	return 0, fmt.Errorf("%s does not contain %q", f.file, f.key)
 }
 
-// counts returns what the group has met since it was made.
+// counts returns the group's pressure counters since its creation.
 func (g Group) counts() (harness.Pressure, error) {
 	hits, errHits := g.number(g.hits)
 	kills, errKills := g.number(g.kills)
@@ -160,8 +160,8 @@ func (l *Limited) lower(to int64) (int64, error) {
 	return to, l.group.write(l.set)
 }
 
-// lowerMemory sets a limit in bytes. Where too little can be reclaimed version 2 kills, and
-// version 1 refuses. There the limit is what is left in use, so the next allocation kills.
+// lowerMemory sets a limit in bytes. If too little memory can be reclaimed, cgroup v2 kills, but v1
+// rejects the limit. The remaining usage then becomes the limit, so the next allocation kills.
 func (l *Limited) lowerMemory(to int64) (err error) {
 	page := int64(os.Getpagesize())
 	for slack := int64(0); ; slack = 2*slack + page { // to get ahead of a group that grows
@@ -175,7 +175,7 @@ func (l *Limited) lowerMemory(to int64) (err error) {
 	}
 }
 
-// Pressure returns what the group has met since. It fails if the limit is another one now.
+// Pressure returns the counters since the limit was lowered. It fails if the limit has changed.
 func (l *Limited) Pressure() (harness.Pressure, error) {
 	now, err := l.group.counts()
 	if err != nil {
@@ -187,7 +187,7 @@ func (l *Limited) Pressure() (harness.Pressure, error) {
 	}, l.group.check(l.set)
 }
 
-// Lift puts the original limit back, and sees that the kernel has it.
+// Lift restores the original limit, and verifies it.
 func (l *Limited) Lift() error {
 	if err := l.group.write(l.original); err != nil {
 		return err

@@ -93,7 +93,9 @@ func counting(ns *unix.Stat_t, errno unix.Errno, array uint32) []instruction {
 		getNsCurrentPidTgid = 120
 	)
 	constant := func(registers uint8, v uint64) []instruction {
-		return []instruction{{unix.BPF_LD | unix.BPF_IMM | unix.BPF_DW, registers, 0, int32(v)}, {immediate: int32(v >> 32)}}
+		return []instruction{
+			{unix.BPF_LD | unix.BPF_IMM | unix.BPF_DW, registers, 0, int32(v)}, {immediate: int32(v >> 32)},
+		}
 	}
 	increment := slices.Concat(constant(unix.BPF_PSEUDO_MAP_VALUE<<4|1, uint64(array)), []instruction{
 		{move, 2, 0, 1},

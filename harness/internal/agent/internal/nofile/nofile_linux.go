@@ -24,7 +24,7 @@ type Limited struct {
 // change is a soft limit before and after.
 type change struct{ original, set uint64 }
 
-// Limit lets each process of a node open so many descriptors beyond those that it has.
+// Limit restricts each process of a node to a number of descriptors beyond those that it has open.
 func Limit(main proctree.Process, spare int) (*Limited, error) {
 	failures, err := count(main.Path("ns/pid"), unix.EMFILE)
 	if err != nil {
@@ -97,7 +97,7 @@ func (l *Limited) Pressure() (harness.Pressure, error) {
 	})
 }
 
-// Lift puts the original limits back, and sees that the kernel has them.
+// Lift restores the original limits, and verifies them.
 func (l *Limited) Lift() error {
 	l.failures.close()
 	if err := l.restore(); err != nil {
@@ -130,8 +130,8 @@ func (l *Limited) restore() error {
 	})
 }
 
-// prlimit gets or sets the limit of a process. For that of another user a thread takes on its
-// real IDs: unlike CAP_SYS_RESOURCE, the right to do so is one that containers have by default.
+// prlimit gets or sets the limit of a process. For another user's process, a thread assumes that user's
+// real IDs, which containers may do by default, whereas they lack CAP_SYS_RESOURCE.
 func prlimit(p proctree.Process, set, get *unix.Rlimit) error {
 	call := func() error { return unix.Prlimit(p.PID, unix.RLIMIT_NOFILE, set, get) }
 	if err := call(); !errors.Is(err, unix.EPERM) {
@@ -139,7 +139,7 @@ func prlimit(p proctree.Process, set, get *unix.Rlimit) error {
 	}
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // for good: no other goroutine gets the thread
+		runtime.LockOSThread() // never unlocked, so that no other goroutine uses the thread
 		err := impersonate(p)
 		if err == nil {
 			err = call()

@@ -62,8 +62,8 @@ func (p *process) load() error {
 	return nil
 }
 
-// explain returns errReplaced in place of an error if the program is no more. An exec makes
-// ptrace fail in ways that look like a refusal.
+// explain replaces an error with errReplaced if the program is gone. An exec makes ptrace fail in ways
+// that resemble a refusal.
 func (p *process) explain(err error) error {
 	if err != nil && Gone(p.read(p.vdso, new(byte))) {
 		return errReplaced

@@ -170,7 +170,8 @@ func (t *tracer) atSystemCall(tid int) {
 	entry, entered := t.calls[tid]
 	delete(t.calls, tid)
 	var c systemCall
-	_, _, errno := unix.Syscall6(unix.SYS_PTRACE, unix.PTRACE_GET_SYSCALL_INFO, uintptr(tid), unsafe.Sizeof(c), uintptr(unsafe.Pointer(&c)), 0, 0)
+	_, _, errno := unix.Syscall6(unix.SYS_PTRACE, unix.PTRACE_GET_SYSCALL_INFO, uintptr(tid), unsafe.Sizeof(c),
+		uintptr(unsafe.Pointer(&c)), 0, 0)
 	switch {
 	case errno != 0 || c.arch != auditArch || c.pc-t.vdso < t.size:
 	case c.op == unix.PTRACE_SYSCALL_INFO_ENTRY:
@@ -185,7 +186,8 @@ func (c systemCall) answer(tid int, t time.Time) bool {
 	switch c.number {
 	case unix.SYS_CLOCK_GETTIME:
 		id := int32(c.args[0])
-		return (id == unix.CLOCK_REALTIME || id == unix.CLOCK_REALTIME_COARSE) && store(tid, c.args[1], t.Unix(), int64(t.Nanosecond()))
+		return (id == unix.CLOCK_REALTIME || id == unix.CLOCK_REALTIME_COARSE) && store(tid, c.args[1], t.Unix(),
+			int64(t.Nanosecond()))
 	case unix.SYS_GETTIMEOFDAY:
 		return c.args[0] != 0 && store(tid, c.args[0], t.Unix(), int64(t.Nanosecond()/1000))
 	}

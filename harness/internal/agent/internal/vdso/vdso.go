@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// Setting is what is wrong with a clock, as the stub reads it. The zero Setting is
-// the true time.
+// Setting is a clock fault in the layout that the stub reads. The zero Setting is the true time.
 type Setting struct {
 	Offset       time.Duration
 	Drift        int64         // in units of 2⁻³²

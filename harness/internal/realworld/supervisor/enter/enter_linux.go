@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Process is a program and what it finds around itself.
+// Process describes a program and its environment.
 type Process struct {
 	Args, Env []string
 	Root      string // a mount point
@@ -22,7 +22,7 @@ type Process struct {
 	Hostname  string
 	Sysctls   map[string]string // of its own namespaces
 	User      string            // USER[:GROUP], by number or by a name in its /etc; empty is root
-	Caps      []string          // all that it may have, named as NET_ADMIN is
+	Caps      []string          // the permitted capabilities, such as NET_ADMIN
 	// Self says that Args name the running program. It then goes on without a second exec.
 	Self bool
 
@@ -38,7 +38,7 @@ type Process struct {
 // name is the one under which the program is started again.
 const name = "assay-enter"
 
-// parentFD is a socket on which the Process comes, and an error goes back. Exec closes it.
+// parentFD is the socket that delivers the Process and returns an error. Exec closes it.
 const parentFD = 3
 
 // Start starts p with the files and the attributes of cmd, in new namespaces for mounts, IPC and
@@ -106,7 +106,7 @@ func become(parent io.Reader) error {
 
 func (p *Process) joinGroups() error {
 	for _, tasks := range p.Tasks {
-		// This thread, which alone outlives exec. To move all would wait for the whole machine.
+		// Only this thread survives exec. Moving all threads would wait for a machine-wide lock.
 		if err := os.WriteFile(tasks, []byte("0"), 0); err != nil {
 			return err
 		}
@@ -128,7 +128,8 @@ func (p *Process) exec() error {
 		return errors.New("there is neither an entry point nor a command")
 	}
 	os.Clearenv()
-	defaults := []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/", "HOSTNAME=" + p.Hostname}
+	defaults := []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+		"HOME=/", "HOSTNAME=" + p.Hostname}
 	for _, variable := range append(defaults, p.Env...) {
 		key, value, _ := strings.Cut(variable, "=")
 		if err := os.Setenv(key, value); err != nil {

@@ -70,8 +70,9 @@ func (p *Process) mount() error {
 	if err != nil {
 		return err
 	}
-	// A user namespace gets none where a part of the machine's is hidden. Few programs miss it.
-	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY}, Mount{Type: "tmpfs", Target: p.Root + Cgroups})
+	// A user namespace cannot mount sysfs if parts of the host's are masked. Few programs need it.
+	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY},
+		Mount{Type: "tmpfs", Target: p.Root + Cgroups})
 	for link, to := range map[string]string{"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"} {
 		if err := os.Symlink("/proc/self/fd"+to, p.Root+"/dev/"+link); err != nil {
 			return err
@@ -124,7 +125,7 @@ func (b Bind) mount(root string) error {
 	return nil
 }
 
-// pivot changes the root, and lets go of the old one: see the notes in pivot_root(2).
+// pivot changes the root and detaches the old one; see the notes in pivot_root(2).
 func (p *Process) pivot() error {
 	old, err := os.Open("/")
 	if err != nil {
@@ -137,7 +138,7 @@ func (p *Process) pivot() error {
 	if err := old.Chdir(); err != nil {
 		return err
 	}
-	// Or else what is shared would be unmounted for everybody.
+	// Otherwise the unmount would propagate to other namespaces.
 	if err := MountAll(Mount{Target: ".", Flags: unix.MS_REC | unix.MS_SLAVE}); err != nil {
 		return err
 	}

@@ -43,8 +43,8 @@ func (p *Process) dropCaps() error {
 	}
 }
 
-// confine leaves all threads what exec would: the calling thread's bounding set. It reports
-// whether that worked, which with cgo it does not.
+// confine restricts all threads to the calling thread's bounding set, as exec would. It returns false if
+// that fails, as it does with cgo.
 func confine() bool {
 	var sets [2]unix.CapUserData
 	for number := range uintptr(64) {
@@ -56,7 +56,8 @@ func confine() bool {
 	_, _, errno := syscall.AllThreadsSyscall6(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0, 0)
 	if errno == 0 {
 		header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
-		_, _, errno = syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets)), 0)
+		_, _, errno = syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)),
+			uintptr(unsafe.Pointer(&sets)), 0)
 	}
 	return errno == 0
 }
@@ -68,7 +69,8 @@ func (p *Process) setUser() error {
 	}
 	ownOutputs(u.Uid)
 	if err := cmp.Or(syscall.Setgroups(u.Sgids), syscall.Setgid(u.Gid), syscall.Setuid(u.Uid)); err != nil {
-		return fmt.Errorf("switch to user %s: %w (an unprivileged user namespace has only one user: omit the user, or run as root)", p.User, err)
+		return fmt.Errorf("switch to user %s: %w (an unprivileged user namespace has only one user: "+
+			"omit the user, or run as root)", p.User, err)
 	}
 	return nil
 }

@@ -52,7 +52,9 @@ func (p *Process) writeEtc() error {
 func (p *Process) setRlimits() error {
 	for _, l := range p.Rlimits {
 		if err := syscall.Setrlimit(l.Resource, &l.Rlimit); err != nil {
-			return fmt.Errorf("set the ulimit %s: %w (a hard limit above the current one requires CAP_SYS_RESOURCE, and nofile is bounded by fs.nr_open)", l.Name, err)
+			return fmt.Errorf("set the ulimit %s: "+
+				"%w (a hard limit above the current one requires CAP_SYS_RESOURCE, "+
+				"and nofile is bounded by fs.nr_open)", l.Name, err)
 		}
 	}
 	return nil
