@@ -133,8 +133,6 @@ func (l *levels) totals(reads []int32, opts verdict.Options) bool {
 		}
 		switch {
 		case sum == total:
-		case len(list) == 0 && first == NoOp:
-			l.broken(code.WrongTotal, OtherTotal, []int32{p}, "%s: no accounts, instead of a total of %s", l.tell(p), total)
 		case first == NoOp:
 			l.broken(code.WrongTotal, OtherTotal, []int32{p}, "%s, with a total of %s instead of %s", l.tell(p), sum, total)
 		default:

@@ -89,6 +89,9 @@ func bank(h *history.History, k view.KeyView, opts BankOptions, reading verdict.
 					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
 				}
 				why := fmt.Sprintf("%s, with a total of %s instead of %s", view.Describe(h, at), sum, total)
+				if len(balances) == 0 {
+					why += ", because it returned no accounts"
+				}
 				return code.WrongTotal, proof, why
 			})
 		} else if account := models.InvalidBalance(balances, opts.Overdraft); account >= 0 {
