@@ -38,7 +38,7 @@ func TestPictureInTutorial(t *testing.T) {
 	path, _ := tracedRun(t, s)
 	picture, err := os.ReadFile(filepath.Join(path, "story.svg"))
 	require.NoError(t, err)
-	sample.Golden(t, "../../../docs/story.svg", string(picture))
+	sample.Golden(t, "../../../../docs/story.svg", string(picture))
 }
 
 // A store that forgets what it acknowledged does so when it is killed, long after the write.
