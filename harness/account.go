@@ -41,6 +41,8 @@ type Account struct {
 	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
+	// Leadership is nil if the run did not look for a leader.
+	Leadership *Leadership `json:"leadership,omitempty"`
 	// Crashes are the process crashes, in time order.
 	Crashes []Crash `json:"crashes,omitempty"`
 	// Unwatched is why the world can detect no further crashes. It is empty if it can.
@@ -107,8 +109,10 @@ type PlannedFault struct {
 	Nodes   []int         `json:"nodes,omitempty"`
 	At      time.Duration `json:"at_ns"` // from the start of the fault phase
 	For     time.Duration `json:"for_ns"`
-	// Late is how long the fault was delayed by waiting for restarted nodes.
+	// Late is how long the fault was delayed by waiting for restarted nodes and extended faults.
 	Late time.Duration `json:"late_ns,omitempty"`
+	// Extended is how much longer than For it lasted; see [Test.FailoverWithin].
+	Extended time.Duration `json:"extended_ns,omitempty"`
 	// Leader is the node that an [Aim] selected, or nil. State is the Aim's.
 	Leader *int   `json:"leader,omitempty"`
 	State  string `json:"state,omitempty"`
@@ -124,7 +128,7 @@ type PlannedFault struct {
 	Hits *DiskHits `json:"hit,omitempty"`
 	// Idle reports that the fault was active but had nothing to act on, like a partition between two
 	// followers or around a node that is still starting. It counts as neither verified nor failed.
-	// So does a fault that was skipped because its target had stopped for good.
+	// So does a fault that was skipped because its target had stopped for good, or by [Aim.Optional].
 	Idle bool `json:"idle,omitempty"`
 }
 
@@ -248,6 +252,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	}
 	a.Disks = r.diskUse(ctx)
 	a.Sites = r.sites()
+	a.Leadership = r.leaders.summary()
 	a.Losses = r.stalls
 	for _, l := range r.world.Losses() {
 		l.At -= r.start
@@ -289,13 +294,14 @@ func (r *run) plannedFault(i int) PlannedFault {
 	if f != nil {
 		p.Nodes = f.Nodes()
 	} else {
-		p.Idle = r.faults.placed.of(i).replaced
+		p.Idle = r.faults.placed.of(i).replaced || e.Aim != nil && e.Aim.Optional
 	}
 	if f != nil && e.Aim != nil {
 		p.Leader, p.State = &r.faults.election(i).leader, e.Aim.State
 	}
 	if r.faults.ids != nil { // the fault phase began
 		p.ID = r.faults.ids[i].Load()
+		p.Extended = time.Duration(r.faults.episodes[i].extended.Load())
 		p.Late = r.faults.lateness(r.now())
 		if late := r.faults.episodes[i].late.Load(); late != nil {
 			p.Late = time.Duration(*late)

@@ -20,12 +20,14 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(r.test.Faults[i].At, r.test.Faults[j].At) })
-	var pending []int // started, and may restart nodes
+	var pending []int    // started, and may restart nodes
+	var extensible []int // started, and may outlast their plan
 	for _, i := range order {
 		e := r.test.Faults[i]
 		if r.sleepUntil(ctx, begin+r.faults.late.Load()+int64(e.At)) != nil {
 			return
 		}
+		extensible = r.awaitExtended(ctx, begin, e.At, extensible)
 		if !e.Eager {
 			pending = r.holdAt(ctx, begin, e.At, pending)
 		}
@@ -33,11 +35,15 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 			return
 		}
 		launch(i, r.faults.late.Load())
+		if r.extends(e) && !atBoot(e) {
+			extensible = append(extensible, i)
+		}
 		if mayRestart(e.Fault) {
 			pending = append(pending, i)
 		}
 	}
 	if r.sleepUntil(ctx, begin+r.faults.late.Load()+int64(r.test.During)) == nil {
+		r.awaitExtended(ctx, begin, r.test.During, extensible)
 		r.holdAt(ctx, begin, r.test.During, pending)
 	}
 }

@@ -19,11 +19,12 @@ type faults struct {
 	elections []atomic.Pointer[election] // by episode
 	cancel    context.CancelFunc         // makes every episode heal now
 
+	mayBeLate  bool // the plan waits for readiness or for extended faults
 	placed     placements
 	epochs     epochs
 	inForce    atomic.Int32
 	lastHealed atomic.Int64 // when the latest fault ended
-	late       atomic.Int64 // by how much waits for readiness have delayed the plan
+	late       atomic.Int64 // by how much those waits have delayed the plan
 	heldSince  atomic.Int64 // when the present wait began; history.Never: there is none
 }
 
@@ -37,6 +38,9 @@ type episodeState struct {
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
 	hits    *DiskHits             // may be read once ended is set
 	hitsErr error                 // why hits is unknown
+
+	extended atomic.Int64 // see PlannedFault.Extended
+	released atomic.Bool  // extended is final
 
 	triggered atomic.Pointer[Episode] // the episode that resulted from a [Triggered]
 }
@@ -56,7 +60,8 @@ func (r *run) startFaults(ctx context.Context, begin int64) {
 	r.watchOutages(ctx, begin)
 	ctx, r.faults.cancel = context.WithCancel(ctx)
 	r.faults.prepare(len(r.test.Faults))
-	if r.ready.world == nil || len(r.test.Faults) == 0 {
+	r.faults.mayBeLate = r.ready.world != nil || slices.ContainsFunc(r.test.Faults, r.extends)
+	if !r.faults.mayBeLate || len(r.test.Faults) == 0 {
 		for i := range r.test.Faults {
 			r.launch(ctx, i, begin, 0)
 		}
@@ -211,7 +216,8 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	step := r.stepOf(f)
 	started := r.now()
 	end := max(started, begin+int64(e.At)) + int64(length) // it may have waited
-	lease := max(0, time.Duration(end-started)) + r.opts.LeaseMargin
+	longest := r.longestHold(e)
+	lease := max(longest, time.Duration(end-started)) + r.opts.LeaseMargin
 	record := history.Fault{Kind: f.Kind(), Detail: detail, Nodes: f.Nodes(), Start: started}
 	if p, ok := f.(Partitioning); ok {
 		record.Partition = p.Partition()
@@ -225,10 +231,11 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	evidence, applied := "", false
 	change, _ := f.(Reconfiguration)
 	err := step(ctx, func(ctx context.Context) error { return f.Apply(ctx, r.world, lease) })
+	appliedAt := r.now()
 	if err == nil {
 		applied = true
 		if change == nil { // a membership change has no planned duration, and is permanent
-			end += r.now() - started // its length counts from now
+			end += appliedAt - started // its length counts from now
 		}
 		err = step(ctx, func(ctx context.Context) (err error) {
 			evidence, err = f.ProveApplied(ctx, r.world)
@@ -243,9 +250,13 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 				r.roster.noteApplied(appliedChange{change.Change(), started, r.now()})
 			}
 		}
-		// An error means that the run is stopping, so the fault is healed early.
-		_ = r.sleepUntil(ctx, end)
+		if err == nil {
+			r.hold(ctx, i, f, appliedAt, end, longest)
+		} else {
+			_ = r.sleepUntil(ctx, end) // if the run is stopping, the fault is healed early
+		}
 	}
+	r.faults.episodes[i].released.Store(true)
 
 	if applied {
 		// Verify the fault even if the run is stopping, because it was active until now.

@@ -141,6 +141,11 @@ type Test struct {
 	// restarted node counts as faulty until then, and later episodes and the recovery phase wait for
 	// it. After a timeout no further episode begins. 0 disables waiting. See [DefaultStartTimeout].
 	StartTimeout time.Duration
+	// FailoverWithin bounds the length to which an episode is extended; see [Episode.UntilFailover]. Later episodes
+	// and the end of the phase are postponed by as much. Once an episode has waited in vain, the others wait for at
+	// most twice the measured failover time, if there is one. Nothing is extended if FailoverWithin is 0, in a
+	// simulated world, or for a system that does not report its leader.
+	FailoverWithin time.Duration
 	// KeepClients disables reopening a client after [Definite] errors. It is needed to replay runs
 	// saved by earlier versions.
 	KeepClients bool
@@ -169,6 +174,10 @@ type Episode struct {
 	// Aim, if not nil, selects the fault at injection time. Fault is then one of the candidates, and
 	// represents their kind.
 	Aim *Aim
+	// UntilFailover extends a fault whose Aim is the leader until another node leads and has served writes.
+	UntilFailover bool
+	// FailoverFactor extends any other fault to this multiple of the failover time that the run has measured so far.
+	FailoverFactor float64
 	// Waits delays the episode until all episodes planned to end before it are healed. Otherwise it
 	// waits only for those that would interfere with its verification.
 	Waits bool

@@ -40,10 +40,12 @@ type Aim struct {
 	State string
 	// Choice decides among several nodes in the State.
 	Choice uint32
+	// Optional skips the episode as idle if no node is selected within 10 s.
+	Optional bool
 }
 
 // Target returns the word for the selected node: "leader", or the state.
-func (a *Aim) Target() string { return cmp.Or(a.State, "leader") }
+func (a *Aim) Target() string { return cmp.Or(a.State, leaderState) }
 
 // Check returns an error if the system cannot report the node that the aim selects.
 func (a *Aim) Check(s System) error {
@@ -75,6 +77,7 @@ const (
 type election struct {
 	leader int
 	err    error // why no node was found
+	reused bool  // an earlier episode found the node, which may no longer lead
 }
 
 // aim returns the fault of an episode that is about to begin, and its description. The fault is nil if no leader or no
@@ -127,20 +130,28 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 			if !a.covers(found.leader) {
 				return &election{err: fmt.Errorf("n%d is no member any more", found.leader)}
 			}
-			return found
+			return &election{leader: found.leader, reused: true}
 		}
 	}
 	if err := a.Check(r.world.System()); err != nil {
 		return &election{err: err}
 	}
 	limit := leaderAsk
-	for end := r.now() + int64(max(leaderPatience, r.test.RecoverWithin)); ; {
+	patience := max(leaderPatience, r.test.RecoverWithin)
+	if a.Optional {
+		patience = leaderPatience
+	}
+	for end := r.now() + int64(patience); ; {
+		askedAt := r.now()
 		leader, err := r.find(ctx, a, limit)
+		if err == nil && a.Target() == leaderState {
+			r.leaders.observe(leader, askedAt, r.now())
+		}
 		if errors.Is(err, errFewAnswers) {
 			limit = min(2*limit, leaderPatience)
 		}
 		if err == nil || r.now() >= end || r.world.Sleep(ctx, leaderPoll) != nil {
-			return &election{leader, err}
+			return &election{leader: leader, err: err}
 		}
 	}
 }

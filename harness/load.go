@@ -126,7 +126,7 @@ func (r *run) genContext(now int64) gen.Context {
 		Seed:    gen.Derive(r.test.seedAt(now), r.invoked),
 
 		Burst:         r.bursts.at(now),
-		FaultsPending: r.ready.world != nil && !r.faults.over(),
+		FaultsPending: r.faults.mayBeLate && !r.faults.over(),
 	}
 }
 
@@ -237,6 +237,7 @@ func (r *run) complete(c *Completion) error {
 	r.rec.Complete(s.id, s.op.Out, s.op.Outcome, s.op.Return, text)
 	if s.op.Outcome == history.OK {
 		r.roster.serves(s.node)
+		s.broken = r.leaders.acknowledged(&s.op, s.txn) || s.broken
 	}
 	r.recovery.completed(&s.op, r.test.Recovery)
 	r.observe(s, true)

@@ -173,10 +173,12 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.startSampling()
 	stopMeasuring := r.watchOverload()
 	stopReading := r.watchInvariants(ctx)
+	stopPolling := r.watchLeader(ctx)
 	err := r.recordBootFaults(ctx)
 	if err == nil {
 		err = r.phases(ctx)
 	}
+	stopPolling()
 	r.noteAbort(err)
 	r.stopFaults(ctx)
 	// Keep the first error, because later cleanup errors follow from it.
@@ -267,6 +269,7 @@ type run struct {
 	buf      []Completion
 
 	faults   faults
+	leaders  leaders
 	bursts   bursts
 	ready    readiness
 	outage   outage

@@ -18,6 +18,9 @@ type Cluster struct {
 	// Upgradable are the nodes that have the variant [harness.Upgraded]. That depends on the world, so
 	// [ClusterOf] does not set it.
 	Upgradable []int
+	// FitFailover fits the default lengths of faults to the time that a system with a leader takes to fail over; see
+	// "Failovers" in the package documentation. It is meant for worlds that run in real time.
+	FitFailover bool
 }
 
 // ClusterOf describes a system. It has no roles at a size that the system rejects; see [harness.RolesOf].

@@ -111,6 +111,18 @@
 // not heard. A shape that needs more nodes than exist becomes the nearest smaller one: on three
 // nodes, ring equals bridge.
 //
+// # Failovers
+//
+// With [Cluster.FitFailover], a schedule marks the partitions, kills, power losses and pauses whose
+// length the seed chose, and the runner extends them; see [harness.Test.FailoverWithin]. Those on the
+// leader last until it is replaced. The others last 0.5 to 1.5 times the measured failover time,
+// unless they stop all nodes, follow another fault, or end during a fault that needs their nodes.
+// No fault is shortened, and faults that were not planned to overlap never do.
+//
+// If no entry deposes the leader, but one of those kinds is listed alone or with the variant one, the
+// phase opens with an extra fault of that kind on the leader. In a list with fixed times, a period,
+// disk:lying or the limit beyond, only the entries that name the leader are extended.
+//
 // # Limits and readiness
 //
 // A [Limit] counts a node as faulty from the start of any fault on it until the fault is healed and

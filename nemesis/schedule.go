@@ -61,7 +61,7 @@ func (c Cluster) Schedule(
 		return nil, err
 	}
 	if boots == nil {
-		return c.schedulePhase(possible, seed, specs, length)
+		return c.scheduleFitted(possible, seed, specs, length)
 	}
 	others := slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.When.Boot })
 	if len(others) == 0 && LimitOf(specs).Beyond() {
@@ -245,6 +245,7 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 		episodes[i] = p.episode()
 		episodes[i].Waits = l.limit.caps() || p.follows != ""
 		episodes[i].Traits = traitsOf(p.fault)
+		episodes[i].UntilFailover, episodes[i].FailoverFactor = l.extension(&p)
 		episodes[i].Eager = l.eager(&p)
 		episodes[i].Retarget = retargeterFor(episodes[i], l.specs[p.spec].pinned())
 		if s := l.specs[p.spec]; s.hidden(l.specs) {
@@ -364,14 +365,18 @@ type stored struct {
 	Movable bool            `json:"movable,omitempty"` // it avoids nodes that have stopped for good
 	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
+
+	UntilFailover  bool    `json:"until_failover,omitempty"`
+	FailoverFactor float64 `json:"failover_factor,omitempty"`
 }
 
 // storedAim is the JSON form of a [harness.Aim].
 type storedAim struct {
-	ID     string          `json:"id"`
-	Faults json.RawMessage `json:"faults"`
-	State  string          `json:"state,omitempty"`
-	Choice uint32          `json:"choice,omitempty"`
+	ID       string          `json:"id"`
+	Faults   json.RawMessage `json:"faults"`
+	State    string          `json:"state,omitempty"`
+	Choice   uint32          `json:"choice,omitempty"`
+	Optional bool            `json:"optional,omitempty"`
 }
 
 // Encode returns a schedule as JSON, for exact replay.
@@ -383,11 +388,13 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 			At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits,
 			Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String(),
 		}
+		s.UntilFailover, s.FailoverFactor = e.UntilFailover, e.FailoverFactor
 		s.Movable = e.Retarget != nil
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
 			s.Leader, s.Text = &storedAim{ID: e.Aim.ID, State: e.Aim.State, Choice: e.Aim.Choice}, "the "+e.Aim.Target()
+			s.Leader.Optional = e.Aim.Optional
 			s.Leader.Faults, err = json.Marshal(e.Aim.Faults)
 		}
 		if err != nil {
@@ -441,6 +448,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 
 func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Eager: s.Eager, Entry: s.Entry}
+	e.UntilFailover, e.FailoverFactor = s.UntilFailover, s.FailoverFactor
 	if s.Leader == nil {
 		e.Fault, err = k.read(s.Fault)
 		return e, err
@@ -452,6 +460,7 @@ func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	e.Aim = &harness.Aim{
 		ID: s.Leader.ID, State: s.Leader.State, Choice: s.Leader.Choice, Faults: make([]harness.Fault, len(byNode)),
 	}
+	e.Aim.Optional = s.Leader.Optional
 	for n, data := range slices.Backward(byNode) {
 		if data != nil {
 			if e.Fault, err = k.read(*data); err != nil {

@@ -39,6 +39,7 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	}
 	cluster := d.world.clusterFor(d.deployed.System, s.Nodes, faults...)
 	if !s.Freeze {
+		cluster.FitFailover = !d.world.Simulated
 		return cluster.Schedule(possible, s.Seed, faults, s.During)
 	}
 	episodes, err := cluster.Schedule(possible, s.Seed, faults, s.During/2)

@@ -1,0 +1,180 @@
+package harness
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// failover is the replacement of a leader that a fault has disabled. The lock of [leaders] guards it.
+type failover struct {
+	deposed int
+	began   int64
+	// When another node was found to lead, and when a later write was acknowledged; history.Never until then.
+	elected, served int64
+}
+
+const (
+	// writePatience is the least time that a new leader gets to serve a write. The load may have none left.
+	writePatience = 10 * time.Second
+	// longestTenure bounds the time for which a new leader serves before the old one returns.
+	longestTenure = time.Second
+	// holdPoll is the interval at which an extended fault checks whether it can end.
+	holdPoll = 20 * time.Millisecond
+)
+
+// Extensible reports whether the episode may last longer than For; see [Test.FailoverWithin].
+func (e Episode) Extensible() bool { return e.UntilFailover || e.FailoverFactor > 0 }
+
+// extends reports whether this run may extend the episode.
+func (r *run) extends(e Episode) bool {
+	return r.leaders.polled && r.test.FailoverWithin > 0 && e.Extensible()
+}
+
+// longestHold returns how long an episode that begins now may last, if that is longer than planned.
+func (r *run) longestHold(e Episode) time.Duration {
+	if !r.extends(e) {
+		return 0
+	}
+	l, bound := &r.leaders, r.test.FailoverWithin
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch {
+	case !e.UntilFailover:
+		return time.Duration(min(e.FailoverFactor*float64(l.median()), float64(bound)))
+	case l.seen.GaveUp:
+		return min(2*l.median(), bound)
+	}
+	return bound
+}
+
+// hold keeps the verified fault of episode i, applied at the time from, in force until its planned end, or for up to
+// longest if the episode is extended. It returns early if the run is stopping.
+func (r *run) hold(ctx context.Context, i int, f Fault, from, end int64, longest time.Duration) {
+	e, until := r.test.Faults[i], max(end, from+int64(longest))
+	var change *failover
+	if found := r.faults.election(i); found != nil && !found.reused && e.Aim.Target() == leaderState {
+		disables := e.UntilFailover || e.Traits.Any(Partitions|Kills|Pauses) && !StrikesClients(f)
+		change = r.leaders.target(found.leader, from, disables)
+		defer r.leaders.release(change)
+	}
+	if r.sleepUntil(ctx, end) != nil {
+		return
+	}
+	awaited := e.UntilFailover && change != nil
+	if e.UntilFailover && !awaited {
+		return
+	}
+	for r.now() < until && !(awaited && r.leaders.complete(change, r.now())) {
+		if r.world.Sleep(ctx, holdPoll) != nil {
+			return
+		}
+		r.faults.episodes[i].extended.Store(r.now() - end)
+	}
+	if awaited && longest > 0 {
+		r.leaders.endWait(change)
+	}
+}
+
+// target counts a fault on the leader. If the fault disables it and the nodes are polled, target begins a failover.
+func (l *leaders) target(leader int, at int64, disables bool) *failover {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.seen.Targeted++
+	if !disables || !l.polled {
+		return nil
+	}
+	f := &failover{deposed: leader, began: at, elected: history.Never, served: history.Never}
+	l.pending = append(l.pending, f)
+	return f
+}
+
+func (l *leaders) release(f *failover) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pending = slices.DeleteFunc(l.pending, func(other *failover) bool { return other == f })
+}
+
+// complete reports whether the new leader has served for long enough, or has had its time to begin.
+func (l *leaders) complete(f *failover, now int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if f.served != history.Never {
+		return now-f.served >= min((f.served-f.began)/4, int64(longestTenure))
+	}
+	return f.elected != history.Never && now-f.elected >= max(f.elected-f.began, int64(writePatience))
+}
+
+// endWait records whether a fault has waited in vain.
+func (l *leaders) endWait(f *failover) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.seen.GaveUp = l.seen.GaveUp || f.elected == history.Never
+}
+
+// withoutDeposed removes the disabled leaders from nodes, because an isolated leader may still name itself.
+func (l *leaders) withoutDeposed(nodes []int) []int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(nodes, func(n int) bool {
+		return slices.ContainsFunc(l.pending, func(f *failover) bool { return f.deposed == n })
+	})
+}
+
+// pollDue reports whether a failover needs another poll in order to be timed to within a twentieth.
+func (l *leaders) pollDue(last, now int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.pending, func(f *failover) bool {
+		return f.elected == history.Never && 20*(now-last) >= now-f.began
+	})
+}
+
+// acknowledged notes a successful operation. It reports whether the client should reconnect: an isolated leader that
+// keeps serving the clients of other nodes would leave its successor without requests.
+func (l *leaders) acknowledged(op *history.Op, txn history.Txn) (reconnect bool) {
+	if !l.polled || op.F.ReadOnly() {
+		return false
+	}
+	if txn != nil && !slices.ContainsFunc(txn, func(m history.Mop) bool { return !m.F.ReadOnly() }) {
+		return false
+	}
+	server, known := op.Server()
+	if !known {
+		server = int(op.Node)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, f := range l.pending {
+		switch {
+		case op.Call < f.elected || f.served != history.Never:
+		case server == f.deposed:
+			reconnect = reconnect || int(op.Node) != server
+		default:
+			f.served = op.Return
+			l.durations = append(l.durations, time.Duration(f.served-f.began))
+		}
+	}
+	return reconnect
+}
+
+// awaitExtended suspends the plan at an offset into the fault phase, until the extensible episodes that were planned
+// to end by then are being healed. It postpones the plan by their extensions, and returns the other episodes.
+func (r *run) awaitExtended(ctx context.Context, begin int64, at time.Duration, episodes []int) (rest []int) {
+	late := &r.faults.late
+	for _, i := range episodes {
+		e, state := r.test.Faults[i], &r.faults.episodes[i]
+		if min(e.At+e.For, r.test.During) > at {
+			rest = append(rest, i)
+			continue
+		}
+		for !state.released.Load() && !state.ended.Load() && r.world.Sleep(ctx, holdPoll) == nil {
+			late.Store(max(late.Load(), r.now()+int64(holdPoll)-begin-int64(at)))
+		}
+		late.Store(max(late.Load(), *state.late.Load()+state.extended.Load()))
+	}
+	_ = r.sleepUntil(ctx, begin+late.Load()+int64(at)) // the caller checks ctx
+	return rest
+}

@@ -1,0 +1,134 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Leadership is what a run observed of the system's leader.
+type Leadership struct {
+	// Changes counts the Checks that found a different leader. It is a lower bound.
+	Changes int `json:"changes"`
+	// Checks is how often a leader was found after the first time. If it is 0, Changes was not measured.
+	Checks int `json:"checks"`
+	// Polled reports that the nodes were asked throughout the load. In a simulated world that would change the run,
+	// so they are asked only when a fault is aimed at the leader.
+	Polled bool `json:"polled,omitempty"`
+	// Targeted counts the faults that were aimed at the leader and took effect.
+	Targeted int `json:"targeted"`
+	// Failover is the median time from such a fault until another node led and had served a write, or 0 if that was
+	// never measured. It includes the delay of polling.
+	Failover time.Duration `json:"failover_ns,omitempty"`
+	// GaveUp reports that a fault lasted for all of [Test.FailoverWithin], and no other node became the leader.
+	GaveUp bool `json:"gave_up,omitempty"`
+}
+
+// leaderState is the state with which a [StateSystem] may report its leader instead of implementing [Led].
+const leaderState = "leader"
+
+// The intervals at which the nodes of a real world are asked for their leader.
+const (
+	calmPoll     = time.Second
+	failoverPoll = 100 * time.Millisecond // while a successor is awaited
+)
+
+// leaders tracks the leader during a run. The load, the poller and the tasks of the faults share it.
+type leaders struct {
+	polled bool // set before the load begins
+
+	mu        sync.Mutex
+	seen      Leadership
+	known     bool
+	current   int
+	askedAt   int64       // when the poll that found current began
+	pending   []*failover // of the faults in force
+	durations []time.Duration
+}
+
+// observe records the result of a poll that lasted from askedAt until now.
+func (l *leaders) observe(leader int, askedAt, now int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if askedAt < l.askedAt {
+		return // a later poll has overtaken it
+	}
+	if l.known {
+		l.seen.Checks++
+		if leader != l.current {
+			l.seen.Changes++
+		}
+	}
+	l.known, l.current, l.askedAt = true, leader, askedAt
+	for _, f := range l.pending {
+		if leader != f.deposed {
+			f.elected = min(f.elected, now)
+		}
+	}
+}
+
+// summary returns nil if the run neither polled for a leader nor found one.
+func (l *leaders) summary() *Leadership {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.polled && !l.known {
+		return nil
+	}
+	s := l.seen
+	s.Polled, s.Failover = l.polled, l.median()
+	return &s
+}
+
+// median returns the median failover time, or 0. The caller holds the lock.
+func (l *leaders) median() time.Duration {
+	n := len(l.durations)
+	if n == 0 {
+		return 0
+	}
+	slices.Sort(l.durations)
+	return (l.durations[(n-1)/2] + l.durations[n/2]) / 2
+}
+
+// watchLeader polls the nodes of a real world for their leader, until stop is called.
+func (r *run) watchLeader(ctx context.Context) (stop func()) {
+	if r.world.Cooperative() || r.world.Nodes()+r.world.Spares() < 2 {
+		return func() {}
+	}
+	if s := r.world.System(); s == nil || CheckLed(s) != nil && !slices.Contains(declaredStates(s), leaderState) {
+		return func() {}
+	}
+	r.leaders.polled = true
+	ctx, stop = context.WithCancel(ctx)
+	r.world.Go(ctx, func(ctx context.Context) {
+		for limit := leaderAsk; ctx.Err() == nil; {
+			askedAt := r.now()
+			switch leader, err := r.leaderAmong(ctx, r.leaders.withoutDeposed(r.roster.members()), limit); {
+			case err == nil && ctx.Err() == nil:
+				r.leaders.observe(leader, askedAt, r.now())
+			case errors.Is(err, errFewAnswers):
+				limit = min(2*limit, stateAsk)
+			}
+			for next := r.now() + int64(calmPoll); r.world.Sleep(ctx, failoverPoll) == nil; {
+				if r.now() >= next || r.leaders.pollDue(askedAt, r.now()) {
+					break
+				}
+			}
+		}
+	})
+	return stop
+}
+
+// leaderAmong asks some nodes once which of them leads.
+func (r *run) leaderAmong(ctx context.Context, nodes []int, limit time.Duration) (int, error) {
+	system := r.world.System()
+	if !slices.Contains(declaredStates(system), leaderState) {
+		return pollLeader(ctx, r.world, system.(Led), r.world.Nodes()+r.world.Spares(), nodes, limit)
+	}
+	found, err := r.inState(ctx, leaderState, nodes, limit)
+	if len(found) != 1 {
+		return 0, because(errors.New("no single node was the leader"), err)
+	}
+	return found[0], nil
+}
