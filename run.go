@@ -32,10 +32,11 @@ func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 	gotest.Run(t, s, workload, options...)
 }
 
-// Hunt is like [Test], but searches a simulated world: each run draws its own faults, cluster and
+// Hunt is like [Test], but searches for a failure: each run draws its own faults, cluster and
 // load, and runs with rare behaviour are mutated. [Nemesis] lists the faults to draw from. A hunt
-// makes 300 runs in parallel, or 72 in the program world, unless -assay.runs or -assay.for is set.
-// If it holds, it logs how much it may have missed. See docs/how-to/hunt.md.
+// makes 300 runs in parallel, 150 in the program world, and 5 in turn in docker or local, unless
+// -assay.runs or -assay.for is set. If it holds, it logs how much it may have missed.
+// See docs/how-to/hunt.md.
 func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 	t.Helper()
 	gotest.Hunt(t, s, workload, options...)

@@ -28,6 +28,7 @@ type findings struct {
 	out, known    string
 	corpus        string
 	shrink        time.Duration
+	shrinkFlag    *pflag.Flag
 	asJSON, quiet bool
 }
 
@@ -36,6 +37,7 @@ func (k *findings) flags(f *pflag.FlagSet) {
 	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
 	f.StringVar(&k.corpus, "corpus", "", "directory of rare runs that guide hunts of programs (default: OUT/corpus)")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
+	k.shrinkFlag = f.Lookup("shrink-time")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
 }
@@ -68,6 +70,10 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	if err := r.Save(dir.Path()); err != nil {
 		return err
 	}
+	inRealTime := !experiment.Simulated(r.World)
+	if inRealTime && !k.shrinkFlag.Changed { // the default is too short for one run
+		k.shrink = 0
+	}
 	hints := []hint{{"Report", dir.Path()}}
 	if r.Shard.Of == 1 { // all shards have to start from the same corpus
 		var file string
@@ -80,6 +86,11 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			textfmt.Command([]string{"go", "tool", "cover", "-html=" + filepath.Join(dir.Path(), hunt.ProfileFile)})})
 	}
 	for _, f := range r.Total().Failures {
+		if f.Path != "" && f.Claim == "" {
+			hints = append(hints, hint{"Failed run", f.Path})
+		} else if f.Path != "" {
+			hints = append(hints, hint{"Shrink", textfmt.Command(results.CommandWith("shrink", f.Path))})
+		}
 		path, failed := trial.SaveFailedStart(f.Err(), dir.Path())
 		if err = errors.Join(err, failed); path == "" {
 			continue
@@ -94,6 +105,8 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		kept, failed := k.keep(ctx, &f, dir.Path(), r.Shard.Of == 1 && f.Case == "")
 		if err = errors.Join(err, failed); first == nil {
 			first = kept
+		} else if kept != nil && inRealTime {
+			hints = append(hints, hint{fmt.Sprint("Failure ", i+1), kept.Path()})
 		} else if kept != nil {
 			hints = append(hints, hint{fmt.Sprint("Failure ", i+1), textfmt.Command(results.CommandWith("replay", kept.Path()))})
 		}
@@ -127,6 +140,9 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 }
 
 func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool) (*results.Dir, error) {
+	if !experiment.Simulated(f.Test.World) && (k.shrink == 0 || ctx.Err() != nil) {
+		return k.keepOriginal(f, asCase)
+	}
 	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
 	defer say.end()
 	dir, out, err := f.Keep(ctx, k.subjects, root, experiment.ShrinkOptions{
@@ -138,5 +154,15 @@ func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCas
 	if asCase {
 		_, err = campaign.WriteCase(k.knownDir(), campaign.CaseOf(out))
 	}
+	return dir, err
+}
+
+// keepOriginal returns the directory that a run in real time wrote. It is nil if a shard has left that
+// on another machine.
+func (k *findings) keepOriginal(f *hunt.Failure, asCase bool) (dir *results.Dir, err error) {
+	if asCase {
+		_, err = campaign.WriteCase(k.knownDir(), f.AsCase())
+	}
+	dir, _ = results.Open(f.Path)
 	return dir, err
 }

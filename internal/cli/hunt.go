@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-const huntHelp = `Search a simulated world for a run that breaks a claim.
+const huntHelp = `Search for a run that breaks a claim.
 
 Each run draws its own faults, cluster and load. In --nemesis, a comma separates
 the faults to draw from. Runs that came close to a violation are repeated with
@@ -27,9 +28,14 @@ targeted faults, and runs with rare behaviour are mutated. The first failure is
 shrunk and saved, and later hunts run it first. A hunt that finds nothing
 reports how much it may have missed.
 
+In docker and local, one cluster runs at a time. The hunt starts with faults on
+the leader and an outage of all nodes, and scales later runs to the measured
+start and failover times. A failure is saved as it happens, and is shrunk only
+with --shrink-time. --for also stops the last run, which then does not count.
+
 The hunt also accepts the flags of run for the cluster and the load. A value
-that you give applies to every run; the others are drawn. The result does not
-depend on --jobs or, after merge, on the number of shards.
+that you give applies to every run; the others are drawn. A simulated hunt does
+not depend on --jobs or, after merge, on the number of shards.
 
 Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run could
 not be carried out, 130 interrupted before a claim was broken.`
@@ -54,7 +60,8 @@ func (p *Program) huntCommand() *cobra.Command {
 		Long:  huntHelp,
 		Example: `  assay hunt --setting SETTING --for 10m
   assay hunt --setting SETTING --nemesis partition,kill --keep-going
-  assay hunt --setting SETTING --runs 100000 --shard 0/8`,
+  assay hunt --setting SETTING --runs 100000 --shard 0/8
+  assay hunt -f assay.yaml --world local --for 10m`,
 		Args: cobra.NoArgs,
 		RunE: h.run,
 	}
@@ -68,7 +75,7 @@ func (p *Program) huntCommand() *cobra.Command {
 	f.BoolVar(&h.Base.Promised, "promised", false, "check only what is promised under each run's faults")
 	f.IntVar(&h.Seeds, "runs", h.Seeds, "number of runs, in all shards together")
 	f.DurationVar(&h.For, "for", 0, "hunt for this long instead of --runs")
-	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one per processor)")
+	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one per processor; 1 in docker and local)")
 	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; a shard gets whole blocks")
 	f.BoolVar(&h.Unguided, "unguided", false, "draw every run at random")
 	f.BoolVar(&h.KeepGoing, "keep-going", false, "continue after a failure, and group failures by cause")
@@ -83,7 +90,7 @@ func (p *Program) huntCommand() *cobra.Command {
 
 // huntUsages are the flags of run that the help of hunt lists.
 var huntUsages = map[string]string{
-	"world":    "where to hunt: sim or program",
+	"world":    "where to hunt: sim, program, docker or local",
 	"setting":  "the configuration under test (default: the workload's, or the strongest)",
 	"workload": "what clients do",
 	"seed":     "seed of the first run; the others count up from it",
@@ -105,6 +112,12 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
 	h.Corpus = h.corpusDir()
+	if !experiment.Simulated(h.Base.World) { // each run is announced, and shows its own progress
+		h.Out, h.Run.Logf, h.Progress = filepath.Join(h.out, "runs"), say.line, nil
+		if say.screen != nil && h.Jobs <= 1 {
+			h.Run.Progress = say.snapshot
+		}
+	}
 	log, err := createHuntLog(h.logFile)
 	if err != nil {
 		return err

@@ -49,7 +49,6 @@ func TestHuntInShards(t *testing.T) {
 func TestHuntRefuses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for line, says := range map[string]string{
-		"hunt --world docker":         "needs repeatable runs",
 		"hunt --setting adb":          "unknown setting",
 		"hunt --nemesis kil":          "unknown fault",
 		"hunt --seeds 5 --for 1s":     "and not both",

@@ -20,9 +20,9 @@ import (
 
 const nightlyHelp = `Spend a fixed time on looking for broken promises, for a nightly CI job.
 
-The stages are: known failures, runs in containers, simulated runs with seeds
-from the date, a hunt of each setting, and the claims matrix. Time is reserved
-to shrink new failures. Only promised claims affect the verdict.
+The stages are: known failures, runs and hunts in containers, simulated runs
+with seeds from the date, a hunt of each setting, and the claims matrix. Time is
+reserved to shrink new failures. Only promised claims affect the verdict.
 
 OUT/DATE receives index.html, summary.md, summary.json, junit.xml, the matrix,
 and one run directory per distinct failure. Redirected output is summary.md.

@@ -126,8 +126,18 @@ func (k *test) knownCases() {
 			continue
 		}
 		s.Checker = k.base.Checker
-		out := k.execute(k.Context(), s, experiment.Options{Replay: k.caseCommand()})()
-		ran++
+		o := experiment.Options{Replay: k.caseCommand()}
+		if !experiment.Simulated(s.World) {
+			if experiment.Simulated(k.base.World) {
+				k.Logf("skipped, because it needs the %s world: %s", s.World, c.File)
+				continue
+			}
+			o.Dir = k.directory(&s)
+		}
+		out := k.execute(k.Context(), s, o)()
+		if ran++; !experiment.Simulated(s.World) && len(out.Broken()) > 0 {
+			k.Fatalf("a regression case fails again: %s\n%s", c.File, out.Story())
+		}
 		if change := c.Change(out.Hash); change != "" {
 			k.Logf("%s: %s", c.File, change)
 		}

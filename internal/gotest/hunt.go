@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"fmt"
 	"testing"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -18,8 +19,11 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
+	if len(worlds) == 0 {
+		t.Skipf("this hunt of %s needs containers: go test -tags chaos", s.Name)
+	}
 	k.hunts = true
-	cfg, err := k.prepareHunt(cmp.Or(append(worlds, experiment.Docker)...), workload) // a hunt rejects docker
+	cfg, err := k.prepareHunt(worlds[0], workload)
 	if err != nil {
 		t.Fatalf("assay: %s", advice(err))
 	}
@@ -34,11 +38,15 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 }
 
 // huntRuns bounds the default number of runs in a hunt under go test.
-const huntRuns = 300
+// In real time, realHuntRuns fit into the default timeout of go test.
+const huntRuns, realHuntRuns = 300, 5
 
 func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) {
 	cfg = hunt.Usual(k.subject, world)
 	cfg.Seeds, cfg.Run = cmp.Or(k.flags.runs, min(cfg.Seeds, huntRuns)), k.with(experiment.Options{})
+	if !experiment.Simulated(world) {
+		cfg.Seeds, cfg.Out = cmp.Or(k.flags.runs, realHuntRuns), k.usableRoot()
+	}
 	cfg.ScenarioFile = k.opts.scenarioFile
 	if k.flags.during > 0 {
 		cfg.Seeds, cfg.For = 0, k.flags.during
@@ -66,6 +74,8 @@ func (k *test) hunted(r *hunt.Report) {
 	switch {
 	case len(found) > 0 && found[0].Claim == k.opts.breaks:
 		k.Logf("as expected:\n%s", text)
+	case len(found) > 0 && found[0].Outcome() != nil: // it cannot be repeated
+		k.Fatalf("\n%s%s\n%s", text, k.saveRecipe(&found[0]), found[0].Outcome().Story())
 	case len(found) > 0:
 		k.Logf("\n%s", text)
 		s, err := found[0].Spec(k.subject)
@@ -81,4 +91,16 @@ func (k *test) hunted(r *hunt.Report) {
 	default:
 		k.Logf("\n%s", text)
 	}
+}
+
+// saveRecipe saves a broken promise in real time as a regression case, and returns a line that says so.
+func (k *test) saveRecipe(f *hunt.Failure) string {
+	if s, err := f.Spec(k.subject); err != nil || k.flags.otherTest() || !promised(&s) {
+		return ""
+	}
+	file, err := hunt.WriteCase(k.caseDir(), f.AsCase())
+	if err != nil {
+		return fmt.Sprintf("The run cannot be saved as a regression case: %v\n", ofFile(err))
+	}
+	return "Its faults and load are saved in " + file + ", which the hunt runs first from now on.\n"
 }

@@ -200,6 +200,8 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 //		// command that needs only the run directory.
 //		InGoTest bool
+//		// StopOn is trial.Options.StopOn. A simulated run ignores it, because its plan alone must determine it.
+//		StopOn []checkers.Claim
 //		// Reach requests trial.Outcome.Reached.
 //		Reach bool
 //		// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -327,6 +329,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) Abilities(ctx context.Context) ([]Ability, error)
 //	func (s *Spec) Adjust(allowed Adjustments)
 //	func (s *Spec) Answered() []checkers.Claim
+//	func (s *Spec) AssumedAbilities() ([]Ability, error)
 //	func (s *Spec) CanJudge(c checkers.Claim) bool
 //	func (s *Spec) Claimed() []checkers.Claim
 //	func (s *Spec) Command() []string

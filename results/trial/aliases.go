@@ -61,6 +61,8 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
 //		// registers the load stops at once; otherwise it stops within 25 % more operations.
 //		StopOnViolation bool
+//		// StopOn is like StopOnViolation for some of the claims, as far as they can be checked during a run.
+//		StopOn []checkers.Claim
 //		// Progress is called periodically while the clients run.
 //		Progress func(harness.Snapshot)
 //		// Sample is the interval at which the replicas are compared while the clients run; see

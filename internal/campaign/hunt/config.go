@@ -22,7 +22,7 @@ type Config struct {
 	Pinned []string
 	Search
 	Shard Shard
-	Jobs  int                // runs at a time, up to MostJobs; 0: one per processor
+	Jobs  int                // runs at a time, up to MostJobs; 0: one per processor, or 1 in real time
 	Known string             // a directory of cases to run first, see [WriteCase]; "": none
 	Run   experiment.Options // of every run
 	// Progress is called after each run, never concurrently. It must not keep the report.
@@ -32,12 +32,14 @@ type Config struct {
 	// Corpus is a directory with the rare runs of earlier hunts of servers, which guide this one;
 	// see [Report.SaveCorpus]. "": none.
 	Corpus string
+	// Out is where runs in real time are saved while they happen. Those that hold are removed. "": nowhere.
+	Out string
 }
 
 // Search is how long and in which way a hunt looks. It needs Seeds or For.
 type Search struct {
 	Seeds     int           `json:"seeds,omitempty"`  // runs of all shards together
-	For       time.Duration `json:"for_ns,omitempty"` // after which a shard begins no run
+	For       time.Duration `json:"for_ns,omitempty"` // after which a shard begins no run, and stops those in real time
 	Block     int           `json:"block"`            // runs that guide each other
 	Unguided  bool          `json:"unguided,omitempty"`
 	KeepGoing bool          `json:"keep_going,omitempty"`
@@ -56,11 +58,14 @@ type Shard struct {
 // MostShards is how many shards a hunt can have.
 const MostShards = 10_000
 
-// Usual returns a hunt of about a minute in a world. Its Base lacks a setting.
+// Usual returns the default hunt of a world. Its Base lacks a setting.
 func Usual(of *subject.Subject, world string) Config {
 	base, d := campaign.Defaults(of, world)
 	c := Config{Base: base, Search: Search{Seeds: d.HuntRuns, Block: 500}, Shard: Shard{Of: 1}}
 	c.Base.Seed = 1
+	if !experiment.Simulated(world) {
+		return c
+	}
 	// The budget keeps one expensive history from using up the hunt's time.
 	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
 	return c
@@ -81,8 +86,6 @@ func (c *Config) validate() error {
 	switch err := rangecheck.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
 	case err != nil:
 		return err
-	case !experiment.Simulated(c.Base.World):
-		return fmt.Errorf("a hunt needs repeatable runs, and runs %s are not: use a simulated world, or the command nightly", experiment.Where(c.Base.World))
 	case (c.Seeds == 0) == (c.For == 0):
 		return errors.New("a hunt needs either --runs, of at least 1, or --for, and not both")
 	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:

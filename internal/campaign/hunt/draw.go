@@ -35,6 +35,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		switch {
 		case l.parent == nil && len(l.due) > 0:
 			s, err = w.random(rng, seed, w.faults.entries(rng, l.due)), nil
+			s.Nemesis = w.survivable(s.Nemesis)
 		case l.parent == nil:
 			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
 		case l.exposure != nil:

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"context"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -14,16 +13,18 @@ import (
 
 // pool is the faults that the swarm chooses among.
 type pool struct {
-	groups [][]nemesis.Spec // each is drawn as often as any other
-	rare   []nemesis.Spec   // possible, but drawn only by scenarios
-	period time.Duration    // of a fault that is frequent
-	named  bool             // the user has listed the faults: each entry is a group, and is used unchanged
+	groups  [][]nemesis.Spec // each is drawn as often as any other
+	rare    []nemesis.Spec   // possible, but drawn only by scenarios
+	period  time.Duration    // of a fault that is frequent; 0: none is
+	targets []string         // that an entry draws from
+	named   bool             // the user has listed the faults: each entry is a group, and is used unchanged
 	// requested has the [requestName] of each fault that the user has listed.
 	requested []string
 }
 
 // newPool returns the faults that the base lists or, without a list, all that the world can inject.
-func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
+// Without abilities, it assumes that the machine has all that the world needs.
+func (w *swarm) newPool(abilities []experiment.Ability) (p pool, err error) {
 	if all := w.base; all.Nemesis != "" {
 		byName := !nemesis.IsAll(all.Nemesis)
 		if !byName {
@@ -44,14 +45,24 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 		p.requested = slices.Compact(p.requested)
 		return p, nil
 	}
-	abilities, err := w.calm.Abilities(ctx)
-	if p.period = 500 * time.Millisecond; w.servers {
+	if abilities == nil {
+		abilities, err = w.calm.AssumedAbilities()
+	}
+	p.targets = []string{"", "", "majority", "all"}
+	switch {
+	case w.real && w.led:
+		p.targets = []string{"", "", "leader"}
+	case w.real:
+		p.targets = []string{""}
+	case w.servers:
 		p.period = serverPeriod
+	default:
+		p.period = 500 * time.Millisecond
 	}
 	for _, a := range abilities {
 		switch f := a.Fault; {
-		case a.Refusal != nil:
-		case f.Traits().Any(harness.FailsDisk) && !w.servers: // a state machine has them only if it handles them
+		case a.Refusal != nil, w.real && !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced):
+		case f.Traits().Any(harness.FailsDisk) && !w.servers && !w.real: // a state machine that handles them
 			p.add(f)
 		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)):
 			p.rare = append(p.rare, f)
@@ -154,7 +165,7 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 		return f
 	}
 	// Not every kind accepts these: f then stays as it is.
-	if target := pick(rng, []string{"", "", "majority", "all"}); target != "" {
+	if target := pick(rng, p.targets); target != "" {
 		f, _ = f.With(target)
 	}
 	downtimes := []string{""}

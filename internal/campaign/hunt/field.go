@@ -18,11 +18,13 @@ type field[T any] struct {
 	get   func(*experiment.Spec) T
 	set   func(*experiment.Spec, T)
 	parse func(text string) (T, error)
+	// real returns the candidates in real time. If it is nil, only scenarios change the field there.
+	real func(*swarm) []T
 }
 
 // newField returns a field whose values are spelled as those of its flag.
 func newField[T any](flag string, get func(*experiment.Spec) T, set func(*experiment.Spec, T)) *field[T] {
-	return &field[T]{flag, get, set, func(text string) (T, error) {
+	return &field[T]{flag: flag, get: get, set: set, parse: func(text string) (T, error) {
 		var s experiment.Spec
 		err := parseFlag(&s, flag, text)
 		return get(&s), err
@@ -41,7 +43,13 @@ func (f *field[T]) values(all ...T) (values []value) {
 	return values
 }
 
-// among returns a parameter that draws the field from the same values in every hunt.
+// inRealTime returns the field with candidates for hunts in real time.
+func (f field[T]) inRealTime(candidates func(*swarm) []T) *field[T] {
+	f.real = candidates
+	return &f
+}
+
+// among returns a parameter that draws the field from the same values in every simulated hunt.
 func (f *field[T]) among(values ...T) parameter {
 	return f.from(func(*swarm) []T { return values })
 }
@@ -59,8 +67,16 @@ func (f *field[T]) byWorld(stateMachines, servers []T) parameter {
 // from returns a parameter whose values depend on the hunt.
 func (f *field[T]) from(candidates func(*swarm) []T) parameter {
 	return parameter{
-		flag:   f.flag,
-		values: func(w *swarm) []value { return f.values(candidates(w)...) },
+		flag: f.flag,
+		values: func(w *swarm) []value {
+			switch {
+			case !w.real:
+				return f.values(candidates(w)...)
+			case f.real != nil:
+				return f.values(f.real(w)...)
+			}
+			return f.values(f.get(&w.base))
+		},
 		parse: func(text string) (value, error) {
 			v, err := f.parse(text)
 			return assignment[T]{f, v}, err

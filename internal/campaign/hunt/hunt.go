@@ -1,5 +1,4 @@
-// Package hunt searches a simulated world for a run that breaks a claim, and bounds what it may
-// have missed.
+// Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
 //   - Run i takes its random choices from the hunt's seed plus i.
 //   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go).
@@ -13,12 +12,14 @@
 //   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
 //
 // A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
+// That does not apply in real time, where runs cannot be repeated (realplan.go, realrun.go).
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -26,13 +27,16 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // MostJobs is how many runs can be under way in one shard: guidance lags by so many.
 const MostJobs = 32
 
 // Run hunts. An error means that the hunt could not begin. If ctx is done later, the report is
-// of the runs until then, and says so. It writes nothing: see [Report.Save] and [Failure.Keep].
+// of the runs until then, and says so. It writes only below [Config.Out]: see [Report.Save]
+// and [Failure.Keep].
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
@@ -41,11 +45,22 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := h.known(ctx); err != nil {
+	return h.hunt(ctx)
+}
+
+func (h *hunter) hunt(ctx context.Context) (*Report, error) {
+	if h.report.inRealTime() && h.Jobs > 1 && !h.swarm.faults.named { // the faults cannot change under other runs
+		if err := h.probe(ctx); err != nil {
+			return nil, err
+		}
+	}
+	bounded, cancel := h.withDeadline(ctx)
+	defer cancel()
+	if err := h.known(bounded); err != nil {
 		return nil, err
 	}
 	if !h.report.over() {
-		h.search(ctx)
+		h.search(bounded)
 	}
 	if h.unbuilt != nil {
 		return nil, h.unbuilt
@@ -62,25 +77,44 @@ type hunter struct {
 	// rotation is the order in which the scenarios of servers take turns after the opening.
 	rotation []string
 	saved    []savedRun // the corpus of earlier hunts
-	unbuilt  error      // why the programs of the first run could not be built
+	unbuilt  error      // why the first run had no programs, or no world
 	report   *Report
+
+	// For real time. Tests replace the functions, which start clusters.
+	agenda    agenda
+	probed    []experiment.Ability // nil until the machine was probed
+	execute   func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error)
+	abilities func(*experiment.Spec, context.Context) ([]experiment.Ability, error)
 }
 
 func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
-	scenarios, err := cfg.scenarios()
-	if err != nil {
+	h := &hunter{Config: cfg, execute: (*experiment.Run).Execute, abilities: (*experiment.Spec).Abilities}
+	h.agenda.planned = map[string]int{}
+	if err := h.prepare(ctx); err != nil {
 		return nil, err
 	}
-	h := &hunter{Config: cfg}
-	if h.swarm, err = newSwarm(ctx, &cfg, scenarios); err != nil {
-		return nil, err
+	return h, h.loadCorpus()
+}
+
+// prepare creates the swarms, the order of the scenarios, and an empty report.
+func (h *hunter) prepare(ctx context.Context) error {
+	cfg := h.Config
+	scenarios, err := cfg.scenarios()
+	if err != nil {
+		return err
+	}
+	if h.swarm, err = newSwarm(ctx, &cfg, scenarios, h.probed); err != nil {
+		return err
+	}
+	if h.swarm.real && !h.swarm.led {
+		scenarios = leaderlessOrder(scenarios)
 	}
 	h.swarms = []*swarm{h.swarm}
 	var again []*swarm
 	for _, load := range cfg.otherWorkloads() {
 		other := cfg
 		other.Base.Workload, other.Base.Promised = load.name, true
-		if w, err := newSwarm(ctx, &other, scenarios); err == nil { // the flags or the promises may not fit it
+		if w, err := newSwarm(ctx, &other, scenarios, h.probed); err == nil { // the flags or promises may not fit it
 			if h.swarms = append(h.swarms, w); load.distinct {
 				again = append(again, w)
 			}
@@ -90,13 +124,13 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 	q := cfg.question()
 	q.Faults, q.Pool = h.swarm.faults.requested, h.swarm.faults.names()
 	for _, s := range scenarios {
-		entry := Scenario{Name: s.Name}
+		entry := Scenario{Name: s.Name, Optional: s.Optional}
 		if len(h.able(s.Name)) == 0 {
 			entry.Inapplicable = h.swarm.unfit[s.Name].Error()
 		}
 		switch {
 		case entry.Inapplicable != "" && (s.own || cfg.Scenarios != ""):
-			return nil, fmt.Errorf("the scenario %s does not apply: %s", s.Name, entry.Inapplicable)
+			return fmt.Errorf("the scenario %s does not apply: %s", s.Name, entry.Inapplicable)
 		case s.opens:
 			q.Opening = append(q.Opening, entry)
 		}
@@ -107,13 +141,17 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 			h.report.Notes = append(h.report.Notes, note)
 		}
 	}
-	return h, h.loadCorpus()
+	return nil
 }
 
 // search plans runs and counts them, both in order and exactly MostJobs apart.
 func (h *hunter) search(ctx context.Context) {
 	numbers, stop := iter.Pull(h.numbers)
 	defer stop()
+	if h.report.inRealTime() {
+		h.searchInRealTime(ctx, numbers)
+		return
+	}
 	began := time.Now()
 	var c, counting *corpus // of the blocks whose runs are being planned, and counted
 	defer func() { h.finish(counting) }()
@@ -183,9 +221,21 @@ func (h *hunter) finish(c *corpus) {
 }
 
 func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
-	s, err := h.plan(number, &from).next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &from)
+	w := h.plan(number, &from)
+	return h.tryIn(ctx, w, number, from)
+}
+
+// tryIn draws a run from a swarm, and executes it.
+func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *observation {
+	s, err := w.next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &from)
 	if err != nil {
 		return &observation{failure: failed(s, err)}
+	}
+	if name := "random faults"; w.real && h.Run.Logf != nil {
+		if from.drew != nil {
+			name = from.drew.Name
+		}
+		h.Run.Logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
 	}
 	o := h.observe(ctx, s)
 	o.from = from

@@ -22,14 +22,19 @@ const ShrinkTime = 25 * time.Second
 // ShrinkSeeds is [experiment.ShrinkOptions.Seeds] for what a hunt finds.
 const ShrinkSeeds = 25
 
-// Spec returns the run of a failure, to be judged by the claim that it broke. Its subject is one of
-// those given.
-func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error) {
+// AsCase returns the run of a failure as a regression case; see [WriteCase].
+func (f *Failure) AsCase() results.Test {
 	t := f.Test
 	if f.Claim != "" {
 		t.Claims = []checkers.Claim{f.Claim}
 	}
-	s, err := experiment.FromRecord(t, of)
+	return t
+}
+
+// Spec returns the run of a failure, to be judged by the claim that it broke. Its subject is one of
+// those given.
+func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error) {
+	s, err := experiment.FromRecord(f.AsCase(), of)
 	s.Budget = Usual(s.Subject, s.World).Base.Budget
 	return s, err
 }
@@ -85,17 +90,26 @@ func (h *hunter) known(ctx context.Context) error {
 		if !h.swarmOf(&k.Test).counts(run, k.Claims[0]) {
 			continue
 		}
-		h.report.Known = append(h.report.Known, k.Name)
+		if h.swarm.real && h.Run.Logf != nil {
+			h.Run.Logf("known failure %s", k.Name)
+		}
 		o := h.observe(ctx, s)
-		if ctx.Err() != nil {
+		if o.failure == nil || o.cutOff {
+			h.discard(o)
+		}
+		if o.cutOff || ctx.Err() != nil && !h.swarm.real {
 			return nil
 		}
-		if change := k.Change(o.hash); change != "" {
+		h.report.Known = append(h.report.Known, k.Name)
+		if change := k.Change(o.hash); change != "" && !h.swarm.real {
 			h.report.Notes = append(h.report.Notes, fmt.Sprintf("Known failure %s: %s.", k.Name, change))
 		}
 		if f := o.failure; f != nil {
 			f.Case = k.Name
 			h.report.Regressions = append(h.report.Regressions, *f)
+		}
+		if h.swarm.real && h.report.over() { // each further case would take another cluster
+			break
 		}
 	}
 	return nil

@@ -37,8 +37,9 @@ type observation struct {
 	injected      []string          // the faults that it had, as in Question.Pool
 	cover         *instrument.Cover // nil once the report has it
 	firstVerified bool              // the first entry of its list took effect
-	unbuilt       error             // why its programs could not be built
+	unbuilt       error             // why its programs could not be built, or its world is missing
 	unstarted     bool              // see ScenarioRuns
+	leaders       Leaders
 	failure       *Failure
 	from          lead // what it was made from
 
@@ -47,6 +48,14 @@ type observation struct {
 	length        time.Duration
 	broken        []checkers.Claim
 	failureReport string
+
+	// For real time.
+	path         string // of its run directory, or ""
+	took         time.Duration
+	timings      Timings
+	episodes     int  // of faults that took effect and healed
+	cutOff       bool // it was stopped before it had a verdict
+	mayLackFault bool // it did not start, possibly because the machine cannot inject its faults
 
 	// For the guidance of servers.
 	work     uint64 // a measure of its cost that is the same on every machine
@@ -72,7 +81,9 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	w := h.swarmOf(&o.test)
 	run, err := s.Resolve()
 	var out *trial.Outcome
-	if err == nil {
+	if err == nil && w.real {
+		out, err = h.executeInRealTime(ctx, run, options, o)
+	} else if err == nil {
 		built := !h.swarm.servers
 		options.Built = func() {
 			if built = true; h.Run.Built != nil {
@@ -85,6 +96,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	if err != nil {
 		o.failure = failed(s, err)
+		o.failure.Path = o.path
 	}
 	if out == nil {
 		return o
@@ -134,12 +146,15 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
 	})
 	for _, r := range out.Broken() {
-		if !w.counts(run, r.Claim) {
+		if !w.counts(run, r.Claim) || o.cutOff && !brokenForGood(r.Claim) {
 			continue
 		}
 		if o.broken = append(o.broken, r.Claim); len(o.broken) == 1 {
 			o.failure = &Failure{Claim: r.Claim, Cause: w.causeOf(r, out), Reason: r.Reason, Runs: 1, Test: o.test}
 		}
+	}
+	if f := o.failure; o.broken != nil && w.real {
+		o.cutOff, f.Path, f.Test, f.outcome = false, o.path, out.Record(), out
 	}
 	if o.broken != nil && h.Log != nil {
 		o.failureReport = out.Story()

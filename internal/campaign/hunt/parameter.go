@@ -25,16 +25,20 @@ var parameters = []parameter{
 		byWorld([]int{3, 3, 3, 4, 5, 5}, []int{3, 3, 3, 3, 3, 5}),
 	fieldAt("n", func(s *experiment.Spec) *int { return &s.N }).among(0, 0, 3),
 	fieldAt("clients", func(s *experiment.Spec) *int { return &s.Clients }).
+		inRealTime(func(w *swarm) []int { return []int{w.base.Clients, w.base.Clients, 2 * w.base.Clients} }).
 		byWorld([]int{5, 8, 12, 24}, []int{5, 12, 12, 24}),
 	fieldAt("keys", func(s *experiment.Spec) *int { return &s.Keys }).
+		inRealTime(func(*swarm) []int { return []int{2, 4, 8} }). // with more, operations seldom overlap
 		byWorld([]int{1, 1, 1, 2, 2, 4, 16, 100, 300}, []int{1, 2, 2, 4, 16, 100}),
 	fieldAt("skew", func(s *experiment.Spec) *float64 { return &s.Skew }).among(0, 0, 0.8),
 	fieldAt("reads", func(s *experiment.Spec) *float64 { return &s.Reads }).
+		inRealTime(func(*swarm) []float64 { return []float64{0, 0, 0.2} }).
 		byWorld([]float64{0, 0, 0, 0.1, 0.75, 0.9}, []float64{0, 0, 0.1, 0.1, 0.75}),
-	fieldAt("deletes", func(s *experiment.Spec) *float64 { return &s.Deletes }).from((*swarm).deleteShares),
+	fieldAt("deletes", func(s *experiment.Spec) *float64 { return &s.Deletes }).
+		inRealTime((*swarm).deleteShares).from((*swarm).deleteShares),
 	fieldAt("speculate", func(s *experiment.Spec) *bool { return &s.Speculate }).among(false, false, true),
 	fieldAt("move-every", func(s *experiment.Spec) *int { return &s.MoveEvery }).among(0, 0, 0, 1, 10),
-	optionsField.from((*swarm).optionLists),
+	optionsField.inRealTime((*swarm).optionLists).from((*swarm).optionLists),
 	// A frozen run of servers lasts minutes, so only scenarios have one.
 	fieldAt("freeze", func(s *experiment.Spec) *bool { return &s.Freeze }).
 		byWorld([]bool{false, false, false, true}, nil),
@@ -89,7 +93,7 @@ func (w *swarm) deleteShares() []float64 {
 	switch {
 	case !w.base.Subject.Deletes:
 		return nil
-	case w.servers: // their runs have too few operations for a small share
+	case w.servers, w.real: // their runs have too few operations for a small share
 		return []float64{0, 0, 0.2}
 	}
 	return []float64{0, 0, 0, 0.05, 0.2}

@@ -56,7 +56,7 @@ func (q *Question) slotOf(number int) (s slot, turn int) {
 // drawn reports whether a run is independent of all others.
 func (q *Question) drawn(number int) bool {
 	switch {
-	case number < q.openingRuns() || q.Scenarios != "":
+	case number < q.openingRuns() || q.Scenarios != "" || q.inRealTime():
 		return true
 	case !q.ofServers() || q.Opening == nil: // hunts of earlier releases had no slots
 		return q.Search.drawn(number)
@@ -118,7 +118,7 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	able := h.able(name)
 	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
 	w := able[turn%uint64(len(able))]
-	from.scenario = &w.scenarios[slices.IndexFunc(w.scenarios, func(f fittedScenario) bool { return f.Name == name })]
+	from.scenario = w.scenarioNamed(name)
 	if first := from.scenario.faults[0]; w.servers {
 		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
 			turn += uint64(earlier / max(len(able), len(first)))

@@ -12,6 +12,8 @@ type Scenario struct {
 	Name string `json:"name"`
 	// Inapplicable is why the hunt cannot run it. It is empty if the hunt can.
 	Inapplicable string `json:"inapplicable,omitempty"`
+	// Optional means that the hunt can hold without a counted run of it.
+	Optional bool `json:"optional,omitempty"`
 }
 
 // ScenarioRuns counts the runs of a scenario.
@@ -44,10 +46,20 @@ func (n ScenarioRuns) inapplicable() bool {
 	return n.Counted == 0 && n.Ineffective >= openingRounds || n.Runs > 0 && n.Unstarted == n.Runs
 }
 
+// required returns the names of the scenarios without which the hunt is unknown.
+func (q *Question) required() (names []string) {
+	for _, s := range q.Opening {
+		if s.Inapplicable == "" && !s.Optional {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.
 func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	var untried []string
-	for _, name := range r.opening() {
+	for _, name := range r.required() {
 		switch n := t.Scenarios[name]; {
 		case n.Counted > 0, n.inapplicable():
 		case n.Runs == 0:
@@ -58,16 +70,19 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 		}
 	}
 	if untried != nil && r.Shard.Of == 1 && r.Lost == nil {
-		all = append(all, fmt.Sprintf("%s had no run (%s): use at least %s",
-			textfmt.Plural(len(untried), "scenario"), textfmt.List(untried),
-			textfmt.Plural(openingRounds*len(r.opening()), "run")))
+		remedy := "use at least " + textfmt.Plural(openingRounds*len(r.opening()), "run")
+		if r.inRealTime() {
+			remedy = huntLonger
+		}
+		all = append(all, fmt.Sprintf("%s had no run (%s): %s",
+			textfmt.Plural(len(untried), "scenario"), textfmt.List(untried), remedy))
 	}
 	return all
 }
 
 // reachText returns sentences on the scenarios and faults that the hunt did and did not reach.
 func (r *Report) reachText(t *Tally) (sentences []string) {
-	var reached, inapplicable []string
+	var reached, unreached, inapplicable []string
 	for _, s := range r.Opening {
 		switch n := t.Scenarios[s.Name]; {
 		case s.Inapplicable != "":
@@ -78,10 +93,15 @@ func (r *Report) reachText(t *Tally) (sentences []string) {
 			inapplicable = append(inapplicable, s.Name+" (its first fault never took effect)")
 		case n.Counted > 0:
 			reached = append(reached, s.Name+" "+textfmt.Count(n.Counted))
+		case s.Optional:
+			unreached = append(unreached, s.Name)
 		}
 	}
 	if reached != nil {
 		sentences = append(sentences, "Counted runs per scenario: "+textfmt.List(reached)+".")
+	}
+	if unreached != nil {
+		sentences = append(sentences, "Optional scenarios without a counted run: "+textfmt.List(unreached)+".")
 	}
 	if inapplicable != nil {
 		sentences = append(sentences, "Scenarios that do not apply: "+textfmt.List(inapplicable)+".")

@@ -4,10 +4,11 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
-// Report is what a hunt, or a shard of one, has shown. It has no times and no paths.
+// Report is what a hunt, or a shard of one, has shown. Only in real time does it have times and paths.
 type Report struct {
 	Schema int `json:"schema"`
 	Question
@@ -39,9 +40,18 @@ type Failure struct {
 	// Signature has the log lines ("log:…") and the functions with branches ("code:…") that all of these
 	// runs showed, and no passing run of their blocks. Only hunts of servers have it.
 	Signature []string `json:"signature,omitempty"`
+	// Path is the run directory of a run in real time; see [Config.Out].
+	Path string `json:"path,omitempty"`
 
-	start error
+	start   error
+	outcome *trial.Outcome
 }
+
+// Outcome returns the run of a violation in real time. It is nil for all other failures, and for those
+// that were read from a file.
+func (f *Failure) Outcome() *trial.Outcome { return f.outcome }
+
+func (f *Failure) sameCause(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }
 
 // Err returns the error of a run that failed to start, for [trial.SaveFailedStart]. It is nil for
 // all other failures, and for those that were read from a file.
@@ -54,8 +64,8 @@ func newReport(q Question, shard Shard) *Report {
 
 // add counts the next run.
 func (r *Report) add(number int, o *observation) {
-	if number%r.Block == 0 {
-		r.Blocks = append(r.Blocks, newTally(number))
+	if first := number - number%r.Block; len(r.Blocks) == 0 || r.Blocks[len(r.Blocks)-1].First != first {
+		r.Blocks = append(r.Blocks, newTally(first))
 	}
 	r.Blocks[len(r.Blocks)-1].add(o.tally(number, r.drawn(number)))
 	r.Behaviours.Add(number, o.behaviours...)

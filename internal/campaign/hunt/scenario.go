@@ -25,6 +25,7 @@ type scenario struct {
 	Weight     int
 	Frozen     bool
 	Survivable bool
+	Optional   bool
 
 	// opens means that a hunt starts with the scenario, and is unknown unless one of its runs counts.
 	// Such a scenario may use faults that random runs do not.
@@ -54,16 +55,17 @@ const maxWeight = 100
 //go:embed scenarios/*.yaml
 var builtinFiles embed.FS
 
-// builtinScenarios returns the scenarios of each simulated world.
+// builtinScenarios returns the scenarios of each world.
 var builtinScenarios = sync.OnceValue(func() map[string][]scenario {
 	all := map[string][]scenario{}
 	for _, w := range experiment.AllWorlds() {
+		file := w.Name
 		if !w.Simulated {
-			continue
+			file = "real"
 		}
-		text, err := builtinFiles.ReadFile("scenarios/" + w.Name + ".yaml")
+		text, err := builtinFiles.ReadFile("scenarios/" + file + ".yaml")
 		if err == nil {
-			all[w.Name], err = parseScenarios(text, w.Compiled, nemesis.Parse)
+			all[w.Name], err = parseScenarios(text, !w.StateMachines, nemesis.Parse)
 		}
 		if err != nil {
 			panic(fmt.Sprintf("the scenarios of the %s world: %v", w.Name, err))
@@ -106,7 +108,7 @@ func (c *Config) scenarios() (all []scenario, err error) {
 	}
 	all = slices.DeleteFunc(all, func(s scenario) bool { return !slices.Contains(only, s.Name) })
 	for i := range all {
-		all[i].opens = true
+		all[i].opens, all[i].Optional = true, false
 	}
 	return all, nil
 }

@@ -100,6 +100,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 		"needs":      {&s.Needs, "a list of flags"},
 		"weight":     {&weight, "a whole number"},
 		"frozen":     {&s.Frozen, "true or false"},
+		"optional":   {&s.Optional, "true or false"},
 		"survivable": {&s.Survivable, "true or false"},
 	}
 	for _, key := range slices.Sorted(maps.Keys(given)) {

@@ -31,6 +31,11 @@ func (f *fittedScenario) startingWith(first nemesis.Spec) *fittedScenario {
 	return &fittedScenario{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
 }
 
+// scenarioNamed returns a scenario that applies.
+func (w *swarm) scenarioNamed(name string) *fittedScenario {
+	return &w.scenarios[slices.IndexFunc(w.scenarios, func(f fittedScenario) bool { return f.Name == name })]
+}
+
 // wholePhase marks the timing [throughout] until a run has drawn its duration.
 const wholePhase = time.Duration(1)
 

@@ -60,7 +60,7 @@ type otherWorkload struct {
 func (c *Config) otherWorkloads() (others []otherWorkload) {
 	s := &c.Base
 	set, err := s.Subject.Setting(s.Setting)
-	if err != nil || s.Workload != "" || set.Workload != "" || !experiment.WorldNamed(s.World).Compiled {
+	if err != nil || s.Workload != "" || set.Workload != "" || experiment.WorldNamed(s.World).StateMachines {
 		return nil
 	}
 	const keys, compareAndSet = "keys", "compare-and-set"

@@ -24,7 +24,8 @@ type swarm struct {
 	base      experiment.Spec
 	calm      experiment.Spec // the base without faults
 	free      []choice
-	servers   bool // the nodes are whole programs
+	servers   bool // the nodes are whole programs in a simulator
+	real      bool // the nodes are real processes
 	grows     bool // nodes are added where a run needs them
 	lengthens bool // a targeted run may extend the fault phase
 	rereads   bool // a targeted run may make the clients read the exposed key
@@ -42,7 +43,7 @@ type swarm struct {
 	doubted []checkers.Claim
 }
 
-func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, error) {
+func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []experiment.Ability) (*swarm, error) {
 	base, pinned, servers := c.Base, c.Pinned, experiment.WorldNamed(c.Base.World).Compiled
 	if servers {
 		base, pinned = forServers(base, pinned)
@@ -60,6 +61,9 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 			pinned = append(slices.Clone(pinned), "move-every")
 		}
 	}
+	if w.real = !experiment.Simulated(base.World); w.real {
+		base = forRealTime(base, pinned)
+	}
 	w.base, w.calm = base, base
 	w.calm.Nemesis = ""
 	calm, err := w.fit(&w.calm)
@@ -68,7 +72,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	}
 	w.describeSystem(calm.Deployed())
 	w.fileClasses = sync.OnceValue(func() []string { return w.survey(ctx, c.Run) })
-	if w.faults, err = w.newPool(ctx); err != nil {
+	if w.faults, err = w.newPool(probed); err != nil {
 		return nil, err
 	}
 	if w.faults.timed() { // a frozen fault would exceed the requested time
@@ -135,7 +139,10 @@ func (w *swarm) fitScenarios(scenarios []scenario) {
 func (w *swarm) describeSystem(d subject.Deployed) {
 	w.deployed, w.storesFiles = d, true
 	w.led = nemesis.ClusterOf(d.System, w.calm.Nodes).Check(nemesis.Spec{Kind: "kill", Options: "leader"}) == nil
-	if w.servers {
+	if w.real && w.calm.Nodes == 1 { // no other node could take over
+		w.led = false
+	}
+	if w.servers || w.real {
 		w.storesFiles = storesFiles(d.System, w.calm.Nodes)
 	}
 }

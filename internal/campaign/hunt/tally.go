@@ -36,6 +36,18 @@ type Tally struct {
 	Scenarios map[string]ScenarioRuns `json:"scenarios,omitempty"`
 	// Injected counts the tested runs that had a fault, by kind and by variant.
 	Injected map[string]int `json:"injected,omitempty"`
+	// Episodes counts the faults that took effect and healed in the tested runs. Only hunts in real time
+	// have it, and Timings.
+	Episodes int     `json:"episodes,omitempty"`
+	Timings  Timings `json:"timings,omitzero"`
+	Leaders  Leaders `json:"leaders,omitzero"`
+}
+
+// Leaders counts what happened to the leader.
+type Leaders struct {
+	Runs     int `json:"runs"` // in which the leader was observed
+	Changes  int `json:"changes"`
+	Targeted int `json:"targeted"` // faults that were aimed at it
 }
 
 // Answers counts the verdicts on a claim.
@@ -55,9 +67,9 @@ func newTally(first int) *Tally {
 func (o *observation) tally(number int, drawn bool) *Tally {
 	t := newTally(number)
 	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
-	t.CrossCheck = o.crossCheck
+	t.CrossCheck, t.Timings, t.Leaders = o.crossCheck, o.timings, o.leaders
 	if o.idle == "" && o.ops > 0 {
-		t.Tested = 1
+		t.Tested, t.Episodes = 1, o.episodes
 	} else {
 		t.Uncounted = []Uncounted{o.uncounted(number)}
 	}
@@ -120,6 +132,11 @@ func (t *Tally) add(later *Tally) {
 	t.Ops += later.Ops
 	t.CrossCheck.Add(later.CrossCheck)
 	t.Tested += later.Tested
+	t.Episodes += later.Episodes
+	t.Timings.add(later.Timings)
+	t.Leaders.Runs += later.Leaders.Runs
+	t.Leaders.Changes += later.Leaders.Changes
+	t.Leaders.Targeted += later.Leaders.Targeted
 	t.addUncounted(later.Uncounted)
 	t.addExpected(later.Expected)
 	t.Exposed += later.Exposed
@@ -143,7 +160,7 @@ func (t *Tally) add(later *Tally) {
 			a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
 	}
 	for _, f := range later.Failures {
-		if i := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }); i >= 0 {
+		if i := slices.IndexFunc(t.Failures, f.sameCause); i >= 0 {
 			t.Failures[i].Runs += f.Runs
 			t.Failures[i].Signature = shared(t.Failures[i].Signature, f.Signature)
 		} else {

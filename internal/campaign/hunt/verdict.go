@@ -18,6 +18,11 @@ import (
 // fewestTested is how many counted runs a verdict needs.
 const fewestTested = 10
 
+// In real time fewer runs are enough, if they had so many episodes of faults.
+const fewestRealRuns, fewestEpisodes = 3, 6
+
+const huntLonger = "raise --for or --runs"
+
 // Doubts returns why a hunt without a failure is not green, as sentences.
 func (r *Report) Doubts() []string {
 	all, t := r.gaps(), r.Total()
@@ -25,7 +30,12 @@ func (r *Report) Doubts() []string {
 	case !tally.Tolerated(t.Runs-t.Tested, t.Runs):
 		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s",
 			tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle))
-	case t.Tested < fewestTested:
+	case t.Tested >= fewestTested, t.Tested >= fewestRealRuns && t.Episodes >= fewestEpisodes:
+	case r.inRealTime():
+		return append(all, fmt.Sprintf("%s with %s tested enough, and a hunt needs %d runs with %d faults: %s",
+			textfmt.Plural(t.Tested, "run"), textfmt.Plural(t.Episodes, "verified fault"),
+			fewestRealRuns, fewestEpisodes, huntLonger))
+	default:
 		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d",
 			textfmt.Plural(t.Tested, "run"), fewestTested))
 	}
@@ -36,7 +46,8 @@ func (r *Report) Doubts() []string {
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
-		if t.Faults[kind] == 0 {
+		// In real time most kinds get one run at most, so only those that were named are required.
+		if t.Faults[kind] == 0 && (!r.inRealTime() || slices.Contains(r.Faults, kind)) {
 			all = append(all, fmt.Sprintf("no run with the fault %s tested enough to decide a claim", kind))
 		}
 	}
@@ -138,6 +149,9 @@ func (r *Report) Text(width int) string {
 	}
 	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Quorums.Label(r.Setting), r.World, r.Seed, part,
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Plural(len(r.Behaviours), "behaviour"))
+	for _, sentence := range t.measuredText() {
+		say("%s", sentence)
+	}
 	if r.Known != nil {
 		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.",
 			len(r.Regressions), len(r.Known))
@@ -204,10 +218,32 @@ func (r *Report) Text(width int) string {
 	for _, d := range doubts {
 		say("UNKNOWN: %s.", d)
 	}
+	if l := t.Leaders; t.Failures == nil && l.Targeted > 0 && l.Changes == 0 {
+		say("No failover was tested: the leader never changed under %s aimed at it.", textfmt.Plural(l.Targeted, "fault"))
+	}
 	for _, sentence := range r.failureText() {
 		say("%s", sentence)
 	}
 	return b.String()
+}
+
+// measuredText returns sentences on the timings of a real system, and on its leader.
+func (t *Tally) measuredText() (sentences []string) {
+	if t.Timings.Start > 0 {
+		text := "A start took up to " + seconds(t.Timings.Start)
+		if t.Timings.Failover > 0 {
+			text += ", and a failover " + seconds(t.Timings.Failover)
+		}
+		sentences = append(sentences, text+".")
+	}
+	if t.Episodes > 0 {
+		sentences = append(sentences, textfmt.Plural(t.Episodes, "fault")+" took effect and healed in the counted runs.")
+	}
+	if l := t.Leaders; l.Runs > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s; %s aimed at the leader.",
+			textfmt.Plural(l.Changes, "leader change"), textfmt.Counted(l.Targeted, "fault was", "faults were")))
+	}
+	return sentences
 }
 
 func (t *Tally) underFaults() string {

@@ -2,7 +2,7 @@
 // summaries for people and programs, JUnit XML, and a run directory per distinct failure. Its stages:
 //
 //	known     the failures of earlier nightly runs and hunts
-//	docker    runs in containers (or local: in plain processes)
+//	docker    runs in containers (or local: in plain processes), and hunts there if time allows
 //	sim       fresh seeds from the date, over all settings and mixes of faults
 //	hunt      a guided search of each setting
 //	matrix    as many runs per cell as there is time for

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,7 +28,13 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	}
 	settings, known, turn := n.realTimeSettings(), n.realTimeKnown, 0
 	var needed time.Duration
-	for i := 0; ctx.Err() == nil && (i == 0 || needed <= n.left(until)); i++ {
+	hasTime := func() bool {
+		if n.simulated() == "" && (len(known) > 0 || stage.needsRuns() != nil) { // the verdict needs these, and no hunt
+			return needed <= n.left(n.searchEnd())
+		}
+		return needed <= n.left(until)
+	}
+	for i := 0; ctx.Err() == nil && hasTime(); i++ {
 		var next repetition
 		switch open := stage.needsRuns(); {
 		case len(known) > 0:
@@ -58,6 +65,34 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 			where, textfmt.Counted(others, "setting that does", "settings that do"))
 	}
 	return nil
+}
+
+// shortestRealHunt is the least time that the hunt of a setting gets in real time.
+const shortestRealHunt = 3 * time.Minute
+
+// huntInRealTime hunts in as many settings as the time allows.
+func (n *night) huntInRealTime(ctx context.Context, until time.Time) error {
+	world := n.realTime()
+	if n.summary.runs(world) == 0 { // The stage before has reported why.
+		return nil
+	}
+	hunted, skipped := takeTurns(n.realTimeSettings(), int(n.left(until)/shortestRealHunt), n.cfg.Date)
+	if len(skipped) > 0 {
+		n.summary.skip("hunts %s, for lack of time: %s", experiment.Where(world), textfmt.List(skipped))
+	}
+	if len(hunted) == 0 {
+		return nil
+	}
+	return n.huntIn(ctx, huntStage+"-"+world, world, hunted, until)
+}
+
+// takeTurns chooses at most count settings, and the following ones on the next date.
+func takeTurns(settings []string, count int, date string) (chosen, others []string) {
+	count = min(count, len(settings))
+	day, _ := time.Parse(time.DateOnly, date) // It was validated.
+	first := day.YearDay() * count % len(settings)
+	settings = slices.Concat(settings[first:], settings[:first])
+	return settings[:count], settings[count:]
 }
 
 func (n *night) realTimeSpec(setting string, i int) experiment.Spec {

@@ -43,8 +43,12 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 	}
 	steps := []step{{n.simulate, 30}, {n.hunt, 40}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
+	case n.simulated() == "" && n.cfg.Budget >= 2*shortestRealHunt:
+		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}
 	case n.simulated() == "":
 		steps = []step{{n.runInRealTime, 100}}
+	case n.realTime() != "" && n.cfg.Budget >= 8*shortestRealHunt:
+		steps = slices.Insert(steps, 0, step{n.runInRealTime, 25}, step{n.huntInRealTime, 20})
 	case n.realTime() != "":
 		steps = slices.Insert(steps, 0, step{n.runInRealTime, 35})
 	}
@@ -160,17 +164,21 @@ func (n *night) fresh(i int) experiment.Spec {
 
 // hunt gives each setting an equal share of the time for a guided search.
 func (n *night) hunt(ctx context.Context, until time.Time) error {
-	stage, end := n.begin(huntStage)
+	return n.huntIn(ctx, huntStage, n.simulated(), n.cfg.Settings, until)
+}
+
+func (n *night) huntIn(ctx context.Context, name, world string, settings []string, until time.Time) error {
+	stage, end := n.begin(name)
 	defer end()
 	var skipped []string
-	for i, setting := range n.cfg.Settings {
+	for i, setting := range settings {
 		began := n.cfg.now()
-		share := n.within(until).Sub(began) / time.Duration(len(n.cfg.Settings)-i)
+		share := n.within(until).Sub(began) / time.Duration(len(settings)-i)
 		if share <= 0 || ctx.Err() != nil {
 			skipped = append(skipped, setting)
 			continue
 		}
-		report, err := n.huntSetting(ctx, setting, began.Add(share))
+		report, err := n.huntSetting(ctx, world, setting, began.Add(share))
 		if err != nil {
 			n.summary.skip("the hunt of %s: %v", setting, err)
 			continue
@@ -199,13 +207,21 @@ func tooShort(c *Cell) bool {
 	return c.Runs == 0 || c.status() == tally.Unknown && byChance
 }
 
-// addHunted repeats the failure of a hunt, so that it is grouped like those of other stages.
+// addHunted groups the failure of a hunt with those of other stages. It repeats a simulated run.
 func (n *night) addHunted(ctx context.Context, stage *Stage, f *hunt.Failure) error {
 	s, err := f.Spec(n.cfg.Subject)
 	if err != nil {
 		return fmt.Errorf("repeating the failure of a hunt (%s): %w", f, err)
 	}
-	r := n.execute(ctx, s, experiment.Options{})
+	var r executed
+	if experiment.Simulated(s.World) {
+		r = n.execute(ctx, s, experiment.Options{})
+	} else {
+		r = newExecuted(s, f.Outcome(), nil)
+		if r.dir, err = results.Open(f.Path); err != nil {
+			return fmt.Errorf("opening the failure of a hunt (%s): %w", f, err)
+		}
+	}
 	switch {
 	case f.Claim == "":
 		r.err = errors.New(f.Reason)
@@ -217,13 +233,17 @@ func (n *night) addHunted(ctx context.Context, stage *Stage, f *hunt.Failure) er
 }
 
 // huntSetting hunts until the first failure, or until the time is up.
-func (n *night) huntSetting(ctx context.Context, setting string, until time.Time) (*hunt.Report, error) {
+func (n *night) huntSetting(ctx context.Context, world, setting string, until time.Time) (*hunt.Report, error) {
 	ctx, stop := n.withDeadline(ctx, n.searchEnd())
 	defer stop()
-	cfg := hunt.Usual(n.cfg.Subject, n.simulated())
+	cfg := hunt.Usual(n.cfg.Subject, world)
 	cfg.Base = n.cfg.withWaits(cfg.Base)
 	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
 	cfg.Seeds, cfg.Jobs = realTimeSeeds-huntSeeds, min(n.cfg.Workers, hunt.MostJobs)
+	if !experiment.Simulated(world) {
+		cfg.Seeds, cfg.For, cfg.Jobs, cfg.Out = 0, max(1, n.left(until)), 1, n.runsDir()
+		cfg.Run = n.cfg.withSelf(cfg.Run)
+	}
 	runs := 0
 	cfg.Progress = func(*hunt.Report) {
 		runs++

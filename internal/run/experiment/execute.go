@@ -37,6 +37,8 @@ type Options struct {
 	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 	// command that needs only the run directory.
 	InGoTest bool
+	// StopOn is trial.Options.StopOn. A simulated run ignores it, because its plan alone must determine it.
+	StopOn []checkers.Claim
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -159,6 +161,9 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if o.LogLines != nil {
 		start.logs = start.logs.Observed(o.LogLines)
 	}
+	if r.world.Simulated {
+		o.StopOn = nil
+	}
 	return trial.Run(ctx, test, trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
 		Claims:   record.Claims,
@@ -178,6 +183,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Logs:     start.logs,
 
 		StopOnViolation: r.spec.StopOnViolation,
+		StopOn:          o.StopOn,
 	})
 }
 

@@ -34,11 +34,32 @@ func (a Ability) Reason() string {
 // Abilities reports on every variant of every fault, regardless of the spec's own faults. In a
 // real-time world it starts the cluster to probe the kernel, and returns an error if that fails.
 func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
+	r, all, err := s.assumeAbilities()
+	if err != nil || r.world.Simulated {
+		return all, err
+	}
+	for _, faultyDisks := range []bool{false, true} {
+		if err := r.probe(ctx, all, faultyDisks); err != nil {
+			return nil, err
+		}
+	}
+	return all, ctx.Err()
+}
+
+// AssumedAbilities is like [Spec.Abilities], but starts nothing: it assumes that the machine has all
+// that the world needs.
+func (s *Spec) AssumedAbilities() ([]Ability, error) {
+	_, all, err := s.assumeAbilities()
+	return all, err
+}
+
+// assumeAbilities also returns the run without faults.
+func (s *Spec) assumeAbilities() (*Run, []Ability, error) {
 	alone := *s
 	alone.Nemesis = ""
 	r, err := alone.Resolve()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var all []Ability
 	for _, k := range nemesis.Kinds() {
@@ -56,15 +77,7 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 			all = append(all, Ability{Fault: f, Refusal: s.checkFaultAlone(f)})
 		}
 	}
-	if r.world.Simulated {
-		return all, nil
-	}
-	for _, faultyDisks := range []bool{false, true} {
-		if err := r.probe(ctx, all, faultyDisks); err != nil {
-			return nil, err
-		}
-	}
-	return all, ctx.Err()
+	return r, all, nil
 }
 
 // probe asks a real cluster for the faults that need faulty disks, or for all others.

@@ -90,7 +90,7 @@ var worlds = []World{{
 }}
 
 var realTimeCampaign = CampaignDefaults{Duration: 16 * time.Second, OpTimeout: time.Second, Clients: defaultClients, Keys: 5, Rate: 500,
-	Runs: 1, HuntRuns: 30, Nodes: []int{3}}
+	Runs: 1, HuntRuns: 15, Nodes: []int{3}}
 
 func implements[T any](system harness.System) bool {
 	_, ok := system.(T)

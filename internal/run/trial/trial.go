@@ -45,6 +45,8 @@ type Options struct {
 	// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
 	// registers the load stops at once; otherwise it stops within 25 % more operations.
 	StopOnViolation bool
+	// StopOn is like StopOnViolation for some of the claims, as far as they can be checked during a run.
+	StopOn []checkers.Claim
 	// Progress is called periodically while the clients run.
 	Progress func(harness.Snapshot)
 	// Sample is the interval at which the replicas are compared while the clients run; see
@@ -170,6 +172,10 @@ func (t *trial) run() (*Outcome, error) {
 		}
 		if err != nil {
 			return nil, fmt.Errorf("this workload cannot stop on a violation: %w", err)
+		}
+	} else if claims := t.opts.StopOn; len(claims) > 0 {
+		if t.reviewer = t.opts.Judge.Review(claims); t.reviewer == nil {
+			t.observer, _ = t.opts.Judge.Watch(claims) // otherwise they are checked at the end
 		}
 	}
 	if t.opts.Judge.Linearizable.FailedCAS == checkers.ObserveFailedCAS || t.opts.Judge.Values.FailedCAS == checkers.ObserveFailedCAS {

@@ -1,0 +1,147 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	_ "github.com/assay-chaos/assay/harness/local"
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+// localHunter returns a hunt in the local world whose runs the simulator executes. If before is not nil, it is
+// called first, and its error fails the run.
+func localHunter(t *testing.T, setting string, before func(context.Context, *experiment.Spec) error) *hunter {
+	c := Usual(sut.Subject(), experiment.Local)
+	c.Base.Setting, c.Base.Workload, c.Seeds, c.Out = setting, "register", 4, t.TempDir()
+	h := hunterOf(t, c)
+	h.execute = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+		s := r.Spec()
+		if s.World = experiment.Sim; before != nil {
+			if err := before(ctx, &s); err != nil {
+				return nil, err
+			}
+		}
+		o.Dir.NoSync = true
+		return experiment.Execute(ctx, s, o)
+	}
+	return h
+}
+
+func hunted(t *testing.T, h *hunter) (r *Report, saved []string) {
+	r, err := h.hunt(t.Context())
+	require.NoError(t, err)
+	entries, err := os.ReadDir(h.Out)
+	require.NoError(t, err)
+	for _, e := range entries {
+		saved = append(saved, filepath.Join(h.Out, e.Name()))
+	}
+	return r, saved
+}
+
+func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
+	r, saved := hunted(t, localHunter(t, "abd", nil))
+	require.Empty(t, r.Doubts())
+	require.Empty(t, saved)
+	require.Equal(t, []string{"total-outage", "isolated-leader", "stopped-leader"}, r.required(), "it has no leader")
+	require.Contains(t, r.Text(1000), "Optional scenarios without a counted run: lagging-replicas")
+
+	r.Blocks[0].Leaders = Leaders{Runs: 2, Targeted: 4}
+	require.Contains(t, r.Text(1000), "the leader never changed under 4 faults")
+	delete(r.Blocks[0].Scenarios, "total-outage")
+	require.Equal(t, []string{"1 scenario had no run (total-outage): " + huntLonger}, r.Doubts())
+	r.Blocks[0].Episodes = fewestEpisodes - 1
+	require.Contains(t, r.Doubts()[0], "5 verified faults")
+}
+
+func TestRealHuntKeepsTheFailingRun(t *testing.T) {
+	h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
+		if s.Seed > 1 {
+			s.Setting, s.Claims = "majority-lww", []checkers.Claim{checkers.Linearizable}
+			s.Nemesis, s.Schedule = "clock:jump", nil
+		}
+		return nil
+	})
+	r, saved := hunted(t, h)
+	require.Equal(t, 2, r.Total().Runs)
+	require.Equal(t, results.ExitBroken, r.ExitStatus())
+	require.Equal(t, []string{r.Violations()[0].Path}, saved)
+	stored, err := results.Peek(saved[0])
+	require.NoError(t, err)
+	require.Equal(t, r.Violations()[0].Outcome().Hash, stored.Verdicts.HistoryHash)
+}
+
+func TestRunThatTheDeadlineStopsIsNotCounted(t *testing.T) {
+	for completed, want := range map[int]int{1: results.ExitUnknown, 4: results.ExitHeld} {
+		synctest.Test(t, func(t *testing.T) {
+			h := localHunter(t, "abd", func(ctx context.Context, s *experiment.Spec) error {
+				if int(s.Seed) > completed {
+					<-ctx.Done()
+				}
+				return ctx.Err()
+			})
+			h.Seeds, h.report.Seeds, h.For = 0, 0, time.Hour
+			r, saved := hunted(t, h)
+			require.Equal(t, want, r.ExitStatus())
+			require.Equal(t, completed, r.Total().Runs)
+			require.Contains(t, r.Notes[0], "is not counted")
+			require.Empty(t, saved)
+		})
+	}
+}
+
+func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
+	noFUSE := errors.New("no FUSE")
+	h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
+		if strings.Contains(s.Nemesis, "power") {
+			return noFUSE
+		}
+		return nil
+	})
+	h.abilities = func(s *experiment.Spec, _ context.Context) ([]experiment.Ability, error) {
+		all, err := s.AssumedAbilities()
+		for i, a := range all {
+			if node.NeedsFaultyDisks(a.Fault.Needs()) {
+				all[i].Refusal = noFUSE
+			}
+		}
+		return all, err
+	}
+	r, saved := hunted(t, h)
+	require.Equal(t, results.ExitHeld, r.ExitStatus(), r.Text(100))
+	require.Equal(t, 1, r.Total().Scenarios["total-outage"].Counted)
+	require.Contains(t, r.Notes[0], "not available here: power")
+	require.Empty(t, saved)
+}
+
+func TestRealPlansFollowTheTimings(t *testing.T) {
+	h := localHunter(t, "abd", nil)
+	h.agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
+	durations := map[string]time.Duration{}
+	for number := range 40 {
+		w, from := h.planInRealTime(number)
+		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
+		require.NoError(t, err)
+		require.EqualValues(t, realRate, s.Rate)
+		if from.drew != nil {
+			durations[from.drew.Name] = s.Duration()
+		} else {
+			require.Contains(t, s.Nemesis, "survivable")
+		}
+	}
+	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-1, "only maintenance does not apply")
+	require.Equal(t, 80*time.Second, durations["split-network"])
+	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")
+}

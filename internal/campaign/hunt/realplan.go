@@ -1,0 +1,163 @@
+package hunt
+
+import (
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// This file plans the runs of a hunt in docker or local. Such a hunt has time for only a few runs and
+// cannot repeat one, so it has no guided runs, and each run is planned from the results of all earlier ones.
+
+// The load in real time, unless the user or the subject sets a rate. A cluster and its clients
+// sustain it on two cores, and the bursts put operations in flight when a fault begins.
+const realRate, realBurst = 100, 4
+
+// inRealTime reports whether the nodes are real processes.
+func (q *Question) inRealTime() bool { return !experiment.Simulated(q.World) }
+
+// forRealTime returns the base of a hunt in real time.
+func forRealTime(base experiment.Spec, pinned []string) experiment.Spec {
+	if !slices.Contains(pinned, "rate") && base.Rate == experiment.WorldNamed(base.World).Campaign.Rate {
+		if base.Rate = realRate; !slices.Contains(pinned, "burst") {
+			base.Burst = realBurst
+		}
+	}
+	if !slices.Contains(pinned, "clients") {
+		base.Adjust(experiment.AddClients)
+	}
+	return base
+}
+
+// Timings are what a hunt has measured of a real system. Each is the longest of its runs, or 0.
+type Timings struct {
+	// Start is the time until a new cluster served.
+	Start time.Duration `json:"start_ns,omitempty"`
+	// Failover is a run's median time from a fault on the leader until another node served writes.
+	Failover time.Duration `json:"failover_ns,omitempty"`
+}
+
+func (t *Timings) add(other Timings) {
+	t.Start, t.Failover = max(t.Start, other.Start), max(t.Failover, other.Failover)
+}
+
+// longestScaled bounds the duration that timings can give a run.
+const longestScaled = 3 * time.Minute
+
+// duration returns the length of a run in which a fault without a timing lasts 0.6 to 1.5 failovers,
+// and whose start takes at most a third of its time.
+func (t Timings) duration() time.Duration { return min(max(8*t.Failover, 2*t.Start), longestScaled) }
+
+// agenda is the state from which the next run in real time is planned.
+type agenda struct {
+	deadline time.Time // zero: none
+	timings  Timings
+	shortest time.Duration  // of the runs so far, from start to verdict
+	planned  map[string]int // runs by scenario; "" counts the random ones
+	later    int            // runs after those of the required scenarios
+	turn     int            // the position in the rotation
+	retries  retries
+	kept     int // undecided runs whose directories were kept
+}
+
+func (a *agenda) add(o *observation) {
+	a.timings.add(o.timings)
+	if a.retries.add(o); a.shortest == 0 || o.took < a.shortest {
+		a.shortest = o.took
+	}
+}
+
+// hasTime reports whether another run may end before the deadline.
+func (a *agenda) hasTime() bool { return a.deadline.IsZero() || time.Until(a.deadline) > a.shortest }
+
+// duration returns the length of a scaled run. It leaves half of the remaining time for extensions.
+func (a *agenda) duration() time.Duration {
+	d := a.timings.duration()
+	if !a.deadline.IsZero() {
+		d = min(d, time.Until(a.deadline)/2-a.timings.Start)
+	}
+	return d.Truncate(time.Second)
+}
+
+// randomEvery is the interval of random runs after the required scenarios.
+const randomEvery = 4
+
+// nextScenario returns the scenario of the next run, or "" for a random run. The required scenarios come
+// first, and again if they did not count. Then each optional one has a run, and then all take turns.
+func (h *hunter) nextScenario() string {
+	a, required := &h.agenda, h.report.required()
+	untried := func(name string) bool { return a.planned[name] == 0 }
+	if i := slices.IndexFunc(required, untried); i >= 0 {
+		return required[i]
+	}
+	for name := a.retries.next(); name != ""; name = a.retries.next() {
+		if slices.Contains(required, name) {
+			return name
+		}
+	}
+	if a.later++; h.rotation == nil || h.Scenarios == "" && a.later%randomEvery == 0 {
+		return ""
+	}
+	opening := h.report.opening()
+	if i := slices.IndexFunc(opening, untried); i >= 0 {
+		return opening[i]
+	}
+	a.turn++
+	return h.rotation[(a.turn-1)%len(h.rotation)]
+}
+
+// planInRealTime returns the swarm and the lead of the next run.
+func (h *hunter) planInRealTime(number int) (*swarm, lead) {
+	name, rng := h.nextScenario(), h.rng(number, ofWorkloads)
+	earlier := h.agenda.planned[name]
+	if h.agenda.planned[name]++; name == "" {
+		w := pick(rng, h.swarms)
+		return w.lasting(h.agenda.duration()), lead{due: w.faults.due(h.Base.Seed, earlier)}
+	}
+	able := h.able(name)
+	if earlier == 0 {
+		able = able[:1]
+	}
+	w := pick(rng, able)
+	f := *w.scenarioNamed(name)
+	if earlier == 0 { // the subject as it is configured
+		f.load = slices.DeleteFunc(slices.Clone(f.load), func(c choice) bool { return f.Load[c.flag] == nil })
+	}
+	first := f.faults[0][earlier%len(f.faults[0])]
+	if !first.NeedsLeader() { // a fault on the leader waits for the failover by itself
+		w = w.lasting(h.agenda.duration())
+	}
+	return w, lead{scenario: &f, first: first}
+}
+
+// lasting returns a swarm whose runs last at least d, unless the user or a scenario sets their duration.
+func (w *swarm) lasting(d time.Duration) *swarm {
+	if !w.lengthens || d <= w.base.Duration() {
+		return w
+	}
+	longer := *w
+	longer.base.SetDuration(d)
+	longer.free = slices.DeleteFunc(slices.Clone(w.free), func(c choice) bool { return c.flag == "duration" })
+	return &longer
+}
+
+// leaderlessOrder moves the required built-in scenarios that need no leader before the others.
+func leaderlessOrder(scenarios []scenario) []scenario {
+	rank := func(s scenario) int {
+		if s.own || !s.Optional && !s.rows[0][0].NeedsLeader() {
+			return 0
+		}
+		return 1
+	}
+	return slices.SortedStableFunc(slices.Values(scenarios), func(a, b scenario) int { return rank(a) - rank(b) })
+}
+
+// survivable limits the faults of a random run in real time to what the setting declares that it survives.
+// Beyond that, many real systems need an operator.
+func (w *swarm) survivable(list string) string {
+	if survives := w.deployed.Survives; w.real && survives != nil && *survives > 0 {
+		return list + ",survivable"
+	}
+	return list
+}
