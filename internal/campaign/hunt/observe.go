@@ -103,6 +103,9 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
 	o.crossCheck = checkers.CrossCheckOf(out.Results)
+	if l := out.Run.Account.Leadership; l != nil && l.Polled && l.Checks > 0 {
+		o.leaders, o.timings.Failover = Leaders{1, l.Changes, l.Targeted}, l.Failover
+	}
 	if o.ops > 0 {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	_ "github.com/assay-chaos/assay/harness/local"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -35,7 +36,13 @@ func localHunter(t *testing.T, setting string, before func(context.Context, *exp
 			}
 		}
 		o.Dir.NoSync = true
-		return experiment.Execute(ctx, s, o)
+		out, err := experiment.Execute(ctx, s, o)
+		if out != nil {
+			out.Run.Account.Leadership = &harness.Leadership{
+				Polled: true, Checks: 9, Changes: 2, Targeted: 1, Failover: time.Second,
+			}
+		}
+		return out, err
 	}
 	return h
 }
@@ -57,6 +64,8 @@ func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
 	require.Empty(t, saved)
 	require.Equal(t, []string{"total-outage", "isolated-leader", "stopped-leader"}, r.required(), "it has no leader")
 	require.Contains(t, r.Text(1000), "Optional scenarios without a counted run: lagging-replicas")
+	require.Contains(t, r.Text(1000), "8 leader changes; 4 faults were aimed at the leader.")
+	require.Equal(t, time.Second, r.Total().Timings.Failover)
 
 	r.Blocks[0].Leaders = Leaders{Runs: 2, Targeted: 4}
 	require.Contains(t, r.Text(1000), "the leader never changed under 4 faults")

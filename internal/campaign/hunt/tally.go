@@ -45,7 +45,7 @@ type Tally struct {
 
 // Leaders counts what happened to the leader.
 type Leaders struct {
-	Runs     int `json:"runs"` // in which the leader was observed
+	Runs     int `json:"runs"` // in which the leader was polled, which happens only in real time
 	Changes  int `json:"changes"`
 	Targeted int `json:"targeted"` // faults that were aimed at it
 }

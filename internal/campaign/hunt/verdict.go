@@ -219,7 +219,8 @@ func (r *Report) Text(width int) string {
 		say("UNKNOWN: %s.", d)
 	}
 	if l := t.Leaders; t.Failures == nil && l.Targeted > 0 && l.Changes == 0 {
-		say("No failover was tested: the leader never changed under %s aimed at it.", textfmt.Plural(l.Targeted, "fault"))
+		say("No failover was tested: the leader never changed under %s aimed at it.",
+			textfmt.Plural(l.Targeted, "fault"))
 	}
 	for _, sentence := range r.failureText() {
 		say("%s", sentence)
