@@ -26,7 +26,7 @@ func (d Driver) ask(ctx context.Context, c driver.Cluster, node int, q request) 
 }
 
 // Ready implements [driver.Driver]. Unless the client supports ready, a node is ready when it answers
-// a get. If the client supports setup, on which a get may depend, open is enough.
+// a get. If the client has no get, or supports setup, on which a get may depend, open is enough.
 func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	if !c[node].Serves && !d.supports("ready") {
 		return kvdriver.Listens(ctx, c[node])
@@ -39,7 +39,7 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	q := request{Op: "get", Key: "ready"}
 	if d.supports("ready") {
 		q = request{Op: "ready"}
-	} else if d.supports("setup") {
+	} else if d.supports("setup") || !d.storesValues() {
 		return nil
 	}
 	r, err := cl.do(ctx, q)

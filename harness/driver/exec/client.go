@@ -23,6 +23,9 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 	if err != nil {
 		return nil, err
 	}
+	if len(d.Native) > 0 {
+		return nativeClient{cl, kv.New(cl.watchable())}, nil
+	}
 	return cl, nil
 }
 
@@ -91,11 +94,12 @@ func addresses(c driver.Cluster) []address {
 
 // client is a kv.Store on a process that has opened a connection.
 type client struct {
-	driver  Driver
-	cluster driver.Cluster
-	node    int
-	process *process // nil while there is no connection
-	server  int      // the node that served the last request
+	driver   Driver
+	cluster  driver.Cluster
+	node     int
+	process  *process // nil while there is no connection
+	server   int      // the node that served the last request
+	watching bool     // the connection has an open watch
 }
 
 func (c *client) Close() error {
@@ -107,7 +111,7 @@ func (c *client) Close() error {
 	} else {
 		c.process.kill()
 	}
-	c.process = nil
+	c.process, c.watching = nil, false
 	return nil
 }
 
@@ -160,6 +164,14 @@ func (q *request) arguments() (args []any) {
 		if arg != "" {
 			args = append(args, arg)
 		}
+	}
+	for _, n := range []*int64{q.Offset, q.Limit, q.Revision} {
+		if n != nil {
+			args = append(args, *n)
+		}
+	}
+	for _, change := range q.Changes {
+		args = append(args, change.String())
 	}
 	for _, s := range q.Steps {
 		args = append(args, strings.TrimSpace(s.Op+" "+s.Key+" "+s.Value))

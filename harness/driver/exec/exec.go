@@ -27,9 +27,11 @@ type Driver struct {
 	// Command is the client program and its arguments. It runs without a shell, in the directory of the
 	// subject file.
 	Command []string `yaml:"command"`
-	// Supports is the list of optional requests that the client implements. Every client implements hello,
-	// open, close, get and put.
-	Supports []string `yaml:"supports" enum:"delete,cas,txn,inspect,setup,ready,leader,version,query"`
+	// Supports is the list of optional requests and abilities that the client implements. The value kv stands
+	// for get and put, and is implied unless native is set.
+	Supports []string `yaml:"supports" enum:"kv,delete,cas,txn,inspect,setup,ready,leader,version,query,read-at,progress,watch-txn,watch-future,watch-coalescing"`
+	// Native is the list of workloads whose own operations the client implements, the default first.
+	Native []string `yaml:"native" json:",omitempty" enum:"queue,stack,priority-queue,multiset,log,set,append,counter,unique-ids,watch"`
 	// Env is a set of variables to add to the client's environment.
 	Env map[string]string `yaml:"env"`
 	// SecretEnv is a second such set, for values that must not be saved.
@@ -41,7 +43,10 @@ type Driver struct {
 	Dir string `yaml:"-"`
 }
 
-var optionalRequests = []string{"delete", "cas", "txn", "inspect", "setup", "ready", "leader", "version", "query"}
+var optionalRequests = []string{
+	"kv", "delete", "cas", "txn", "inspect", "setup", "ready", "leader", "version", "query",
+	"read-at", "progress", "watch-txn", "watch-future", "watch-coalescing",
+}
 
 var _ interface {
 	driver.Driver
@@ -56,7 +61,7 @@ func (d Driver) Describe() (driver.Info, error) {
 		return driver.Info{}, err
 	}
 	return driver.Info{
-		Name: "exec, " + d.name(), Workloads: kvdriver.Workloads(d.supports("cas"), d.supports("txn")),
+		Name: "exec, " + d.name(), Workloads: d.workloads(), Native: slices.Clone(d.Native),
 		CAS: d.supports("cas"), Deletes: d.supports("delete"), Inspects: d.supports("inspect"), Leads: d.supports("leader"),
 		Secrets: slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
 	}, nil
@@ -74,8 +79,33 @@ func (d Driver) check() error {
 			return fmt.Errorf("exec driver: supports has %q: use %s", op, strings.Join(optionalRequests, ", "))
 		}
 	}
+	for _, name := range d.Native {
+		if !slices.Contains(nativeWorkloads, name) {
+			return fmt.Errorf("exec driver: native has %q: use %s", name, strings.Join(nativeWorkloads, ", "))
+		}
+	}
+	if !d.storesValues() && (d.supports("cas") || d.supports("txn")) {
+		return errors.New("exec driver: cas and txn need get and put: add kv to supports")
+	}
 	return nil
 }
+
+// workloads returns the native workloads, and then those that are built on get and put.
+func (d Driver) workloads() (names []string) {
+	all := d.Native
+	if d.storesValues() {
+		all = slices.Concat(all, kvdriver.Workloads(d.supports("cas"), d.supports("txn")))
+	}
+	for _, name := range all {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// storesValues reports whether the client implements get and put.
+func (d Driver) storesValues() bool { return len(d.Native) == 0 || d.supports("kv") }
 
 func (d Driver) supports(op string) bool { return slices.Contains(d.Supports, op) }
 

@@ -22,6 +22,9 @@ import (
 // The test binary is the client if this variable is set. It holds a script.
 const scriptVariable = "ASSAY_TEST_CLIENT"
 
+// latestRequest is the file in which the client saves each request.
+const latestRequest = "request.json"
+
 // script maps a request to the fields of its reply, or to a word that says how to misbehave. Other
 // requests succeed. The client reports each request in the field "sent".
 type script map[string]string
@@ -51,6 +54,9 @@ func (s script) serve() {
 		var q request
 		json.Unmarshal(in.Bytes(), &q)
 		fmt.Fprintln(os.Stderr, "working on", q.Op)
+		if q.Op != "close" { // which may arrive while the test removes the directory
+			os.WriteFile(latestRequest, in.Bytes(), 0o644)
+		}
 		fields := s[q.Op]
 		switch fields {
 		case "crash":

@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/watch"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -34,6 +37,14 @@ type request struct {
 	Text     string          `json:"text,omitempty"`
 
 	Type harness.DataType `json:"type,omitempty"` // of Key
+
+	Offset   *int64         `json:"offset,omitempty"`
+	Limit    *int64         `json:"limit,omitempty"`
+	Changes  []watch.Change `json:"changes,omitempty"`
+	Prefix   *bool          `json:"prefix,omitempty"`
+	Revision *int64         `json:"revision,omitempty"`
+	Progress *bool          `json:"progress,omitempty"`
+	WaitMS   int64          `json:"wait_ms,omitempty"`
 }
 
 // address describes a node to the client.
@@ -66,6 +77,43 @@ type reply struct {
 	Leader   *int     `json:"leader"`
 	Node     *int     `json:"node"`
 	Sent     []string `json:"sent"`
+
+	feedReply `json:"-"`
+}
+
+// feedReply holds the results of feedRequests. In other replies these fields are ignored like any unknown
+// field, so a client may use their names freely.
+type feedReply struct {
+	Offset    *int64   `json:"offset"`
+	Records   []record `json:"records"`
+	Revision  int64    `json:"revision"`
+	Absent    []string `json:"absent"`
+	Events    []event  `json:"events"`
+	Progress  int64    `json:"progress"`
+	Compacted *int64   `json:"compacted"`
+}
+
+// feedRequests are the requests of logs and watches.
+var feedRequests = []string{"send", "poll", "write", "watch", "receive", "progress", "read-at"}
+
+// A record is an entry of a log.
+type record struct {
+	Offset *int64 `json:"offset"`
+	Value  value  `json:"value"`
+}
+
+func (r record) incomplete() bool { return r.Offset == nil || *r.Offset < 0 || !r.Value.given }
+
+// An event is a change that a watch has delivered.
+type event struct {
+	Key      string `json:"key"`
+	Value    value  `json:"value"`
+	Delete   bool   `json:"delete"`
+	Revision int64  `json:"revision"`
+}
+
+func (e event) incomplete() bool {
+	return e.Key == "" || e.Revision <= 0 || !e.Delete && e.Value.text == ""
 }
 
 // A value is a stored value in the text form of package kv. A client may send it as a string, a
@@ -117,6 +165,9 @@ func parseReply(line []byte, q *request) (*reply, error) {
 	if syntax := new(json.SyntaxError); errors.As(err, &syntax) {
 		err = errors.New("it is not JSON (write logs to standard error)")
 	}
+	if err == nil && slices.Contains(feedRequests, q.Op) {
+		err = json.Unmarshal(line, &r.feedReply)
+	}
 	if err == nil {
 		err = r.check(q)
 	}
@@ -132,6 +183,8 @@ func (r *reply) check(q *request) error {
 	switch {
 	case r.ID == nil || *r.ID != q.ID:
 		return fmt.Errorf(`want the "id" of the request, %d`, q.ID)
+	case r.Progress < 0, r.Compacted != nil && *r.Compacted < 0:
+		return errors.New("a revision must not be negative")
 	case r.Status == "fail", r.Status == "unknown":
 		return nil
 	case r.Status != "ok":
@@ -142,7 +195,7 @@ func (r *reply) check(q *request) error {
 		if r.Protocol != protocolVersion {
 			return fmt.Errorf(`want "protocol": %d`, protocolVersion)
 		}
-	case "get", "version":
+	case "get", "version", "dequeue", "pop", "count", "read-at":
 		if !r.Value.given {
 			return errors.New(`want a "value", which may be null`)
 		}
@@ -154,6 +207,29 @@ func (r *reply) check(q *request) error {
 		if want := len(q.Steps) + len(q.Keys); len(r.Values) != want {
 			return fmt.Errorf(`want %d "values", got %d`, want, len(r.Values))
 		}
+	}
+	return r.checkNative(q)
+}
+
+// checkNative is the part of check for the results that only native workloads have.
+func (r *reply) checkNative(q *request) error {
+	hasEvent := func(c watch.Change) bool { return !c.Delete || !slices.Contains(r.Absent, c.Key) }
+	notDeleted := func(key string) bool { return !slices.Contains(q.Changes, watch.Change{Key: key, Delete: true}) }
+	switch op := q.Op; {
+	case op == "generate" && r.Value.number() == history.Garbage:
+		return errors.New(`want a "value" that is a whole number`)
+	case op == "list" && r.Values == nil:
+		return errors.New(`want "values", which may be empty`)
+	case op == "send" && (r.Offset == nil || *r.Offset < 0):
+		return errors.New(`want an "offset" of at least 0`)
+	case op == "poll" && (r.Records == nil || slices.ContainsFunc(r.Records, record.incomplete)):
+		return errors.New(`want "records", each with an "offset" of at least 0 and a "value"`)
+	case op == "write" && r.Revision <= 0 && slices.ContainsFunc(q.Changes, hasEvent):
+		return errors.New(`want a positive "revision"`)
+	case op == "write" && slices.ContainsFunc(r.Absent, notDeleted):
+		return errors.New(`want only keys in "absent" that the request deletes`)
+	case op == "receive" && (r.Events == nil || slices.ContainsFunc(r.Events, event.incomplete)):
+		return errors.New(`want "events", each with a "key", a positive "revision", and a "value" or "delete": true`)
 	}
 	return nil
 }

@@ -234,9 +234,13 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 	}
 	all := []subject.Promise{}
 	if listed == nil {
-		for _, c := range []checkers.Claim{
+		defaults := []checkers.Claim{
 			checkers.Linearizable, checkers.NoLostWrites, checkers.Recovers, checkers.StrictSerializable,
-		} {
+		}
+		if slices.Contains(info.Workloads, checkers.ModelWatch) {
+			defaults = append(defaults, checkers.FeedClaims()...)
+		}
+		for _, c := range defaults {
 			if canCheck(info, c) {
 				all = append(all, subject.Promise{
 					Claim: c, Because: "it is a default promise of a setting that lists none",
