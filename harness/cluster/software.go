@@ -15,7 +15,7 @@ func (s *Software) isGo() bool { return s.Program.Package != "" }
 
 func (s *Software) hasImage() bool {
 	i := &s.Image
-	return i.Ref+i.Dir+i.Archive+i.Dockerfile != "" || len(i.Programs)+len(i.Paths) > 0
+	return i.Ref+i.Dir+i.Archive+i.Dockerfile != "" || len(i.Programs)+len(i.Paths)+len(i.Packages) > 0
 }
 
 func (s *Software) validate() error {

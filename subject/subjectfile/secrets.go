@@ -26,6 +26,7 @@ func namesIn(subject string, s *format.System) []string {
 	for _, r := range s.Roles {
 		names = append(names, r.Name, r.Value.User, r.Value.Image.Ref, r.Value.Go.Package)
 		names = append(names, r.Value.Data...)
+		names = append(names, r.Value.Image.Packages...)
 		for _, program := range r.Value.Image.Programs {
 			names = append(names, path.Base(program))
 		}

@@ -1,9 +1,11 @@
 package images
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 
@@ -38,11 +40,17 @@ func (c *collector) addBase(ctx context.Context) error {
 	}
 	// Without these files the image has root and nobody.
 	users, _ := user.ParsePasswdFile("/etc/passwd")
+	homes := map[string]string{}
+	for _, u := range users {
+		if c.homes && c.files[path.Clean(u.Home)].Mode.IsDir() {
+			homes[u.Name] = u.Home
+		}
+	}
 	groups, _ := user.ParseGroupFile("/etc/group")
 	for _, f := range []docker.File{
 		{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777},
 		{Path: "/var/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777},
-		{Path: "/etc/passwd", Mode: 0o644, Data: passwdFile(users)},
+		{Path: "/etc/passwd", Mode: 0o644, Data: passwdFile(users, homes)},
 		{Path: "/etc/group", Mode: 0o644, Data: groupFile(groups)},
 		{Path: "/etc/nsswitch.conf", Mode: 0o644, Data: []byte("passwd: files\ngroup: files\nhosts: files dns\n")},
 		{Path: "/etc/localtime", Link: "../usr/share/zoneinfo/UTC"},
@@ -55,12 +63,12 @@ func (c *collector) addBase(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// passwdFile keeps only the names and IDs of system accounts.
-func passwdFile(users []user.User) []byte {
+// passwdFile keeps only the names and IDs of system accounts. An account that homes lacks has the home /.
+func passwdFile(users []user.User, homes map[string]string) []byte {
 	users = slices.DeleteFunc(users, func(u user.User) bool { return u.Uid <= 0 || u.Uid >= firstUser || u.Name == "nobody" })
 	var text []byte
 	for _, u := range slices.Concat([]user.User{{Name: "root"}}, users, []user.User{{Name: "nobody", Uid: nobody, Gid: nobody}}) {
-		text = fmt.Appendf(text, "%s:x:%d:%d::/:/bin/sh\n", u.Name, u.Uid, u.Gid)
+		text = fmt.Appendf(text, "%s:x:%d:%d::%s:/bin/sh\n", u.Name, u.Uid, u.Gid, cmp.Or(homes[u.Name], "/"))
 	}
 	return text
 }

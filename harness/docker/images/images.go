@@ -1,4 +1,4 @@
-// Package images makes the images of nodes without a registry: from installed programs, a
+// Package images makes the images of nodes without a registry: from installed programs or packages, a
 // directory, an archive or a Dockerfile. The docker and the local world run all of them.
 //
 //	func (Store) Image(ctx context.Context, arch string) (docker.Image, error) {
@@ -24,7 +24,7 @@ import (
 )
 
 // Source says where an image comes from. Exactly one of Ref, Dir, Archive, Dockerfile and Programs
-// is set. Relative paths start at the working directory.
+// is set, or else Packages. Relative paths start at the working directory.
 type Source struct {
 	// Ref names an image that the engine has or can pull.
 	Ref string
@@ -47,13 +47,20 @@ type Source struct {
 	// the newest version first. It also has /bin/sh, /tmp, /var/tmp, /run, the UTC time zone, and the
 	// names and IDs of this machine's system accounts. It has no entry point.
 	Programs []string
-	// Paths lists further files, directory trees and patterns to copy with Programs. The targets of
+	// Paths lists further files, directory trees and patterns to copy with Programs or Packages. The targets of
 	// their links and the libraries of their plugins are included.
 	Paths []string
-	// Packages lists the Debian packages of Programs and Paths, and Version selects their version, as in
-	// 7.0 or 5:7.0.15-1. A version that is not installed is downloaded into assay's cache; the libraries
-	// that other packages provide must be installed. The packages must have the first program. In a name,
-	// * stands for a number, as in postgresql-*. Without a Version, Packages has no effect.
+	// Packages lists Debian packages. In a name, * stands for a number, as in postgresql-*.
+	//
+	// Without Programs, they must be installed. The image has their files except documentation, those of
+	// their dependencies and of Debian's essential packages, and what their installation has created:
+	// alternatives, accounts, empty data directories and Python bytecode. Their bin directories are in PATH.
+	//
+	// With Programs, the image has only Programs and Paths, and Packages has no effect without a Version.
+	// The packages must have the first program.
+	//
+	// Version selects the version of the packages, as in 7.0 or 5:7.0.15-1. One that is not installed is
+	// downloaded into assay's cache; the libraries that other packages provide must be installed.
 	Packages []string
 	Version  string
 }
@@ -69,11 +76,14 @@ func (s Source) Validate() error {
 			set = append(set, kind.name)
 		}
 	}
+	if len(s.Packages) > 0 && len(s.Programs) == 0 {
+		set = append(set, "packages")
+	}
 	switch {
-	case len(s.Paths) > 0 && len(s.Programs) == 0:
-		return errors.New("the image has paths without programs: list the programs that use them")
+	case len(s.Paths) > 0 && len(s.Programs)+len(s.Packages) == 0:
+		return errors.New("the image has paths without programs: list the programs or packages that use them")
 	case len(set) == 0:
-		return errors.New("the image has no source: set one of ref, dir, archive, dockerfile and programs")
+		return errors.New("the image has no source: set one of ref, dir, archive, dockerfile, programs and packages")
 	case len(set) > 1:
 		return fmt.Errorf("the image has several sources (%s): set only one", strings.Join(set, ", "))
 	case s.Dockerfile == "" && (s.Context != "" || len(s.Args) > 0):
@@ -84,8 +94,6 @@ func (s Source) Validate() error {
 		return errors.New("the image has an empty entry in programs or paths")
 	case s.Version != "" && len(s.Packages) == 0:
 		return errors.New("the image has a version without packages: list the Debian packages of its programs")
-	case len(s.Packages) > 0 && len(s.Programs) == 0:
-		return errors.New("the image has packages without programs: list the programs to take from them")
 	case len(s.Packages) > 0:
 		return debian.CheckNames(s.Packages)
 	}
@@ -107,6 +115,8 @@ func (s Source) String() string {
 		return fmt.Sprintf("version %s of %s", s.Version, strings.Join(s.Packages, ", "))
 	case len(s.Programs) > 0:
 		return "installed " + strings.Join(s.Programs, ", ")
+	case len(s.Packages) > 0:
+		return "installed packages " + strings.Join(s.Packages, ", ")
 	}
 	return "none"
 }

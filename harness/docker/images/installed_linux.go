@@ -32,6 +32,11 @@ type collector struct {
 	path    []string               // directories for PATH
 	from    overlay
 	linker  *linker
+	homes   bool // accounts keep their home directories, if the image has them
+}
+
+func newCollector(from overlay) *collector {
+	return &collector{files: map[string]docker.File{}, visited: map[string]bool{}, from: from, linker: newLinker(from)}
 }
 
 func installed(ctx context.Context, s Source, arch string) (docker.Image, error) {
@@ -39,30 +44,13 @@ func installed(ctx context.Context, s Source, arch string) (docker.Image, error)
 		return docker.Image{}, fmt.Errorf("the programs installed here are for %s, but the engine runs %s: "+
 			"use an image reference, an archive or a Dockerfile", runtime.GOARCH, arch)
 	}
-	from, err := overlayOf(ctx, s.Packages, s.Version)
+	collect := collectPrograms
+	if len(s.Programs) == 0 {
+		collect = collectPackages
+	}
+	c, err := collect(ctx, s)
 	if err != nil {
 		return docker.Image{}, err
-	}
-	var found []string
-	var missing []error
-	for i, name := range s.Programs {
-		matches, err := from.findPrograms(name)
-		if i == 0 && err == nil {
-			err = from.checkServer(matches)
-		}
-		found, missing = append(found, matches...), append(missing, err)
-	}
-	if err := errors.Join(missing...); err != nil {
-		return docker.Image{}, err
-	}
-	c := &collector{files: map[string]docker.File{}, visited: map[string]bool{}, from: from, linker: newLinker(from)}
-	for _, program := range found {
-		c.addToPath(program)
-	}
-	for _, program := range append(found, "/bin/sh") {
-		if err := cmp.Or(ctx.Err(), c.addProgram(program)); err != nil {
-			return docker.Image{}, fmt.Errorf("program %s: %w", program, err)
-		}
 	}
 	for _, pattern := range s.Paths {
 		if err := c.addPaths(ctx, pattern); err != nil {
@@ -84,6 +72,36 @@ func installed(ctx context.Context, s Source, arch string) (docker.Image, error)
 		image.Files = append(image.Files, c.files[name])
 	}
 	return image, nil
+}
+
+// collectPrograms gathers programs with their libraries and interpreters.
+func collectPrograms(ctx context.Context, s Source) (*collector, error) {
+	from, err := overlayOf(ctx, s.Packages, s.Version)
+	if err != nil {
+		return nil, err
+	}
+	var found []string
+	var missing []error
+	for i, name := range s.Programs {
+		matches, err := from.findPrograms(name)
+		if i == 0 && err == nil {
+			err = from.checkServer(matches)
+		}
+		found, missing = append(found, matches...), append(missing, err)
+	}
+	if err := errors.Join(missing...); err != nil {
+		return nil, err
+	}
+	c := newCollector(from)
+	for _, program := range found {
+		c.addToPath(program)
+	}
+	for _, program := range append(found, "/bin/sh") {
+		if err := cmp.Or(ctx.Err(), c.addProgram(program)); err != nil {
+			return nil, fmt.Errorf("program %s: %w", program, err)
+		}
+	}
+	return c, nil
 }
 
 // findPrograms returns the absolute paths of the programs that a name stands for, the newest first.

@@ -97,7 +97,7 @@ func TestInstalledErrors(t *testing.T) {
 func TestAccounts(t *testing.T) {
 	require.Equal(t, "root:x:0:0::/:/bin/sh\ndb:x:101:104::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n", string(passwdFile([]user.User{
 		{Name: "root", Pass: "hash"}, {Name: "db", Pass: "hash", Uid: 101, Gid: 104, Gecos: "Name"}, {Name: "person", Uid: 1000},
-	})))
+	}, nil)))
 }
 
 func FuzzProgram(f *testing.F) {

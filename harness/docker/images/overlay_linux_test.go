@@ -31,7 +31,8 @@ func fakeDebian(t *testing.T) (prefix string) {
 		require.NoError(t, os.MkdirAll(root+prefix+"/bin", 0o755))
 		require.NoError(t, os.Symlink("kv-tool", root+prefix+"/bin/kv"))
 	}
-	write(dir+"/tools/dpkg-query", `[ $1 = --show ] && printf '%s | 1:1.0-1 | installed\n' kv kv-tools || find `+prefix)
+	write(dir+"/tools/dpkg-query", `case $3 in *Files*) exec cat `+dir+`/database; esac
+		[ $1 = --show ] && printf '%s | 1:1.0-1 | installed\n' kv kv-tools || find `+prefix)
 	write(dir+"/tools/apt-cache", `printf '%s | 1:2.1-1 | main Packages\n' kv kv-tools`)
 	write(dir+"/tools/apt-get", `echo $2 >>`+dir+`/downloads; : >${2%=*}`)
 	write(dir+"/tools/dpkg-deb", `cp -a `+dir+`/$2 $3`)

@@ -1,6 +1,6 @@
-// Package debian finds the files of a chosen version of Debian packages. It uses installed packages
-// where they match. Otherwise it downloads them from the sources that apt knows, and unpacks them
-// into assay's cache without installing them, which needs no privileges.
+// Package debian finds the files of Debian packages and their dependencies. For a chosen version, it uses
+// installed packages where they match. Otherwise it downloads them from the sources that apt knows, and
+// unpacks them into assay's cache without installing them, which needs no privileges.
 package debian
 
 import (
@@ -69,8 +69,8 @@ func run(ctx context.Context, dir, tool string, args ...string) (string, error) 
 	out, err := c.Output()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
-		return "", fmt.Errorf("choosing a version of a package needs Debian's tools, but %s is missing: "+
-			"use the installed version, or a registry image", tool)
+		return "", fmt.Errorf("an image from packages needs Debian's tools, but %s is missing: "+
+			"use programs without a version, or a registry image", tool)
 	case ctx.Err() != nil:
 		return "", ctx.Err()
 	case err != nil:

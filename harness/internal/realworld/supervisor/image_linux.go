@@ -117,7 +117,9 @@ func extractFile(root *os.Root, h *tar.Header, content io.Reader) error {
 	case tar.TypeLink:
 		return root.Link(path.Join("/", h.Linkname)[1:], h.Name)
 	case tar.TypeReg:
-		err = writeFile(root, h.Name, content)
+		if err = writeFile(root, h.Name, content); err == nil {
+			err = root.Chtimes(h.Name, time.Time{}, h.ModTime) // Python validates its bytecode by this time
+		}
 	default:
 		return nil
 	}

@@ -69,7 +69,7 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	if role.Software, err = a.software(&r.Image, &r.Go); err != nil {
 		return role, err
 	}
-	if len(r.Image.Programs) > 0 && r.Command.IsZero() && r.Entrypoint.IsZero() {
+	if len(r.Image.Programs)+len(r.Image.Packages) > 0 && r.Command.IsZero() && r.Entrypoint.IsZero() {
 		return role, errors.New("an image of installed programs has no default command: add one")
 	}
 	if r.Upgrade != nil {

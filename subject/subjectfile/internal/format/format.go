@@ -188,9 +188,10 @@ type Image struct {
 	Platform string `yaml:"platform"`
 	// Programs installed on this machine, as names, paths or globs. Their libraries are included.
 	Programs []string `yaml:"programs"`
-	// Further files and directories of this machine to include with programs.
+	// Further files and directories of this machine to include with programs or packages.
 	Paths []string `yaml:"paths"`
-	// The Debian packages of the programs and paths. In a name, * stands for a number.
+	// Installed Debian packages to include with their dependencies. With programs: the packages to take only
+	// those and the paths from. In a name, * stands for a number.
 	Packages []string `yaml:"packages" json:",omitempty"`
 	// The version of those packages, such as 7.0 or {{release}}. The default is what is installed.
 	Version string `yaml:"version" json:",omitempty"`
