@@ -1,0 +1,46 @@
+# Three RabbitMQ brokers, tested through a client in Python:
+#
+#   assay run -f assay.yaml --setting mirrored
+#
+# On Debian: apt-get install rabbitmq-server python3-pika
+name: rabbitmq
+driver:
+  exec:
+    command: [/usr/bin/python3, client.py, "{{type}}"]
+    native: [queue] # the client implements enqueue and dequeue
+
+roles:
+  rabbit:
+    count: 3
+    sequential: true # brokers that start together may form separate clusters
+    image: {packages: [rabbitmq-server]}
+    command: rabbitmq-server
+    user: rabbitmq
+    ports: [5672]
+    data: /var/lib/rabbitmq/mnesia
+    env:
+      HOME: /tmp
+      RABBITMQ_LOGS: "-"
+      # One scheduler and no busy waiting, because the brokers share a machine.
+      ERL_FLAGS: +S 1 +sbwt none +sbwtdcpu none +sbwtdio none -setcookie assay
+    files:
+      /etc/rabbitmq/enabled_plugins: "[]."
+      /etc/rabbitmq/rabbitmq.conf: |
+        loopback_users = none
+        net_ticktime = 4
+        cluster_partition_handling = {{partitions}}
+        cluster_formation.peer_discovery_backend = classic_config
+        cluster_formation.classic_config.nodes.1 = rabbit@rabbit0
+
+# Delivery is at least once: after a fault, a message may arrive twice or out of order.
+promises: [no-lost-element, no-lost-write, no-phantom, recovers]
+recover-within: 2m
+
+# Each setting overrides the keys above. The last is the default.
+settings:
+  mirrored: # both sides of a partition confirm messages, and one side's are then discarded
+    vars: {type: classic, partitions: autoheal}
+    setup:
+      - run: [rabbitmqctl, set_policy, mirror, ".*", '{"ha-mode": "all", "ha-sync-mode": "automatic"}']
+  quorum:
+    vars: {type: quorum, partitions: pause_minority}
