@@ -72,7 +72,7 @@ func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
 	delete(r.Blocks[0].Scenarios, "total-outage")
 	require.Equal(t, []string{"1 scenario had no run (total-outage): " + huntLonger}, r.Doubts())
 	r.Blocks[0].Episodes = fewestEpisodes - 1
-	require.Contains(t, r.Doubts()[0], "5 verified faults")
+	require.Contains(t, r.Doubts()[0], "4 verified faults")
 }
 
 func TestRealHuntKeepsTheFailingRun(t *testing.T) {

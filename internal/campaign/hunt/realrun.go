@@ -105,7 +105,8 @@ func (h *hunter) executeInRealTime(
 		return nil, err
 	}
 	for _, f := range out.Run.History.Faults {
-		if f.Effect.OK && f.InForce.OK && f.Recovery.OK {
+		repair := func(p harness.PlannedFault) bool { return p.AfterOutage && *p.ID == f.ID }
+		if f.Effect.OK && f.InForce.OK && f.Recovery.OK && !slices.ContainsFunc(out.Run.Account.Planned, repair) {
 			o.episodes++
 		}
 	}

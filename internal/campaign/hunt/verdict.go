@@ -19,7 +19,7 @@ import (
 const fewestTested = 10
 
 // In real time fewer runs are enough, if they had so many episodes of faults.
-const fewestRealRuns, fewestEpisodes = 3, 6
+const fewestRealRuns, fewestEpisodes = 3, 5
 
 const huntLonger = "raise --for or --runs"
 

@@ -11,7 +11,7 @@
 - name: total-outage
   doc: All nodes lose power or crash at once, with writes in flight.
   faults:
-    - [power:all@2x, kill:all@2x, power:unsynced:all@2x]
+    - [power:all@1x, kill:all@2x, power:unsynced:all@2x] # a cluster may take a minute to form again
   load: {duration: 12s}
   weight: 3
 
