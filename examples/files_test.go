@@ -26,6 +26,7 @@ var knownResults = []struct {
 	{"redis/assay.yaml", "--nemesis kill:n0 --claims recovers --recover-within 30s", results.ExitHeld, []string{`kill; (all|it) took effect`}},
 	{"redis/assay.yaml", "--nemesis kill:sentinel", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
 	{"redis/assay.yaml", "--nemesis pause:follower", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
+	{"redis/cluster.yaml", "--nemesis partition:one:leader", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"redis/standalone.yaml", "--setting always --nemesis power", results.ExitHeld, []string{`linearizable +held`, `no-lost-write +held`}},
 	{"redis/standalone.yaml", "--setting everysec --nemesis power", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"redis/replicas.yaml", "--nemesis partition --claims linearizable", results.ExitBroken, []string{`linearizable +broken +Stale read`}},

@@ -18,7 +18,11 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 		return nil, err
 	}
 	cl := &client{driver: d, cluster: c, node: node}
-	if err := cl.use(ctx, d.Reads != readOwn, func(*conn) error { return nil }); err != nil {
+	if d.Topology == clustered { // it connects on demand, because one shard may be down while others serve
+		cl.router = &router{driver: d, cluster: c, own: node, informant: node, conns: map[route]*conn{}}
+		return cl, nil
+	}
+	if err := cl.use(ctx, "", d.Reads != readOwn, func(*conn) error { return nil }); err != nil {
 		return nil, err
 	}
 	return cl, nil
@@ -31,17 +35,27 @@ type client struct {
 	cluster      driver.Cluster
 	node         int
 	primary, own *conn
-	last         *conn // used by the current operation
+	router       *router // replaces primary and own in a Redis Cluster
+	last         *conn   // used by the current operation
 }
 
 func (c *client) Close() error {
 	c.primary.close()
 	c.own.close()
+	if c.router != nil {
+		c.router.close()
+	}
 	return nil
 }
 
-// use calls f with a connection to the primary or to the client's own node.
-func (c *client) use(ctx context.Context, primary bool, f func(*conn) error) (err error) {
+// use calls f with a connection to the primary of a placed key, or to the client's own node.
+func (c *client) use(ctx context.Context, key string, primary bool, f func(*conn) error) (err error) {
+	if c.router != nil {
+		return c.router.use(ctx, key, primary, func(cn *conn) error {
+			c.last = cn
+			return f(cn)
+		})
+	}
 	cn, connect := &c.own, c.driver.dial
 	if primary && c.driver.topology() != standalone {
 		cn, connect = &c.primary, c.driver.dialPrimary
@@ -61,9 +75,9 @@ func (c *client) use(ctx context.Context, primary bool, f func(*conn) error) (er
 }
 
 // read calls f with the connection for reads. Its errors are definite.
-func (c *client) read(ctx context.Context, f func(*conn) error) error {
+func (c *client) read(ctx context.Context, key string, f func(*conn) error) error {
 	primary := c.driver.Reads != readOwn
-	return harness.Definite(c.use(ctx, primary, func(cn *conn) error {
+	return harness.Definite(c.use(ctx, key, primary, func(cn *conn) error {
 		if err := f(cn); err != nil || !primary {
 			return err
 		}
@@ -73,10 +87,11 @@ func (c *client) read(ctx context.Context, f func(*conn) error) error {
 
 // checkStillPrimary returns a definite error if a node that has just served a read is a replica.
 // REPLICAOF and FAILOVER keep connections open, and a replica rejects only changes. A standalone
-// server may lack ROLE, so it is asked only if the options explicitly require the primary.
+// server may lack ROLE, so it is asked only if the options explicitly require the primary. In a
+// Redis Cluster, a replica redirects the read.
 func (c *client) checkStillPrimary(ctx context.Context, cn *conn) error {
 	d := &c.driver
-	if d.topology() == standalone && (d.Reads != readPrimary || d.Commands == basic) {
+	if cn.clustered || d.topology() == standalone && (d.Reads != readPrimary || d.Commands == basic) {
 		return nil
 	}
 	r, err := cn.role(ctx, c.cluster)
@@ -89,9 +104,17 @@ func (c *client) checkStillPrimary(ctx context.Context, cn *conn) error {
 	return harness.Definite(err)
 }
 
+// placeKey replaces the key of a command, which is its first argument, and returns it; see [Driver.place].
+func (c *client) placeKey(q command) string {
+	key := c.driver.place(q.args[0].(string))
+	q.args[0] = key
+	return key
+}
+
 // query sends a command that changes nothing.
 func (c *client) query(ctx context.Context, q command) (reply any, err error) {
-	err = c.read(ctx, func(cn *conn) (err error) {
+	key := c.placeKey(q)
+	err = c.read(ctx, key, func(cn *conn) (err error) {
 		reply, err = cn.do(ctx, q)
 		return err
 	})
@@ -100,7 +123,8 @@ func (c *client) query(ctx context.Context, q command) (reply any, err error) {
 
 // change sends a command to the primary, and waits for the replicas.
 func (c *client) change(ctx context.Context, q command) (reply any, err error) {
-	err = c.use(ctx, true, func(cn *conn) (err error) {
+	key := c.placeKey(q)
+	err = c.use(ctx, key, true, func(cn *conn) (err error) {
 		if reply, err = cn.do(ctx, q); err != nil {
 			return err
 		}
@@ -160,7 +184,8 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 	case basic:
 		return false, "", harness.Definite(errors.New("a server with basic commands has no compare-and-set"))
 	}
-	err = c.use(ctx, true, func(cn *conn) (err error) {
+	key = c.driver.place(key)
+	err = c.use(ctx, key, true, func(cn *conn) (err error) {
 		if seen, err = swap(ctx, cn, key, old, value); err != nil {
 			return err
 		}

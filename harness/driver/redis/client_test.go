@@ -201,7 +201,7 @@ func TestSetupReportsWhatWaitingCannotResolve(t *testing.T) {
 
 func TestInvalidOptions(t *testing.T) {
 	for text, d := range map[string]Driver{
-		`topology is "cluster"`:    {Topology: "cluster"},
+		`topology is "ring"`:       {Topology: "ring"},
 		`reads is "any"`:           {Reads: "any"},
 		"the topology is replicas": {Topology: replicas, Sentinel: Sentinel{Master: "m"}},
 		"without wait.replicas":    {Wait: Wait{Timeout: time.Second}},

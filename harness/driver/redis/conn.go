@@ -23,11 +23,15 @@ type command struct {
 
 func cmd(name string, args ...any) command { return command{name, args} }
 
-// conn is one connection to a node. It never reconnects, and sends no command of its own but AUTH.
+// conn is one connection to a node. It never reconnects, and sends no command of its own but AUTH
+// and ASKING.
 type conn struct {
 	node   int
 	socket net.Conn
 	resp   redigo.Conn
+
+	clustered bool // the node belongs to a Redis Cluster
+	asking    bool // the current operation follows an ASK redirection
 }
 
 // dial connects to a node and authenticates.
@@ -36,7 +40,7 @@ func (d Driver) dial(ctx context.Context, c driver.Cluster, node int) (*conn, er
 	if err != nil {
 		return nil, fmt.Errorf("connecting to n%d: %w", node, err)
 	}
-	cn := &conn{node, socket, redigo.NewConn(socket, 0, 0)}
+	cn := &conn{node: node, socket: socket, resp: redigo.NewConn(socket, 0, 0), clustered: d.Topology == clustered}
 	user, password := d.User, d.Password
 	if d.isSentinel(c[node]) {
 		user, password = "", d.Sentinel.Password
@@ -64,6 +68,19 @@ func (d Driver) dial(ctx context.Context, c driver.Cluster, node int) (*conn, er
 	return nil, text
 }
 
+// dialReadOnly is dial for reads of the node's own state, which a replica in a Redis Cluster redirects by default.
+func (d Driver) dialReadOnly(ctx context.Context, c driver.Cluster, node int) (*conn, error) {
+	cn, err := d.dial(ctx, c, node)
+	if err != nil || !cn.clustered {
+		return cn, err
+	}
+	if _, err := cn.do(ctx, cmd("READONLY")); err != nil {
+		cn.close()
+		return nil, err
+	}
+	return cn, nil
+}
+
 // ask sends one command to a node on a new connection.
 func (d Driver) ask(ctx context.Context, c driver.Cluster, node int, q command) (any, error) {
 	cn, err := d.dial(ctx, c, node)
@@ -80,11 +97,16 @@ func (c *conn) close() {
 	}
 }
 
-// do sends one command. An error reply is returned as an error; see [classify].
+// do sends one command. An error reply is returned as an error; see [conn.classify].
 func (c *conn) do(ctx context.Context, q command) (any, error) {
+	if c.asking { // it applies to one command, or from MULTI to EXEC
+		if _, err := c.pipeline(ctx, cmd("ASKING")); err != nil {
+			return nil, harness.Definite(fmt.Errorf("ASKING at n%d: %w", c.node, err))
+		}
+	}
 	replies, err := c.pipeline(ctx, q)
 	if err == nil {
-		err = classify(replyError(replies[0]))
+		err = c.classify(replyError(replies[0]))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s at n%d: %w", q.name, c.node, err)
@@ -132,8 +154,7 @@ func replyError(reply any) error {
 
 // rejections begin the errors with which Redis refuses a command before it changes anything, grouped by
 // their place in its source. A plain ERR is not among them: other servers also use it when replication
-// times out. Nor are MOVED and CLUSTERDOWN: the driver refuses Redis Cluster, so they come from a
-// server with other rules.
+// times out.
 var rejections = []string{
 	// processCommand in server.c, before it calls the command
 	"READONLY", "LOADING", "MASTERDOWN", "NOREPLICAS", "OOM", "MISCONF", "BUSY", "NOAUTH", "NOPERM",
@@ -144,10 +165,14 @@ var rejections = []string{
 	"WRONGTYPE", // checkType in object.c
 }
 
+// clusterRejections are the errors of clusterRedirectClient in cluster.c, which processCommand calls instead
+// of the command. In other topologies they come from a server with other rules, and are not definite.
+var clusterRejections = []string{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "CROSSSLOT"}
+
 // classify marks an error reply as definite if it is a rejection. That is also correct for a script
 // whose only change is its last command, but not for a reply inside EXEC.
-func classify(err error) error {
-	if hasPrefix(err, rejections...) {
+func (c *conn) classify(err error) error {
+	if hasPrefix(err, rejections...) || c.clustered && hasPrefix(err, clusterRejections...) {
 		return harness.Definite(err)
 	}
 	return err

@@ -19,7 +19,7 @@ const inspectBatch = 256
 
 // Inspect implements [driver.Driver].
 func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
-	cn, err := d.dial(ctx, c, node)
+	cn, err := d.dialReadOnly(ctx, c, node)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,11 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 	}
 	held := make([]harness.Replica, 0, len(keys))
 	for batch := range slices.Chunk(keys, size) {
-		part, err := cn.inspect(ctx, batch)
+		placed := make([]string, len(batch))
+		for i, key := range batch {
+			placed[i] = d.place(key)
+		}
+		part, err := cn.inspect(ctx, placed)
 		if err != nil {
 			return nil, err
 		}
@@ -39,7 +43,8 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 	return held, nil
 }
 
-// inspect reads the keys as strings, then the rest as lists, then the rest as sets.
+// inspect reads the keys as strings, then the rest as lists, then the rest as sets. ASK is an error, because
+// the replicas of a slot cannot be compared while it migrates.
 func (c *conn) inspect(ctx context.Context, keys []string) ([]harness.Replica, error) {
 	held, pending := make([]harness.Replica, len(keys)), make([]int, len(keys))
 	for i := range pending {
@@ -58,6 +63,8 @@ func (c *conn) inspect(ctx context.Context, keys []string) ([]harness.Replica, e
 		for j, i := range pending {
 			if hasPrefix(replyError(replies[j]), "WRONGTYPE") {
 				rest = append(rest, i)
+			} else if c.clustered && hasPrefix(replyError(replies[j]), "MOVED") {
+				held[i].Elsewhere = true
 			} else if held[i], err = asReplica(read.name, replies[j]); err != nil {
 				return nil, fmt.Errorf("%s %s: %w", read.name, keys[i], err)
 			}

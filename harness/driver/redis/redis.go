@@ -1,5 +1,5 @@
 // Package redis is the driver for Redis, Valkey and other servers that speak RESP: standalone, as a
-// primary with replicas, or under Sentinel. Redis Cluster is not supported.
+// primary with replicas, under Sentinel, or as a Redis Cluster.
 //
 // Registers are strings. The workloads set, append, counter, queue, stack and unique-ids use Redis's
 // own sets, lists and INCRBY, and transactions use MULTI and EXEC.
@@ -22,8 +22,9 @@ import (
 // Driver holds the options. The zero value connects each client to its own node.
 type Driver struct {
 	// Topology is the destination of changes: the client's own node (standalone, the default), the primary
-	// that ROLE reports (replicas), or the primary that a sentinel reports (sentinel).
-	Topology string `yaml:"topology" enum:"standalone,replicas,sentinel"`
+	// that ROLE reports (replicas), the primary that a sentinel reports (sentinel), or the primary of the
+	// key's slot (cluster, the default in a subject file that sets cluster-enabled yes).
+	Topology string `yaml:"topology" enum:"standalone,replicas,sentinel,cluster"`
 	// Sentinel is the description of the sentinels. Setting any of its options selects the topology
 	// sentinel.
 	Sentinel Sentinel `yaml:"sentinel"`
@@ -64,6 +65,7 @@ const (
 	standalone = "standalone"
 	replicas   = "replicas"
 	sentinel   = "sentinel"
+	clustered  = "cluster"
 
 	readPrimary = "primary"
 	readOwn     = "own"
@@ -117,7 +119,7 @@ func (d Driver) check() error {
 		return errors.New("user needs a password")
 	}
 	return errors.Join(
-		kvdriver.CheckEnum("topology", d.Topology, standalone, replicas, sentinel),
+		kvdriver.CheckEnum("topology", d.Topology, standalone, replicas, sentinel, clustered),
 		kvdriver.CheckEnum("reads", d.Reads, readPrimary, readOwn),
 		kvdriver.CheckEnum("commands", d.Commands, allCommands, noScripts, basic))
 }

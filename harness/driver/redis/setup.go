@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	redigo "github.com/gomodule/redigo/redis"
@@ -14,14 +15,14 @@ import (
 )
 
 // Ready implements [driver.Driver]. A data node is ready when it answers GET, and any other node when
-// it answers PING.
+// it answers PING. So is a node of a Redis Cluster, which has no slots before the setup.
 func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	if err := d.checkCluster(c); err != nil {
 		return err
 	}
 	q := cmd("GET", "ready")
 	switch {
-	case d.isSentinel(c[node]):
+	case d.isSentinel(c[node]), d.Topology == clustered && c[node].Serves:
 		q = cmd("PING")
 	case !c[node].Serves:
 		return kvdriver.Listens(ctx, c[node])
@@ -35,7 +36,7 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	case hasPrefix(err, "ERR unknown command"):
 		return kvdriver.Permanent(fmt.Errorf("%w: if the node is a sentinel, use the topology sentinel", err))
 	case hasPrefix(err, "MOVED", "CLUSTERDOWN"):
-		return kvdriver.Permanent(fmt.Errorf("%w: the redis driver does not support Redis Cluster", err))
+		return kvdriver.Permanent(fmt.Errorf("%w: for Redis Cluster, set the driver's topology to cluster", err))
 	}
 	return err
 }
@@ -70,6 +71,9 @@ func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
 
 // checkFormed returns what the cluster still lacks.
 func (d Driver) checkFormed(ctx context.Context, c driver.Cluster) error {
+	if d.Topology == clustered {
+		return d.checkShards(ctx, c)
+	}
 	primary, online := -1, 0
 	for _, node := range c.Serving() {
 		cn, err := d.dial(ctx, c, node)
@@ -101,6 +105,54 @@ func (d Driver) checkFormed(ctx context.Context, c driver.Cluster) error {
 		}
 	}
 	return nil
+}
+
+// checkShards returns what a Redis Cluster still lacks for a failover.
+func (d Driver) checkShards(ctx context.Context, c driver.Cluster) error {
+	roles, replicasOf := map[int]role{}, map[int]int{}
+	for _, node := range c.Serving() {
+		r, err := d.memberRole(ctx, c, node)
+		if err != nil {
+			return err
+		}
+		if roles[node] = r; r.primary != node {
+			replicasOf[r.primary]++
+		}
+	}
+	for _, node := range c.Serving() {
+		switch r := roles[node]; {
+		case r.primary != node && r.link != "connected":
+			return fmt.Errorf("the replication link of n%d is in the state %q", node, r.link)
+		case r.replicas < replicasOf[node]:
+			return fmt.Errorf("%d of the %d replicas of n%d are online", r.replicas, replicasOf[node], node)
+		}
+	}
+	slots, err := d.slots(ctx, c, c.Serving()[0])
+	for _, r := range slots {
+		if n := replicasOf[r.primary]; n < d.Wait.Replicas {
+			return fmt.Errorf("wait.replicas is %d, but n%d has only %d", d.Wait.Replicas, r.primary, n)
+		}
+	}
+	return err
+}
+
+// memberRole returns the role of a node, or an error unless it belongs to a working Redis Cluster.
+func (d Driver) memberRole(ctx context.Context, c driver.Cluster, node int) (role, error) {
+	cn, err := d.dial(ctx, c, node)
+	if err != nil {
+		return role{}, err
+	}
+	defer cn.close()
+	switch info, err := redigo.String(cn.do(ctx, cmd("CLUSTER", "INFO"))); {
+	case hasPrefix(err, "ERR This instance has cluster support disabled", "ERR unknown command"):
+		return role{}, kvdriver.Permanent(fmt.Errorf("%w: set cluster-enabled yes, or use another topology", err))
+	case err != nil:
+		return role{}, err
+	case !strings.Contains(info, "cluster_state:ok"):
+		return role{}, fmt.Errorf("n%d reports that the cluster is down: "+
+			"assign the slots in a setup step, as with redis-cli --cluster create", node)
+	}
+	return cn.role(ctx, c)
 }
 
 // checkSentinel returns what a sentinel still lacks for a failover.

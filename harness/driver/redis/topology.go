@@ -27,8 +27,13 @@ func (d Driver) checkCluster(c driver.Cluster) error {
 	return nil
 }
 
-// Leader implements [driver.Leader]. Both data nodes and sentinels can be asked.
+// Leader implements [driver.Leader]. Both data nodes and sentinels can be asked. The leader of a
+// Redis Cluster is the primary of the hash tag {assay}.
 func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, error) {
+	if d.Topology == clustered {
+		slots, err := d.slots(ctx, c, node)
+		return slots.primaryOf(homeTag), err
+	}
 	cn, err := d.dial(ctx, c, node)
 	if err != nil {
 		return -1, err

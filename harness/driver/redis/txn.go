@@ -21,34 +21,35 @@ func (c *client) Transact(ctx context.Context, txn []harness.Mop) error {
 		return nil
 	}
 	defer c.recordServer(txn[0].ServedBy)()
+	key := c.driver.place(txn[0].Key)
 	if !slices.ContainsFunc(txn, func(m harness.Mop) bool { return !m.F.ReadOnly() }) {
-		return c.read(ctx, func(cn *conn) error { return cn.transact(ctx, txn) })
+		return c.read(ctx, key, func(cn *conn) error { return c.transact(ctx, cn, txn) })
 	}
-	return c.use(ctx, true, func(cn *conn) error {
-		if err := cn.transact(ctx, txn); err != nil {
+	return c.use(ctx, key, true, func(cn *conn) error {
+		if err := c.transact(ctx, cn, txn); err != nil {
 			return err
 		}
 		return c.wait(ctx, cn)
 	})
 }
 
-func (c *conn) transact(ctx context.Context, txn []harness.Mop) error {
+func (c *client) transact(ctx context.Context, cn *conn, txn []harness.Mop) error {
 	commands := make([]command, len(txn))
 	for i, m := range txn {
-		switch m.F {
+		switch key := c.driver.place(m.Key); m.F {
 		case history.Read:
-			commands[i] = cmd("GET", m.Key)
+			commands[i] = cmd("GET", key)
 		case history.Write:
-			commands[i] = cmd("SET", m.Key, m.Value.String())
+			commands[i] = cmd("SET", key, m.Value.String())
 		case history.ReadAll:
-			commands[i] = cmd("LRANGE", m.Key, 0, -1)
+			commands[i] = cmd("LRANGE", key, 0, -1)
 		case history.Append:
-			commands[i] = cmd("RPUSH", m.Key, m.Value.String())
+			commands[i] = cmd("RPUSH", key, m.Value.String())
 		default:
 			return harness.Definite(fmt.Errorf("a transaction cannot contain a %v", m.F))
 		}
 	}
-	results, err := c.multi(ctx, commands...)
+	results, err := cn.multi(ctx, commands...)
 	for i := 0; i < len(txn) && err == nil; i++ {
 		switch m := &txn[i]; m.F {
 		case history.Read:
@@ -68,7 +69,7 @@ func (c *conn) multi(ctx context.Context, commands ...command) ([]any, error) {
 	}
 	replies, err := c.pipeline(ctx, append(slices.Clip(commands), cmd("EXEC"))...)
 	if err == nil {
-		replies, err = execResults(commands, replies)
+		replies, err = c.execResults(commands, replies)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("EXEC at n%d: %w", c.node, err)
@@ -77,14 +78,17 @@ func (c *conn) multi(ctx context.Context, commands ...command) ([]any, error) {
 }
 
 // execResults interprets the replies to queued commands and to the EXEC that followed them.
-func execResults(commands []command, replies []any) ([]any, error) {
+func (c *conn) execResults(commands []command, replies []any) ([]any, error) {
 	exec := replies[len(commands)]
 	if exec == nil {
 		return nil, errConflict
 	}
-	if err := classify(replyError(exec)); err != nil {
+	if err := c.classify(replyError(exec)); err != nil {
 		for i, q := range commands {
-			if cause := replyError(replies[i]); cause != nil {
+			switch cause := replyError(replies[i]); {
+			case hasPrefix(err, "EXECABORT") && hasPrefix(cause, clusterRejections...):
+				return nil, harness.Definite(fmt.Errorf("%s was not queued: %w", q.name, cause))
+			case cause != nil:
 				return nil, fmt.Errorf("%w (%s: %v)", err, q.name, cause)
 			}
 		}

@@ -106,10 +106,12 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if err != nil {
 		return Result{}, &Error{Line: system.Driver.Line, Err: err}
 	}
+	ofVars := len(a.texts)
 	spec, err := a.spec()
 	if err != nil {
 		return Result{}, err
 	}
+	a.inferTopology(a.texts[ofVars:], &info)
 	spec.Name, spec.Driver = subjectName, options
 	if subjectName == driverName {
 		spec.Name = ""

@@ -7,7 +7,7 @@ import (
 
 // portableDrivers are the drivers that also work in the program world, whose clients are built for wasip1.
 type portableDrivers struct {
-	// Redis: standalone, with replicas, or with Sentinel.
+	// Redis: standalone, with replicas, with Sentinel, or as a Redis Cluster.
 	Redis *redis.Driver `yaml:"redis" json:",omitempty"`
 	// A key-value store with an HTTP API.
 	HTTP *http.Driver `yaml:"http" json:",omitempty"`
