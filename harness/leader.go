@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Led is a System with a leader or primary that faults can target.
@@ -16,6 +14,9 @@ type Led interface {
 	System
 	// Leader returns the leader according to the given node, or a negative number if that node knows
 	// of none. It must not contact other nodes.
+	//
+	// A node that returns an error has no vote, which suits one that knows only that it does not lead.
+	// A node that knows the leader by an identifier of the system returns [LeaderIDs] as the error.
 	Leader(ctx context.Context, w World, node int) (int, error)
 }
 
@@ -23,8 +24,8 @@ type Led interface {
 func CheckLed(s System) error {
 	if _, ok := s.(Led); !ok {
 		return fmt.Errorf("%q does not report its leader: use a different target, such as a node, "+
-			"a role or one of the subject file's states, or give the driver a way to find it (redis: topology; http: "+
-			"leader; exec: supports); in Go, implement harness.Led", s.Name())
+			"a role or one of the subject file's states, or add the key leader to the subject file; "+
+			"in Go, implement harness.Led", s.Name())
 	}
 	return nil
 }
@@ -108,7 +109,7 @@ func (r *run) aimed(i int) (Fault, string) {
 	case found == nil:
 		return nil, "of the " + e.Aim.Target()
 	case found.err != nil:
-		return nil, "of the " + e.Aim.Target() + "; " + r.errorText(found.err)
+		return nil, "of the " + e.Aim.Target() + "; " + r.secrets.Text(found.err.Error())
 	default:
 		f := e.Aim.Faults[found.leader]
 		return f, fmt.Sprintf("%s; %s n%d", f, e.Aim.Target(), found.leader)
@@ -174,45 +175,6 @@ func (r *run) find(ctx context.Context, a *Aim, limit time.Duration) (int, error
 		return 0, because(errors.New("no node was in that state"), err)
 	}
 	return found[a.Choice%uint32(len(found))], nil
-}
-
-// pollLeader asks the running members among the first size nodes for their leader. The leader must name itself, and a
-// majority of the responses must agree, because a deposed leader may still name itself.
-func pollLeader(ctx context.Context, w World, system Led, size int, members []int, limit time.Duration) (int, error) {
-	ctx, cancel := w.Timeout(ctx, limit)
-	defer cancel()
-	says := make([]*int, size)
-	err := w.All(ctx, len(says), func(ctx context.Context, n int) error {
-		if !slices.Contains(members, n) {
-			return nil
-		}
-		if s, err := w.Status(ctx, n); err != nil || !s.Up || s.Paused {
-			return err
-		}
-		return guard("Leader", func() error {
-			leader, err := system.Leader(ctx, w, n)
-			if err == nil {
-				says[n] = &leader
-			}
-			return err
-		})
-	})
-	votes, answers := map[int]int{}, 0
-	for _, leader := range says {
-		if leader != nil {
-			votes[*leader]++
-			answers++
-		}
-	}
-	for n, leader := range says {
-		if leader != nil && *leader == n && 2*votes[n] > answers {
-			return n, nil
-		}
-	}
-	if ctx.Err() != nil && 2*answers < len(members) {
-		return 0, because(fmt.Errorf("%w within %s", errFewAnswers, textfmt.Span(limit)), err)
-	}
-	return 0, because(errors.New("the nodes agreed on none"), err)
 }
 
 // errFewAnswers means that a slow system, or a slow world, needs more time to name its leader.

@@ -35,6 +35,8 @@ type Spec struct {
 	Setup   Step
 	Actions []Action
 	States  []State
+	// Leader, if not nil, asks a node for the leader in place of the driver; see [harness.Led].
+	Leader func(ctx context.Context, t Target) (int, error)
 	// Clients is the program that runs the clients in the program world, and ClientsEnv is added to
 	// its environment. The default is the running program; see [program.WithClients].
 	Clients    program.Program
@@ -129,12 +131,12 @@ func New(spec Spec) (harness.System, error) {
 	simulated := info.Simulated && len(spec.Jobs) == 0 &&
 		!slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
 	// The worlds and the faults recognize abilities by their methods.
-	switch {
-	case simulated && info.Leads:
+	switch leads := info.Leads || spec.Leader != nil; {
+	case simulated && leads:
 		return ledPrograms{programs{s}}, nil
 	case simulated:
 		return programs{s}, nil
-	case info.Leads:
+	case leads:
 		return led{s}, nil
 	}
 	return s, nil

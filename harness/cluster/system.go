@@ -181,10 +181,13 @@ func (s *system) leader(ctx context.Context, w harness.World, node int) (int, er
 	if err != nil {
 		return -1, err
 	}
+	if s.spec.Leader != nil {
+		return s.spec.Leader(ctx, t)
+	}
 	return s.spec.Driver.(driver.Leader).Leader(ctx, t.Nodes, node)
 }
 
-// led and ledPrograms are the systems whose driver can find the leader.
+// led and ledPrograms are the systems that can find the leader.
 type (
 	led         struct{ *system }
 	ledPrograms struct{ programs }

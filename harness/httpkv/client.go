@@ -3,7 +3,6 @@ package httpkv
 import (
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/httpkv/internal/httponce"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/base/jsonfield"
 )
 
 // Open returns a client of the node at addr, host:port. It performs reads, writes,
@@ -265,34 +265,9 @@ func (a *answer) statusError() error {
 
 // text returns the field of the response at a path; see API.Value.
 func (a *answer) text(place string) (string, error) {
-	at := json.RawMessage(a.body)
-	if place != "" && place != "." {
-		for name := range strings.SplitSeq(place, ".") {
-			object, err := members(at)
-			if err != nil {
-				return "", fmt.Errorf("%s: the answer %q has no %s: %w", a.request, a.body, place, err)
-			}
-			var ok bool
-			if at, ok = object[name]; !ok && a.omitsEmpty {
-				return "", nil
-			} else if !ok {
-				return "", fmt.Errorf("%s: the answer %q has no %s", a.request, a.body, place)
-			}
-		}
+	text, err := jsonfield.Text(a.body, place, a.omitsEmpty)
+	if err != nil {
+		return "", fmt.Errorf("%s: the answer %q has %w", a.request, a.body, err)
 	}
-	return plain(at), nil
-}
-
-// members returns the fields of a JSON object, or the elements of an array by their index.
-func members(raw json.RawMessage) (map[string]json.RawMessage, error) {
-	object := map[string]json.RawMessage{}
-	var array []json.RawMessage
-	if json.Unmarshal(raw, &array) != nil {
-		err := json.Unmarshal(raw, &object)
-		return object, err
-	}
-	for i, element := range array {
-		object[strconv.Itoa(i)] = element
-	}
-	return object, nil
+	return text, nil
 }

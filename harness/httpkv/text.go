@@ -1,7 +1,6 @@
 package httpkv
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/base64"
@@ -62,18 +61,4 @@ func escape(template string, f func(string) string, key, old, value string) stri
 func quote(text string) string {
 	b, _ := json.Marshal(text) // cannot fail for a string
 	return string(b)
-}
-
-// plain returns the content of a JSON string, "" for null, and compact JSON for other values, because a store may
-// reformat JSON. It treats invalid JSON as text.
-func plain(raw []byte) string {
-	var text string
-	if json.Unmarshal(raw, &text) == nil {
-		return text
-	}
-	var compact bytes.Buffer
-	if json.Compact(&compact, raw) == nil {
-		return compact.String()
-	}
-	return strings.TrimSpace(string(raw))
 }

@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
@@ -79,18 +78,6 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 		}
 	}
 	return held, nil
-}
-
-// Leader implements [driver.Leader].
-func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, error) {
-	r, err := d.ask(ctx, c, node, request{Op: "leader"})
-	switch {
-	case err != nil || r.Leader == nil:
-		return -1, err
-	case *r.Leader >= len(c):
-		return -1, fmt.Errorf("the client %s reports the leader %d: want 0 to %d, or null", d.name(), *r.Leader, len(c)-1)
-	}
-	return *r.Leader, nil
 }
 
 // Query implements [driver.Querier].

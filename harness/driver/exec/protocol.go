@@ -74,7 +74,9 @@ type reply struct {
 	Value    value    `json:"value"`
 	Values   []value  `json:"values"`
 	Swapped  *bool    `json:"swapped"`
-	Leader   *int     `json:"leader"`
+	Leader   value    `json:"leader"`
+	Leads    *bool    `json:"leads"`
+	Self     value    `json:"self"`
 	Node     *int     `json:"node"`
 	Sent     []string `json:"sent"`
 

@@ -4,11 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
-	"net/url"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
@@ -16,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/httpkv"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/leaderrule"
 )
 
 // at returns the API for requests to a node.
@@ -99,10 +95,6 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 
 // Query implements [driver.Querier]. It returns the body, or an error unless the status means done.
 func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request string) (string, error) {
-	return d.ask(ctx, c, node, request, "")
-}
-
-func (d Driver) ask(ctx context.Context, c driver.Cluster, node int, request, field string) (string, error) {
 	a, err := d.at(node)
 	if err != nil {
 		return "", err
@@ -111,7 +103,7 @@ func (d Driver) ask(ctx context.Context, c driver.Cluster, node int, request, fi
 	if err != nil {
 		return "", kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
 	}
-	return a.Do(ctx, c[node].Addr, r, field)
+	return a.Do(ctx, c[node].Addr, r, "")
 }
 
 // Version implements [driver.Versioned].
@@ -128,32 +120,20 @@ func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, er
 	if l.Request == "" {
 		return -1, kvdriver.Permanent(errors.New("http driver: leader.request is not set"))
 	}
-	answer, err := d.ask(ctx, c, node, l.Request, l.Field)
-	switch {
-	case err != nil || answer == "":
+	rule, err := d.leaderRule()
+	if err != nil {
+		return -1, kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+	}
+	answer, err := d.Query(ctx, c, node, l.Request)
+	if err != nil {
 		return -1, err
-	case len(l.IDs) > 0:
-		if leader := slices.Index(l.IDs, answer); leader < len(c) {
-			return leader, nil
-		}
-		return -1, nil
 	}
-	if leader := c.Find(host(answer)); leader >= 0 {
-		return leader, nil
-	}
-	if leader, err := strconv.Atoi(answer); err == nil && leader < len(c) {
-		return max(leader, -1), nil
-	}
-	return -1, fmt.Errorf("n%d reports the leader %q, which is not a node: set leader.field or leader.ids", node, textfmt.Clip(answer, 100))
+	return rule.Read(answer, c, node)
 }
 
-// host returns the host of a URL or of host:port, and any other text unchanged.
-func host(text string) string {
-	if u, err := url.Parse(text); err == nil && u.Host != "" {
-		return u.Hostname()
-	}
-	if h, _, err := net.SplitHostPort(text); err == nil {
-		return h
-	}
-	return text
+func (d Driver) leaderRule() (*leaderrule.Rule, error) {
+	l := d.FindLeader
+	return leaderrule.New(leaderrule.Options{
+		Field: l.Field, ID: l.ID, Expect: l.Expect, IDs: l.IDs, OmitsEmpty: d.OmitsEmpty,
+	})
 }

@@ -91,12 +91,18 @@ type Status struct {
 // Leader says how to ask a node for the leader.
 type Leader struct {
 	// Request is a request, or a path to GET, whose response names the leader: by host name, address
-	// or URL, or by its number from 0. An empty answer means that there is no leader.
+	// or URL, or by its number from 0. An empty answer means that there is no leader, and true or false
+	// says whether the node itself leads.
 	Request string `yaml:"request"`
 	// Field is the field that names the leader. Empty means the whole body.
 	Field string `yaml:"field"`
-	// IDs are the store's own identifiers of the nodes, in order, if it reports those. Any other answer
-	// then means that there is no leader.
+	// ID is the field that has the node's own identifier, if the leader is named by such an identifier.
+	ID string `yaml:"id" json:",omitempty"`
+	// Expect is a regular expression that the answer matches only at the leader, or one whose groups named
+	// leader and id capture those values.
+	Expect string `yaml:"expect" json:",omitempty"`
+	// IDs are the store's own identifiers of the nodes, in order, if a node does not report its own.
+	// Any other answer then means that there is no leader.
 	IDs []string `yaml:"ids"`
 }
 
@@ -135,7 +141,7 @@ func (d Driver) Describe() (driver.Info, error) {
 
 // checkProbes validates the requests that are not operations.
 func (d Driver) checkProbes() error {
-	if d.FindLeader.Request == "" && (d.FindLeader.Field != "" || d.FindLeader.IDs != nil) {
+	if l := d.FindLeader; l.Request == "" && (l.Field+l.ID+l.Expect != "" || l.IDs != nil) {
 		return errors.New("leader needs a request")
 	}
 	for _, option := range [][2]string{{"ready", d.ReadyRequest}, {"leader.request", d.FindLeader.Request}, {"version", d.VersionRequest}} {
@@ -143,5 +149,6 @@ func (d Driver) checkProbes() error {
 			return fmt.Errorf("%s: %w", option[0], err)
 		}
 	}
-	return nil
+	_, err := d.leaderRule()
+	return err
 }

@@ -113,7 +113,11 @@ func TestLeader(t *testing.T) {
 		assert.Equal(t, want, got, answer)
 	}
 	_, err := ask("2")
-	assert.ErrorContains(t, err, "leader.ids")
+	assert.ErrorContains(t, err, "leader.id")
+
+	cluster, _ := serve(t, 200, `{"me": 18446744073709551615, "leader": 18446744073709551614}`)
+	_, err = Driver{FindLeader: Leader{Request: "/", Field: "leader", ID: "me"}}.Leader(t.Context(), cluster, 1)
+	assert.Equal(t, harness.LeaderIDs{Own: "18446744073709551615", Leader: "18446744073709551614"}, err)
 }
 
 func TestRequestsThatAreNotOperations(t *testing.T) {

@@ -268,6 +268,9 @@ func (g *guest) ask(ctx context.Context, j *job, a *answer) (err error) {
 	case leader:
 		if s, ok := g.system.(harness.Led); ok {
 			node, err := s.Leader(ctx, g.world, j.Node)
+			if ids, ok := errors.AsType[harness.LeaderIDs](err); ok {
+				a.IDs, err = &ids, nil
+			}
 			a.Leader = node
 			return err
 		}

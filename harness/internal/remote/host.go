@@ -119,6 +119,9 @@ func (s *System) Leader(ctx context.Context, _ harness.World, node int) (int, er
 	if err != nil {
 		return 0, err
 	}
+	if a.IDs != nil {
+		return -1, *a.IDs
+	}
 	return a.Leader, nil
 }
 

@@ -133,6 +133,7 @@ type answer struct {
 	Replicas []harness.Replica   `json:"replicas,omitempty"`
 	Members  *harness.Membership `json:"members,omitempty"`
 	Leader   int                 `json:"leader,omitempty"`
+	IDs      *harness.LeaderIDs  `json:"ids,omitempty"`
 	// Facts are keys and values. They are bytes, because JSON changes strings that are not UTF-8.
 	Facts [][2][]byte `json:"facts,omitempty"`
 

@@ -86,7 +86,7 @@ func TestALeaderThatIsNamedSlowlyIsFound(t *testing.T) {
 func TestWithoutALeaderNothingWasTested(t *testing.T) {
 	out := executed(t, ledSpec(t, "abd", "kill:leader@1x", func(_ time.Duration, node int) int { return node }))
 	require.Equal(t, checkers.Unknown, out.Verdict)
-	require.Contains(t, out.Result(checkers.Tested).Reason, "the nodes agreed on none")
+	require.Contains(t, out.Result(checkers.Tested).Reason, "the nodes agreed on none [n0: leader n0; n1: leader n1;")
 
 	leaderless := spec("abd", "kill:leader", 1)
 	require.ErrorContains(t, leaderless.Validate(), "does not report its leader")

@@ -202,6 +202,11 @@ func (a *assembler) spec() (spec cluster.Spec, err error) {
 	if spec.Actions, err = a.actions(); err != nil {
 		return spec, err
 	}
+	if given := a.system.Leader; given != nil {
+		if spec.Leader, err = a.leader(given); err != nil {
+			return spec, &Error{Line: given.Line, Err: err}
+		}
+	}
 	spec.States, err = a.states()
 	return spec, err
 }

@@ -38,7 +38,7 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 	s := a.system
 	view := clientsView{Subject: subjectName, Setting: setting, Env: map[string]string{}, System: format.System{
 		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants,
-		Workload: s.Workload,
+		Workload: s.Workload, Leader: s.Leader,
 	}}
 	for _, r := range s.Roles {
 		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients,

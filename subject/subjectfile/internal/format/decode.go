@@ -147,7 +147,7 @@ func (d *decoder) value(n *yaml.Node, v reflect.Value, what, enum string) {
 	case *Driver:
 		d.driver(n, p)
 		return
-	case *Image, *Go, *Content:
+	case *Image, *Go, *Content, *Leader:
 		v.SetZero() // their fields exclude each other
 	case interface {
 		decodeEntries(*decoder, *yaml.Node, string)

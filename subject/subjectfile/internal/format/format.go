@@ -68,6 +68,8 @@ type System struct {
 	Actions Named[Action] `yaml:"actions"`
 	// States that faults can target, by name. A node is in a state if the step's output matches expect.
 	States Named[Step] `yaml:"states"`
+	// How to ask a node for the leader, so that faults can target it. The default is the driver's way.
+	Leader *Leader `yaml:"leader" json:",omitempty"`
 
 	// The claims that must hold. The default is linearizable, no-lost-write, converges, recovers and
 	// strict-serializable, as far as the driver can check them.
@@ -284,6 +286,30 @@ type Step struct {
 	On string `yaml:"on"`
 	// In an action: the node whose output is the highest number becomes the target of the later steps.
 	PickHighest bool `yaml:"pick-highest"`
+
+	Line int `yaml:"-" json:"-"`
+}
+
+// Leader is the check that finds the leader. A setting replaces it as a whole.
+type Leader struct {
+	// A request for the driver to send.
+	Query string `yaml:"query" short:"true"`
+	// A command to run inside the node. It must exit with status 0.
+	Run Words `yaml:"run"`
+	// An HTTP request as METHOD /PATH [BODY]. It must return a status of 2xx.
+	HTTP string `yaml:"http"`
+	// The port for http. The default is the role's first.
+	Port int `yaml:"port"`
+	// The JSON field that has the answer, or "." for the whole output: the leader's host name, address,
+	// URL or number from 0, or true or false for whether the node itself leads.
+	Field string `yaml:"field"`
+	// The JSON field that has the node's own identifier, if the answer is such an identifier.
+	ID string `yaml:"id"`
+	// A regular expression that the answer matches only at the leader, or one whose groups named leader
+	// and id capture those values.
+	Expect string `yaml:"expect"`
+	// The role whose nodes are asked, or all. The default is the nodes that serve clients.
+	On string `yaml:"on"`
 
 	Line int `yaml:"-" json:"-"`
 }
