@@ -15,6 +15,7 @@ roles:
 setup:
   - run: redis-cli --cluster create {{each "redis" " " "{ip}:6379"}} --cluster-replicas 1 --cluster-yes
 
+workload: set # no later write can hide a lost one
 log-never: 'REDIS BUG REPORT START'
 log-expect: 'Failover election won'
 recover-within: 20s
