@@ -35,7 +35,6 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		switch {
 		case l.parent == nil && len(l.due) > 0:
 			s, err = w.random(rng, seed, w.faults.entries(rng, l.due)), nil
-			s.Nemesis = w.survivable(s.Nemesis)
 		case l.parent == nil:
 			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
 		case l.exposure != nil:
@@ -98,6 +97,9 @@ func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment
 func (w *swarm) random(rng *rand.Rand, seed uint64, faults []nemesis.Spec) experiment.Spec {
 	s := w.base
 	s.Seed, s.Nemesis = seed, nemesis.List(faults)
+	if len(faults) > 0 && w.staysSurvivable() {
+		s.Nemesis += ",survivable"
+	}
 	vary(rng, &s, w.free...)
 	return s
 }

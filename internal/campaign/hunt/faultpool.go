@@ -64,7 +64,8 @@ func (w *swarm) newPool(abilities []experiment.Ability) (p pool, err error) {
 		case a.Refusal != nil, w.real && !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced):
 		case f.Traits().Any(harness.FailsDisk) && !w.servers && !w.real: // a state machine that handles them
 			p.add(f)
-		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)):
+		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)),
+			w.staysSurvivable() && disablesMajority(f):
 			p.rare = append(p.rare, f)
 		default:
 			p.add(f)

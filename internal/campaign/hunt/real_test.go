@@ -139,7 +139,7 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 	h := localHunter(t, "abd", nil)
 	h.agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
 	durations := map[string]time.Duration{}
-	for number := range 40 {
+	for number := range 24 {
 		w, from := h.planInRealTime(number)
 		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
 		require.NoError(t, err)

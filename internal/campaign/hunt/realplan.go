@@ -1,10 +1,13 @@
 package hunt
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // This file plans the runs of a hunt in docker or local. Such a hunt has time for only a few runs and
@@ -30,16 +33,17 @@ func forRealTime(base experiment.Spec, pinned []string) experiment.Spec {
 	return base
 }
 
-// Timings are what a hunt has measured of a real system. Each is the longest of its runs, or 0.
+// Timings are what a hunt has measured of a real system. Each is 0 until it is measured.
 type Timings struct {
-	// Start is the time until a new cluster served.
+	// Start is the shortest time until a new cluster served. The first start may include building an image.
 	Start time.Duration `json:"start_ns,omitempty"`
-	// Failover is a run's median time from a fault on the leader until another node served writes.
+	// Failover is the time from a fault on the leader until another node served writes: the largest median of a run.
 	Failover time.Duration `json:"failover_ns,omitempty"`
 }
 
 func (t *Timings) add(other Timings) {
-	t.Start, t.Failover = max(t.Start, other.Start), max(t.Failover, other.Failover)
+	t.Start = cmp.Or(min(t.Start, other.Start), t.Start, other.Start)
+	t.Failover = max(t.Failover, other.Failover)
 }
 
 // longestScaled bounds the duration that timings can give a run.
@@ -153,11 +157,17 @@ func leaderlessOrder(scenarios []scenario) []scenario {
 	return slices.SortedStableFunc(slices.Values(scenarios), func(a, b scenario) int { return rank(a) - rank(b) })
 }
 
-// survivable limits the faults of a random run in real time to what the setting declares that it survives.
+// staysSurvivable reports whether random runs are limited to what the setting declares that it survives.
 // Beyond that, many real systems need an operator.
-func (w *swarm) survivable(list string) string {
-	if survives := w.deployed.Survives; w.real && survives != nil && *survives > 0 {
-		return list + ",survivable"
+func (w *swarm) staysSurvivable() bool {
+	survives := w.deployed.Survives
+	return w.real && w.base.Nemesis == "" && survives != nil && *survives > 0
+}
+
+// disablesMajority reports whether a variant makes most nodes faulty at once.
+func disablesMajority(f nemesis.Spec) bool {
+	if f.Traits().Any(harness.Partitions) {
+		return f.Variant == "ring"
 	}
-	return list
+	return f.Variant == "all" || f.Variant == "majority"
 }

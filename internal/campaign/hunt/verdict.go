@@ -231,9 +231,9 @@ func (r *Report) Text(width int) string {
 // measuredText returns sentences on the timings of a real system, and on its leader.
 func (t *Tally) measuredText() (sentences []string) {
 	if t.Timings.Start > 0 {
-		text := "A start took up to " + seconds(t.Timings.Start)
+		text := "The fastest start took " + seconds(t.Timings.Start)
 		if t.Timings.Failover > 0 {
-			text += ", and a failover " + seconds(t.Timings.Failover)
+			text += ", and a failover about " + seconds(t.Timings.Failover)
 		}
 		sentences = append(sentences, text+".")
 	}
