@@ -49,6 +49,10 @@ type Subject = subject.Subject
 //	Survives      func(int) int  // how many faulty nodes a cluster tolerates, such as Minority
 //	Promises      []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
 //	Claimed       []checkers.Claim // assumed by people but not promised; checked by default
+//	Rate          float64        // its default operations per second; 0: the default of each command
+//	Duration      time.Duration  // its default length of a run
+//	OpTimeout     time.Duration  // its default time limit of an operation
+//	Nemesis       string         // its default faults, such as "partition:leader,kill"
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
 //	LogNever      []string       // regular expressions that no log line may match

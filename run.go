@@ -46,9 +46,9 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 type Option = gotest.Option
 
 // Nemesis chooses the faults, in the syntax of --nemesis: "partition,kill:one",
-// "kill:leader@3x,survivable", "none" or "all". The default is "partition,kill,power,pause" and the
-// subject's actions. The default and "all" omit faults that do not apply to the setting, that the
-// world cannot inject, or that need FUSE.
+// "kill:leader@3x,survivable", "none" or "all". The default is the setting's Nemesis, or else
+// "partition,kill,power,pause" and the subject's actions. That list and "all" omit faults that do not
+// apply to the setting, that the world cannot inject, or that need FUSE.
 func Nemesis(list string) Option { return gotest.Nemesis(list) }
 
 // In chooses a setting by name. The default is the first setting that shows the workload, or else

@@ -102,6 +102,13 @@ type Setting struct {
 	// these claims by default, and a violation makes it broken, as expected.
 	Claimed []checkers.Claim
 
+	// Rate, Duration, OpTimeout and Nemesis are the values of --rate, --duration, --op-timeout and
+	// --nemesis in every command and Go test that does not set them. Zero means the default of each
+	// command. Faults that do not apply to the setting or the world are omitted.
+	Rate                float64
+	Duration, OpTimeout time.Duration
+	Nemesis             string
+
 	// RecoverWithin is how long after the last fault every node has to serve again: the bound of
 	// the claim "recovers", and at least the time that replicas have to converge. 0 means one
 	// minute. The flag --recover-within overrides it.
@@ -256,7 +263,7 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: "+
 				"use 0 for the default", set.Name, s.Name)
 		}
-		if err := set.checkWatched(system); err != nil {
+		if err := cmp.Or(set.checkDefaults(), set.checkWatched(system)); err != nil {
 			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
 		}
 		if err := set.checkFaults(set.Unfelt); err != nil {

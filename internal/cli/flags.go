@@ -81,3 +81,9 @@ func flagError(c *cobra.Command, err error) error {
 	}
 	return fmt.Errorf("--%s %q: use %s", f.Name, bad.GetValue(), kind)
 }
+
+// changedFlags names the flags that the command line has.
+func changedFlags(flags *pflag.FlagSet) (names []string) {
+	flags.Visit(func(f *pflag.Flag) { names = append(names, f.Name) })
+	return names
+}

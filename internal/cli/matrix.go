@@ -100,7 +100,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				return err
 			}
 			if !flags.Changed("nemesis") {
-				cfg.Mixes = matrix.Mixes(cfg.Base.World)
+				cfg.Mixes = cfg.DefaultMixes(matrix.Mixes(cfg.Base.World))
 			}
 			if cfg.Claims = nil; claimList != experiment.AllClaims {
 				if cfg.Claims, err = experiment.ParseClaims(claimList); err != nil {
@@ -110,7 +110,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			say := newTeller(c.Context(), os.Stderr, quiet)
 			if !experiment.Simulated(cfg.Base.World) {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
-					cfg.Mixes, _ = matrix.ParseMixes("none,all")
+					cfg.Mixes = cfg.DefaultMixes([]matrix.Mix{matrix.MixOf("all")})
 				}
 				say.line("runs %s, one at a time: about %s in total",
 					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
@@ -203,7 +203,7 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 const quickRuns = 5
 
 // ofRuns lists the flags of run that a matrix applies to all of its runs.
-var ofRuns = append([]string{"n", "clients", "rate", "keys", "checker"}, experiment.WaitFlags()...)
+var ofRuns = append([]string{"n", "clients", "rate", "op-timeout", "keys", "checker"}, experiment.WaitFlags()...)
 
 // usual sets the world's defaults for the flags that were not given. In containers, costs are measured only on
 // request.
@@ -217,7 +217,7 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 			_ = flags.Set(name, given.Lookup(name).Value.String()) // the value was already parsed once
 		}
 	}
-	cfg.Base = base
+	cfg.Base, cfg.Pinned = base, changedFlags(given)
 	if !given.Changed("runs") {
 		cfg.Runs = u.Runs
 	}
@@ -245,14 +245,19 @@ func chooseQuorums(cfg *matrix.Config, list string, given *pflag.FlagSet) (err e
 }
 
 // inContainers estimates the total time of sequential runs, including startup and settling.
-func inContainers(cfg *matrix.Config) time.Duration {
+func inContainers(cfg *matrix.Config) (total time.Duration) {
 	const pricesOfARow = 45 * time.Second
-	rows := len(cfg.Settings) * len(cfg.Nodes) * max(len(cfg.Workloads), 1) * max(len(cfg.Quorums), cfg.Grid*cfg.Grid, 1)
-	each := time.Duration(len(cfg.Mixes)*cfg.Runs) * (cfg.Base.Duration() + 10*time.Second)
-	if cfg.Prices {
-		each += pricesOfARow
+	rows := len(cfg.Nodes) * max(len(cfg.Workloads), 1) * max(len(cfg.Quorums), cfg.Grid*cfg.Grid, 1)
+	for _, setting := range cfg.Settings {
+		s := cfg.Base
+		s.Setting = setting
+		s.UseDefaults(cfg.Pinned...)
+		total += time.Duration(len(cfg.Mixes)*cfg.Runs) * (s.Duration() + 10*time.Second)
+		if cfg.Prices {
+			total += pricesOfARow
+		}
 	}
-	return time.Duration(rows) * each
+	return time.Duration(rows) * total
 }
 
 // canMake returns an error if the path or one of its parents exists and is not a directory.

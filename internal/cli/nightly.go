@@ -65,6 +65,12 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			if !c.Flags().Changed("settings") {
 				cfg.Settings = cfg.Subject.Names()
 			}
+			if c.Flags().Changed("docker-nemesis") {
+				cfg.DockerOverrides.Nemesis = cfg.DockerNemesis
+			}
+			if c.Flags().Changed("docker-duration") {
+				cfg.DockerOverrides.Duration = cfg.DockerDuration
+			}
 			say := newTeller(c.Context(), os.Stderr, quiet)
 			cfg.Progress = say.part
 			s, err := nightly.Run(c.Context(), cfg)
@@ -93,6 +99,10 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.StringVar(&cfg.Dir, "out", cfg.Dir, "directory of all nightly runs")
 	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
+	f.StringVar(&cfg.Overrides.Nemesis, "nemesis", "", "faults in every world")
+	f.Float64Var(&cfg.Overrides.Rate, "rate", 0, "operations per second in total")
+	f.DurationVar(&cfg.Overrides.Duration, "duration", 0, "length of a run in every world")
+	f.DurationVar(&cfg.Overrides.OpTimeout, "op-timeout", 0, "how long a client waits for an operation")
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
 	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, huntUsages["recover-within"])

@@ -66,6 +66,8 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f := c.Flags()
 	k.nodes.NodeFlags(f)
 	f.StringVar(&k.Changes.Setting, "setting", "", "use another setting of the subject")
+	f.Float64Var(&k.Changes.Rate, "rate", 0, "change the operations per second")
+	f.Var(changedDuration{&k.Changes.OpTimeout, "op-timeout"}, "op-timeout", "change the time limit of an operation")
 	f.Var(changedDuration{&k.Changes.Recovery, "recovery"}, "recovery", "change the length of the recovery phase")
 	f.Var(changedDuration{&k.Changes.RecoverWithin, "recover-within"}, "recover-within", "change the time for every node to serve again")
 	f.Var(changedDuration{&k.Changes.StartTimeout, "start-timeout"}, "start-timeout", "change the time for a started node to become ready")

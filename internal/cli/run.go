@@ -105,6 +105,11 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 		s.Setting = s.DefaultSetting()
 		f.chosen = len(s.Subject.Settings) > 1
 	}
+	pinned := changedFlags(flags)
+	if flags.Changed("schedule") {
+		pinned = append(pinned, "nemesis")
+	}
+	s.UseDefaults(pinned...)
 	switch {
 	case flags.Changed("seed"):
 	case flags.Changed("runs"):

@@ -21,7 +21,8 @@ import (
 type flags struct {
 	seed                            uint64
 	runs, jobs                      int
-	during, duration                time.Duration
+	rate                            float64
+	during, duration, opTimeout     time.Duration
 	recoverWithin, startTimeout     time.Duration
 	world, nemesis, setting, claims string
 	out                             string
@@ -50,6 +51,9 @@ func init() {
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,
 		"length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
+	f.Float64Var(&given.rate, "assay.rate", 0, "operations per second in total (default: the setting's, or the world's)")
+	f.DurationVar(&given.opTimeout, "assay.op-timeout", 0,
+		"how long a client waits for an operation (default: the setting's, or the world's)")
 	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0,
 		"time for every node to serve again after the faults (default: the setting's, or 1m)")
 	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "time for a started node to become ready (default: the setting's, or 5m)")
@@ -66,7 +70,8 @@ func init() {
 }
 
 // sameFlag matches the command's flags that go test also has.
-var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
+var sameFlag = regexp.MustCompile(
+	`--(seed|duration|rate|op-timeout|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
 
 // advice returns an error's text, with the command's flags replaced by those of go test.
 func advice(err error) string {
@@ -82,7 +87,7 @@ func (f *flags) artifacts() bool {
 // otherTest reports whether the flags change what is tested.
 func (f *flags) otherTest() bool {
 	return f.world != "" || f.nemesis != "" || f.setting != "" || f.claims != "" || f.duration > 0 ||
-		f.recoverWithin > 0 || f.startTimeout > 0
+		f.rate != 0 || f.opTimeout != 0 || f.recoverWithin > 0 || f.startTimeout > 0
 }
 
 // replays reports whether the flags select one known run, as a printed replay command does. Nothing else should
@@ -136,10 +141,16 @@ func (f *flags) words(seed uint64, runs int) []string {
 	for _, x := range []struct {
 		name  string
 		value time.Duration
-	}{{"duration", f.duration}, {"recover-within", f.recoverWithin}, {"start-timeout", f.startTimeout}} {
+	}{
+		{"duration", f.duration}, {"op-timeout", f.opTimeout},
+		{"recover-within", f.recoverWithin}, {"start-timeout", f.startTimeout},
+	} {
 		if x.value > 0 {
 			words = append(words, "-assay."+x.name+"="+x.value.String())
 		}
+	}
+	if f.rate != 0 {
+		words = append(words, fmt.Sprint("-assay.rate=", f.rate))
 	}
 	return words
 }

@@ -145,13 +145,11 @@ func (k *test) prepare(world, workload string) error {
 
 // choose applies the options and flags to a spec.
 func (k *test) choose(s *experiment.Spec, workload string) error {
-	s.Workload, s.Setting, s.Nemesis, s.Seed = workload, k.opts.setting, k.opts.nemesis, k.flags.seed
+	s.Workload, s.Setting, s.Seed = workload, k.opts.setting, k.flags.seed
 	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
 	s.Checker = cmp.Or(k.flags.checker, k.opts.checker)
 	s.RecoverWithin, s.StartTimeout = k.flags.recoverWithin, k.flags.startTimeout
-	if k.flags.duration > 0 {
-		s.SetDuration(k.flags.duration)
-	}
+	s.UseDefaults(k.overrides().Apply(s)...)
 	switch {
 	case k.opts.breaks != "":
 		s.Claims = []checkers.Claim{k.opts.breaks}
@@ -165,6 +163,12 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 		s.Promised = true
 	}
 	return nil
+}
+
+// overrides returns what the options and flags put in place of the setting's defaults.
+func (k *test) overrides() experiment.Overrides {
+	f := k.flags
+	return experiment.Overrides{Rate: f.rate, Duration: f.duration, OpTimeout: f.opTimeout, Nemesis: k.opts.nemesis}
 }
 
 // with adds the options that all runs share.

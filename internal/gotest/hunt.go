@@ -54,9 +54,7 @@ func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) 
 	if k.opts.nodes != 0 {
 		cfg.Pinned = append(cfg.Pinned, "nodes")
 	}
-	if k.flags.duration > 0 {
-		cfg.Pinned = append(cfg.Pinned, "duration")
-	}
+	cfg.Pinned = k.overrides().Apply(&cfg.Base, cfg.Pinned...)
 	err = k.choose(&cfg.Base, workload)
 	k.base, k.shrink = cfg.Base, hunt.ShrinkTime
 	return cfg, err

@@ -71,6 +71,15 @@ func Usual(of *subject.Subject, world string) Config {
 	return c
 }
 
+// useDefaults applies and pins the setting's defaults, as if they were flags.
+func (c *Config) useDefaults() {
+	defaults := c.Base.SettingDefaults()
+	if c.Base.Nemesis != "" {
+		defaults.Nemesis = ""
+	}
+	c.Pinned = defaults.Apply(&c.Base, c.Pinned...)
+}
+
 func (s *Search) bounds(shard Shard) error {
 	return rangecheck.First(
 		rangecheck.Range[int]{Flag: "runs", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),

@@ -47,13 +47,14 @@ func (c *Config) question() Question {
 	}
 	usual := Usual(s.Subject, s.World)
 	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
-	defaults := flagsOf(&usual.Base)
+	defaults, always := flagsOf(&usual.Base), append(s.DefaultedFlags(), "world")
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		pins := slices.Contains(c.Pinned, f.Name) &&
 			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name })
 		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
-			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
+			add(slices.Contains(always, f.Name) || pins || value != defaults.Lookup(f.Name).Value.String(),
+				"--"+f.Name+"="+one)
 		}
 	})
 	add(s.Promised, "--promised")

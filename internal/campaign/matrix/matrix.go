@@ -44,6 +44,8 @@ type Config struct {
 	// Base is the spec of every run, but for what a row, a mix and the claims
 	// decide. Run i of a cell has the seed Base.Seed + i.
 	Base experiment.Spec
+	// Pinned names the flags whose values in Base take precedence over the defaults of a setting.
+	Pinned []string
 	// Settings, Nodes, Grid and Workloads make the rows, see rows.go. Nodes
 	// are sizes of the cluster; none: Base.Nodes.
 	Settings  []string
@@ -352,7 +354,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	}
 	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World),
 		Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
-			runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
+			runs, sizes, durations(rows), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 	}

@@ -37,6 +37,7 @@ func (c *Config) rows() ([]row, error) {
 			for _, work := range works {
 				s := c.Base
 				s.Setting, s.Nodes, s.Workload = setting, own[i], work
+				s.UseDefaults(append([]string{"nemesis"}, c.Pinned...)...) // the mixes have the faults
 				if c.Grid > 0 {
 					s.N = c.Grid
 				}

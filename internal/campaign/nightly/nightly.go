@@ -51,6 +51,9 @@ type Config struct {
 	// DockerNemesis and DockerDuration are those of a run in containers.
 	DockerNemesis  string
 	DockerDuration time.Duration
+	// Overrides take precedence over the defaults of the settings, and those over the two fields above.
+	// DockerOverrides take precedence over all of them in containers and local processes.
+	Overrides, DockerOverrides experiment.Overrides
 	// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
 	RecoverWithin, StartTimeout time.Duration
 	Workers                     int // simulated runs at a time; 0: one per processor
@@ -195,7 +198,7 @@ func (c *Config) validate() error {
 	if len(c.Settings) == 0 {
 		return errors.New("nightly: no setting promises anything, so there is nothing to check")
 	}
-	return nil
+	return c.checkOverrides()
 }
 
 // makeDir creates the nightly run's directory. It preserves that of an earlier run on the same date.

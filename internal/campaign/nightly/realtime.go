@@ -99,6 +99,7 @@ func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
 	s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.realTime()))
 	s.SetDuration(n.cfg.DockerDuration)
 	s.Setting, s.Nemesis, s.Seed = setting, n.cfg.DockerNemesis, n.seed(realTimeSeeds+i)
+	n.cfg.override(&s)
 	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
 	return s
 }

@@ -154,6 +154,11 @@ func (n *night) fresh(i int) experiment.Spec {
 	s.Nemesis, i = mixes[i%len(mixes)].Nemesis, i/len(mixes)
 	s.Setting, i = n.cfg.Settings[i%len(n.cfg.Settings)], i/len(n.cfg.Settings)
 	s.Nodes = sizes[i%len(sizes)]
+	if s.Nemesis == "" {
+		n.cfg.override(&s, "nemesis")
+	} else {
+		n.cfg.override(&s)
+	}
 	if s.Adjust(experiment.DefaultNodes | experiment.DropFaults); s.Unfit() {
 		s.Nemesis = "" // no fault of the mix applies
 	}
@@ -239,6 +244,7 @@ func (n *night) huntSetting(ctx context.Context, world, setting string, until ti
 	cfg := hunt.Usual(n.cfg.Subject, world)
 	cfg.Base = n.cfg.withWaits(cfg.Base)
 	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
+	cfg.Pinned = n.cfg.override(&cfg.Base)
 	cfg.Seeds, cfg.Jobs = realTimeSeeds-huntSeeds, min(n.cfg.Workers, hunt.MostJobs)
 	if !experiment.Simulated(world) {
 		cfg.Seeds, cfg.For, cfg.Jobs, cfg.Out = 0, max(1, n.left(until)), 1, n.runsDir()
@@ -266,6 +272,7 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 		Workers: n.cfg.Workers, Prices: true, DefaultNodes: true,
 	}
 	cfg.Base.Seed = n.seed(matrixSeeds)
+	overrides := n.cfg.overrideMatrix(&cfg)
 	affordable := int(n.left(until) / n.pace)
 	for _, cfg.Nodes = range [][]int{{3, 5}, {3}} {
 		rows := len(cfg.Settings) * len(cfg.Nodes)
@@ -278,7 +285,7 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 		n.summary.skip("the claims matrix, for lack of time")
 		return nil
 	}
-	flags := []string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}
+	flags := append([]string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}, overrides...)
 	if len(cfg.Nodes) == 1 {
 		flags = append(flags, "--nodes", "3")
 		n.summary.skip("the claims matrix on five nodes, for lack of time")

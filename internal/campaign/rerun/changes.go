@@ -18,7 +18,8 @@ type Changes struct {
 	Args, Env                       []string
 	Setting                         string
 	Recovery, RecoverWithin, Settle time.Duration
-	StartTimeout                    time.Duration
+	StartTimeout, OpTimeout         time.Duration
+	Rate                            float64
 	// Subject replaces the stored run's subject, as an edited subject file does.
 	Subject *subject.Subject
 }
@@ -34,6 +35,7 @@ func (c *Changes) apply(s experiment.Spec) experiment.Spec {
 		s.Setting, s.Subject = cmp.Or(c.Setting, s.Setting), cmp.Or(c.Subject, s.Subject)
 	}
 	s.NodeArgs, s.NodeEnv = slices.Concat(s.NodeArgs, c.Args), slices.Concat(s.NodeEnv, c.Env)
+	s.Rate, s.OpTimeout = cmp.Or(c.Rate, s.Rate), cmp.Or(c.OpTimeout, s.OpTimeout)
 	s.Recovery = cmp.Or(c.Recovery, s.Recovery)
 	s.RecoverWithin = cmp.Or(c.RecoverWithin, s.RecoverWithin)
 	s.Settle = cmp.Or(c.Settle, s.Settle)
@@ -59,6 +61,10 @@ func (c *Changes) describe() []string {
 	for _, variable := range c.Env {
 		add("env", variable)
 	}
+	if c.Rate != 0 {
+		add("rate", fmt.Sprint(c.Rate))
+	}
+	add("op-timeout", c.OpTimeout.String())
 	add("recovery", c.Recovery.String())
 	add("recover-within", c.RecoverWithin.String())
 	add("start-timeout", c.StartTimeout.String())

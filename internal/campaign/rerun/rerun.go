@@ -139,7 +139,7 @@ func (s *series) widened(spec experiment.Spec) experiment.Spec {
 	wide := spec
 	var least time.Duration
 	if spec.Rate > 0 {
-		wide.Rate = max(spec.Rate, s.world.Campaign.Rate)
+		wide.Rate = max(spec.Rate, cmp.Or(spec.SettingDefaults().Rate, s.world.Campaign.Rate))
 		least = time.Duration(fewestOps / wide.Rate * float64(time.Second))
 	}
 	wide.MaxOps, wide.Before, wide.Recovery = 0, max(spec.Before, least), max(spec.Recovery, least, 2*spec.OpTimeout)

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -103,6 +104,10 @@ func (s *Spec) Command() []string {
 	implied.Nodes = usual.Nodes
 	usual.Nodes = implied.DefaultNodes()
 	here.Workload, usual.Clients = s.nonDefaultWorkload(), s.UsualClients()
+	always := append(s.DefaultedFlags(), "world", "setting", "seed")
+	if here.Nemesis == "" && slices.Contains(always, "nemesis") {
+		here.Nemesis = "none"
+	}
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
 	here.Flags(flags)
@@ -112,9 +117,8 @@ func (s *Spec) Command() []string {
 		words = append(words, "--subject", here.Subject.Name)
 	}
 	flags.VisitAll(func(f *pflag.Flag) {
-		always := f.Name == "world" || f.Name == "setting" || f.Name == "seed"
 		switch value := f.Value.String(); {
-		case !always && value == defaults.Lookup(f.Name).Value.String():
+		case !slices.Contains(always, f.Name) && value == defaults.Lookup(f.Name).Value.String():
 		case f.Value.Type() == "bool":
 			words = append(words, "--"+f.Name)
 		default:

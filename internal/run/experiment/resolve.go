@@ -59,6 +59,9 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.given.Nemesis, err = s.canonical(s.Nemesis); err != nil {
 		return nil, err
 	}
+	if d.setting.Nemesis != "" && d.given.Nemesis == "none" {
+		d.given.Nemesis = "" // [Spec.Command] prints both alike, so they must be the same run
+	}
 	choice := d.choice()
 	if d.deployed, err = s.Subject.Deployed(choice); err != nil {
 		return nil, err

@@ -127,6 +127,8 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		CAS:      info.CAS, SpuriousCAS: system.SpuriousCAS, Native: info.Native,
 		Unfelt:        strings.Join(system.NotApplicable, ","),
 		RecoverWithin: system.RecoverWithin, StartTimeout: system.StartTimeout,
+		Rate: system.Rate, Duration: system.Duration, OpTimeout: system.OpTimeout,
+		Nemesis: strings.Join(system.Nemesis, ","),
 	}
 	if !slices.Contains(info.Workloads, set.Workload) {
 		return Result{}, &Error{

@@ -92,6 +92,14 @@ type System struct {
 	Source string `yaml:"source"`
 	// The default workload. The default is the driver's.
 	Workload string `yaml:"workload"`
+	// The default of --rate in every command: operations per second in total.
+	Rate float64 `yaml:"rate" json:"-"`
+	// The default of --duration: the length of a run.
+	Duration time.Duration `yaml:"duration" json:"-"`
+	// The default of --op-timeout: how long a client waits for an operation.
+	OpTimeout time.Duration `yaml:"op-timeout" json:"-"`
+	// The default of --nemesis: the faults to inject, and those that a hunt draws from.
+	Nemesis []string `yaml:"nemesis" json:"-"`
 	// Faults that do not apply, such as clock for a system that never reads the time.
 	NotApplicable []string `yaml:"not-applicable"`
 	// How many faulty nodes the system tolerates: a number, or minority. The fault limit survivable

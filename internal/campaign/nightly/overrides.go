@@ -1,0 +1,53 @@
+package nightly
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// override applies the user's values to a spec, and the defaults of its setting to the rest. It returns
+// the flags of those values. Pinned values are not changed.
+func (c *Config) override(s *experiment.Spec, pinned ...string) []string {
+	if !experiment.Simulated(s.World) {
+		pinned = c.DockerOverrides.Apply(s, pinned...)
+	}
+	return s.UseDefaults(c.Overrides.Apply(s, pinned...)...)
+}
+
+// overrideMatrix does the same for a matrix, and returns the flags that its command needs for that.
+func (c *Config) overrideMatrix(m *matrix.Config) (words []string) {
+	load := c.Overrides
+	load.Nemesis = ""
+	m.Pinned, m.Mixes = load.Apply(&m.Base), m.DefaultMixes(m.Mixes)
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	m.Base.Flags(flags)
+	for _, name := range m.Pinned {
+		words = append(words, "--"+name, flags.Lookup(name).Value.String())
+	}
+	if list := c.Overrides.Nemesis; list != "" {
+		m.Mixes = []matrix.Mix{matrix.MixOf(list)}
+		words = append(words, "--nemesis", m.Mixes[0].Name)
+	}
+	return words
+}
+
+// checkOverrides returns an error if no setting can run with the user's values.
+func (c *Config) checkOverrides() (err error) {
+	if c.Overrides == (experiment.Overrides{}) {
+		return nil
+	}
+	for _, setting := range c.Settings {
+		s := experiment.Default(c.Subject, c.Worlds[0])
+		s.Setting = setting
+		c.override(&s)
+		s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
+		if err = s.Validate(); err == nil {
+			return nil
+		}
+	}
+	return fmt.Errorf("nightly: %w", err)
+}
