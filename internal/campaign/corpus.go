@@ -58,7 +58,7 @@ func (k *Known) Spec(of *subject.Subject, budget checkers.Budget) (experiment.Sp
 // Change describes how a new history differs from the recorded one. It is "" if they are the same,
 // or if one of them is not known.
 func (k *Known) Change(hash string) string {
-	if hash == "" {
+	if hash == "" || !experiment.Simulated(k.Test.World) {
 		return ""
 	}
 	return formats.HistoryChange(k.Test.HistoryHash, hash)
@@ -146,10 +146,15 @@ func WriteList(dir string, all []Known) error {
 	return results.WriteJSON(filepath.Join(dir, ListFile), list)
 }
 
-// CaseOf returns the record of a run with the hash of its history.
+// CaseOf returns the record of a run with the hash of its history. A run in real time is a recipe,
+// which has another history each time.
 func CaseOf(out *trial.Outcome) results.Test {
 	t := out.Record()
-	t.HistoryHash = out.Hash
+	if experiment.Simulated(t.World) {
+		t.HistoryHash = out.Hash
+	} else if broken := out.Broken(); len(t.Claims) > 1 && broken != nil { // an original run, which checked all claims
+		t.Claims, t.StopOnViolation = []checkers.Claim{broken[0].Claim}, false
+	}
 	return t
 }
 

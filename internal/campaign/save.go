@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// SaveOptions says how a simulated run is shrunk and saved.
+// SaveOptions says how a run is shrunk and saved.
 type SaveOptions struct {
 	// Claim is the claim that the run breaks. If it is "", the run is saved as it is, whatever its verdict.
 	Claim checkers.Claim
@@ -30,7 +30,7 @@ type SaveOptions struct {
 	// runs that are cheaper to repeat than to sync.
 	Replace bool
 	// Replay returns the command that repeats the saved run; dir may be nil. The default is a run
-	// command if flags can express the run, and a replay of its directory otherwise.
+	// command if flags can express the run, and otherwise a replay or, in real time, a rerun of its directory.
 	Replay func(saved *experiment.Spec, dir *results.Dir) []string
 }
 
@@ -38,16 +38,21 @@ type SaveOptions struct {
 type Saved struct {
 	// Shrunk has the spec of the saved run. Its Runs is 0 if the run was not shrunk.
 	experiment.Shrunk
-	// ShrinkErr is why the search for a smaller run failed. The original run was saved instead.
+	// ShrinkErr is why the search for a smaller run failed. The original run was saved instead or,
+	// in real time, the smallest so far.
 	ShrinkErr error
 	Dir       *results.Dir
 	Outcome   *trial.Outcome
 }
 
 // Save shrinks a simulated run and executes the result once more to write its run directory. If ctx
-// ends the search, the smallest run so far is still saved.
+// ends the search, the smallest run so far is still saved. In real time, the saved run is a failing run
+// of the search, or the original one.
 func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, err error) {
 	saved.Shrunk = experiment.Shrunk{Spec: s, Claim: o.Claim}
+	if o.Claim != "" && !experiment.Simulated(s.World) {
+		return o.saveRecipe(ctx, s)
+	}
 	if o.Claim != "" && (o.Time != 0 || o.MustShrink) {
 		switch smaller, err := experiment.Shrink(ctx, s, o.Claim, o.ShrinkOptions); {
 		case smaller.Runs > 0:
@@ -58,16 +63,9 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, e
 			saved.ShrinkErr = err
 		}
 	}
-	run := o.Run
-	run.Reported = true
-	if saved.Dir, err = o.createDir(&saved.Spec); err != nil {
+	run, err := o.runOptions(&saved.Spec)
+	if saved.Dir = run.Dir; err != nil {
 		return saved, err
-	}
-	switch run.Dir = saved.Dir; {
-	case o.Replay != nil:
-		run.Replay = o.Replay(&saved.Spec, saved.Dir)
-	case saved.Dir != nil && !saved.Spec.Told():
-		run.Replay = results.CommandWith("replay", saved.Dir.Path())
 	}
 	if o.Claim != "" {
 		saved.Outcome, err = saved.Run(context.WithoutCancel(ctx), run)
@@ -80,6 +78,37 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, e
 	return saved, err
 }
 
+func (o *SaveOptions) saveRecipe(ctx context.Context, s experiment.Spec) (Saved, error) {
+	o.Save = o.runOptions
+	small, err := experiment.Shrink(ctx, s, o.Claim, o.ShrinkOptions)
+	if small.Recurrence == nil {
+		return Saved{}, err
+	}
+	return Saved{Shrunk: small, ShrinkErr: err, Dir: small.Recurrence.ExampleDir, Outcome: small.Recurrence.Example}, nil
+}
+
+// runOptions creates the directory of a run, and returns the options that save it there.
+func (o *SaveOptions) runOptions(s *experiment.Spec) (run experiment.Options, err error) {
+	run = o.Run
+	run.Reported = true
+	switch run.Dir, err = o.createDir(s); {
+	case err != nil:
+	case o.Replay != nil:
+		run.Replay = o.Replay(s, run.Dir)
+	case run.Dir != nil && !s.Told():
+		run.Replay = RepeatCommand(s, run.Dir)
+	}
+	return run, err
+}
+
+// RepeatCommand returns the command that repeats a saved run from its directory.
+func RepeatCommand(s *experiment.Spec, dir *results.Dir) []string {
+	if experiment.Simulated(s.World) {
+		return results.CommandWith("replay", dir.Path())
+	}
+	return results.CommandWith("rerun", dir.Path())
+}
+
 func (o *SaveOptions) createDir(s *experiment.Spec) (*results.Dir, error) {
 	if o.Root == "" {
 		return nil, nil
@@ -88,7 +117,7 @@ func (o *SaveOptions) createDir(s *experiment.Spec) (*results.Dir, error) {
 	if o.Name != nil {
 		name = o.Name(s)
 	}
-	if old, err := results.Open(filepath.Join(o.Root, name)); err == nil && o.Replace {
+	if old, err := results.Open(filepath.Join(o.Root, name)); err == nil && o.Replace && experiment.Simulated(s.World) {
 		if err := os.RemoveAll(old.Path()); err != nil {
 			return nil, fmt.Errorf("replacing an earlier run directory: %w", err)
 		}

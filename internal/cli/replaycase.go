@@ -30,8 +30,8 @@ func isJSONFile(path string) bool {
 // readCase reads the file of a regression case.
 func readCase(file string) (*campaign.Known, error) {
 	t, err := results.ReadTest(file)
-	if err == nil && (len(t.Claims) == 0 || !experiment.Simulated(t.World)) {
-		err = fmt.Errorf("%s is not a regression case of a simulated run: name such a file, or a run directory", file)
+	if err == nil && len(t.Claims) == 0 {
+		err = fmt.Errorf("%s is not a regression case: name such a file, or a run directory", file)
 	}
 	return &campaign.Known{Test: t, File: file}, err
 }
@@ -91,6 +91,9 @@ func (p *Program) expandCase(c *cobra.Command, path string) (string, error) {
 	say := newTeller(c.Context(), os.Stderr, quiet)
 	o := campaign.SaveOptions{Root: cmp.Or(out, runsDir)}
 	o.Run = experiment.Options{Progress: say.snapshot, Building: say.doing}
+	if !experiment.Simulated(spec.World) { // a recipe may need several runs to fail
+		o.Claim = known.Test.Claims[0]
+	}
 	saved, err := campaign.Save(c.Context(), spec, o)
 	if say.end(); err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)

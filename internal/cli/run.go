@@ -71,7 +71,7 @@ func (p *Program) runCommand() *cobra.Command {
 	fl.StringVar(&f.schedule, "schedule", "", "`file` of further faults, with lines such as \"at 5s for 10s partition majority\"")
 	fl.StringVar(&f.out, "out", runsDir, "parent of the run directory")
 	f.seriesFlags(fl)
-	fl.BoolVar(&f.shrink, "shrink", false, "shrink a simulated run that breaks a claim")
+	fl.BoolVar(&f.shrink, "shrink", false, "shrink a run that breaks a claim")
 	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
 	return c
@@ -187,7 +187,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if out == nil {
 		return err
 	}
-	if f.shrink && err == nil && out.Verdict == checkers.Broken && experiment.Simulated(s.World) {
+	if f.shrink && err == nil && out.Verdict == checkers.Broken {
 		return f.shrinker().run(ctx, dir.Path())
 	}
 	err = errors.Join(err, report(os.Stdout, dir, f.asJSON))
@@ -206,9 +206,7 @@ func (f *runFlags) shrinker() *shrink {
 
 // nextSteps returns the hints below the report of a broken run.
 func nextSteps(path, world string) (hints []hint) {
-	if experiment.Simulated(world) {
-		hints = append(hints, hint{"Shrink it", textfmt.Command(results.CommandWith("shrink", path))})
-	}
+	hints = []hint{{"Shrink it", textfmt.Command(results.CommandWith("shrink", path))}}
 	if experiment.WorldNamed(world).Compiled { // elsewhere a fix leaves no old build to compare with
 		hints = append(hints, rerunHint(path))
 	}
@@ -216,7 +214,10 @@ func nextSteps(path, world string) (hints []hint) {
 }
 
 // report prints the report of a run directory.
-func report(w io.Writer, dir *results.Dir, asJSON bool) error {
+func report(w io.Writer, dir *results.Dir, asJSON bool) error { return reportWith(w, dir, asJSON, nil) }
+
+// reportWith is report with a recipe in the JSON, unless that is nil.
+func reportWith(w io.Writer, dir *results.Dir, asJSON bool, shrunk *recipe) error {
 	run, err := results.Load(dir.Path())
 	if err != nil {
 		return err
@@ -242,5 +243,6 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 		*results.Verdicts
 		Expected   []harness.LogMatches   `json:"expected_logs,omitempty"`
 		Assertions *harness.AssertionScan `json:"assertions,omitempty"`
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions})
+		Recipe     *recipe                `json:"recipe,omitempty"`
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, shrunk})
 }

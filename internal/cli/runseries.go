@@ -91,7 +91,7 @@ func (f *runFlags) printSeries(ctx context.Context, r *seeds.Report) error {
 
 // printBroken prints the report of a broken run, or that of its shrunk form with --shrink.
 func (f *runFlags) printBroken(ctx context.Context, path, world string) error {
-	if f.shrink && experiment.Simulated(world) && ctx.Err() == nil {
+	if f.shrink && ctx.Err() == nil {
 		err := f.shrinker().run(ctx, path)
 		if errors.Is(err, status{results.ExitBroken}) {
 			return nil

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,13 +17,17 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-const shrinkHelp = `Search for a smaller simulated run that breaks the same claim.
+const shrinkHelp = `Search for a smaller run that breaks the same claim.
 
 The search removes operations, keys, clients, faults, nodes and time, and keeps
 each change after which the claim is still broken. If the run stays large, it
 also tries other seeds. In the program world it removes faults first, tries each
 change with several seeds, and keeps the same code of violation. The smallest
 run gets its own directory, and the last line of its report repeats it.
+
+In docker and local it tries the faults around the counterexample in short runs,
+then a lighter load, and reports how often that recipe fails. It saves the recipe
+as a regression case in OUT/hunt/known, which hunts run first.
 
 Exit status: 1, because a claim is broken; 3 if the run cannot be repeated.`
 
@@ -38,11 +43,14 @@ func (p *Program) shrinkCommand() *cobra.Command {
 		Example: `  assay shrink results/runs/sim-majority-lww-3-2-2-clock-3
   assay shrink --for 5m results/runs/sim-majority-lww-3-2-2-clock-3`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error { return k.run(c.Context(), args[0]) },
+		RunE: func(c *cobra.Command, args []string) error {
+			k.limitGiven = c.Flags().Changed("for")
+			return k.run(c.Context(), args[0])
+		},
 	}
 	f := c.Flags()
 	f.StringVar(&k.claim, "claim", "", "the claim that must stay broken (default: the most serious)")
-	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search")
+	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search; 10m in docker and local")
 	f.IntVar(&k.jobs, "jobs", 0, "runs at a time in the program world (default: one per processor, at most 4)")
 	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")
 	f.BoolVar(&k.asJSON, "json", false, "print the verdicts as JSON, and no progress")
@@ -55,6 +63,7 @@ type shrink struct {
 	program       *Program
 	claim, root   string
 	limit         time.Duration
+	limitGiven    bool
 	jobs          int
 	asJSON, quiet bool
 }
@@ -77,12 +86,10 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if err := noteChange(ctx, before, spec, say); err != nil {
 		return err
 	}
-	say.update(fmt.Sprintf("shrinking the run that breaks %s, for at most %s", claim, textfmt.Span(k.limit)))
-	small, err := campaign.Save(ctx, spec, campaign.SaveOptions{
-		Claim: claim, MustShrink: true, Root: k.root, Name: func(s *experiment.Spec) string { return s.Name() + "-small" },
-		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk,
-			Run: experiment.Options{Building: say.doing, Again: say.again}},
-	})
+	o := campaign.SaveOptions{Claim: claim, MustShrink: true, Root: k.root, ShrinkOptions: k.options(before, say),
+		Name: func(s *experiment.Spec) string { return s.Name() + "-small" }}
+	say.update(fmt.Sprintf("shrinking the run that breaks %s, for at most %s", claim, textfmt.Span(o.Time)))
+	small, err := campaign.Save(ctx, spec, o)
 	say.end()
 	if err != nil {
 		return sameAgain(before, err)
@@ -90,6 +97,8 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	more := ""
 	if ctx.Err() != nil {
 		more = "; the search was interrupted, so there may be an even smaller one"
+	} else if small.ShrinkErr != nil {
+		complain(small.ShrinkErr)
 	} else if !small.Complete {
 		more = "; the time ran out, so a longer --for may find a smaller one"
 	}
@@ -103,7 +112,39 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say.line("%s: from %s to %s, from %d to %s, from %s to %s%s", textfmt.Plural(small.Runs, "run"),
 		textfmt.Count(was), textfmt.Plural(small.Ops, "operation"), len(spec.Schedule), textfmt.Plural(small.Faults, "fault"),
 		textfmt.Span(spec.Duration()), textfmt.Span(small.Spec.Duration()), more)
+	if small.Recurrence != nil {
+		return exit(small.Outcome.Verdict, k.reportRecipe(&small))
+	}
 	return exit(small.Outcome.Verdict, report(os.Stdout, small.Dir, k.asJSON))
+}
+
+func (k *shrink) options(before *results.Run, say *teller) experiment.ShrinkOptions {
+	o := experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk, Original: before,
+		Run: experiment.Options{Building: say.doing, Again: say.again}}
+	if !experiment.Simulated(before.Test.World) {
+		if o.Run.Logf = say.line; !k.limitGiven {
+			o.Time = experiment.RecipeTime
+		}
+	}
+	return o
+}
+
+// recipe is the result of shrinking in real time.
+type recipe struct {
+	*experiment.Recurrence
+	Case string `json:"case"`
+}
+
+// reportRecipe saves the result as a regression case, and prints it with how often it fails.
+func (k *shrink) reportRecipe(small *campaign.Saved) error {
+	file, err := campaign.WriteCase(filepath.Join(k.root, "hunt", campaign.CasesDir), campaign.CaseOf(small.Outcome))
+	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, &recipe{small.Recurrence, file}))
+	if err != nil || k.asJSON {
+		return err
+	}
+	says := fmt.Sprintf("This recipe with %s broke %s in %s.",
+		textfmt.Plural(small.Faults, "fault"), small.Claim, small.Recurrence)
+	return answer(os.Stdout, says, hint{"Saved case", file})
 }
 
 // noteChange reports if a run that another build recorded has another history now.

@@ -93,7 +93,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	}
 	c.Original.Programs = results.Programs{}
 	s := &series{Config: c, world: experiment.WorldNamed(c.Original.World)}
-	if s.world.StateMachines && c.Stored.Test.Small {
+	if !s.world.Compiled && c.Stored.Test.Small {
 		s.Failure.Code = "" // shrinking there keeps only the claim, and the code depends on the load
 	}
 	s.report = &Report{Schema: reportSchema, Path: c.Stored.Path, Failure: s.Failure, Changes: c.Changes.describe()}
@@ -147,7 +147,7 @@ func (s *series) widened(spec experiment.Spec) experiment.Spec {
 	if s.Failure.Claim == checkers.NoLostWrites { // the longer load would overwrite the lost write
 		wide.WriteOnce = 0.5
 	}
-	if !s.Stored.Test.Small || wide.Validate() != nil {
+	if !s.Stored.Test.Small || !s.world.Simulated || wide.Validate() != nil {
 		return spec
 	}
 	return wide

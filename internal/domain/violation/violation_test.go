@@ -25,3 +25,20 @@ func TestLocate(t *testing.T) {
 		require.Equal(t, c.want, Locate(h, a, &c.result), name)
 	}
 }
+
+func TestSuspects(t *testing.T) {
+	const s = 1e9
+	h := &history.History{Ops: []history.Op{{Return: 5 * s}, {Return: 22 * s}, {Return: 29 * s}}}
+	a := &harness.Account{Planned: []harness.PlannedFault{{}}} // the first never began
+	for id, start := range []int64{10 * s, 20 * s, 30 * s} {
+		h.Faults = append(h.Faults, history.Fault{ID: id, Start: start, End: start + 3*s, Effect: history.Proof{OK: true}})
+		a.Planned = append(a.Planned, harness.PlannedFault{ID: &id})
+	}
+	suspects := func(claim checkers.Claim, op int) []int {
+		return Suspects(h, a, &checkers.Result{Claim: claim, Ops: []int{op}})
+	}
+	require.Empty(t, suspects(checkers.Linearizable, 0))
+	require.Equal(t, []int{2, 1}, suspects(checkers.Linearizable, 2))
+	require.Equal(t, []int{2, 3, 1}, suspects(checkers.NoLostWrites, 1))
+	require.Equal(t, []int{3, 2, 1}, suspects(checkers.NoLostWrites, 2), "the next fault has lost the write")
+}

@@ -10,3 +10,6 @@ import (
 func ShrinkAsPrograms(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
 	return shrinkBy(ctx, s, claim, o, (*shrinker).shrinkPrograms)
 }
+
+// ShrinkRecipe is the search of the real worlds, which works in any world.
+var ShrinkRecipe = shrinkRecipe

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
 )
 
 // ShrinkOptions bound the search for a smaller run.
@@ -34,6 +35,11 @@ type ShrinkOptions struct {
 	Progress func(Shrunk)
 	// Run are the options of every run.
 	Run Options
+	// Original is the stored run that failed in real time. Without it, the spec has to fail again first.
+	Original *results.Run
+	// Save, if not nil, returns the options of a run in real time that may become the result, with a new
+	// directory. The search removes all of these directories but that of the result.
+	Save func(*Spec) (Options, error)
 }
 
 // shrinkRange is the valid range of Time.
@@ -48,16 +54,24 @@ type Shrunk struct {
 	Runs   int // how many were tried
 	// Complete means that no further step helps. It is false if the time ran out first.
 	Complete bool
+	// Recurrence is nil in a simulated world, where Spec always fails.
+	Recurrence *Recurrence
 }
 
-// Shrink searches for a smaller simulated run that breaks the claim, which the spec must break. It
+// Shrink searches for a smaller run that breaks the claim, which the spec must break. It
 // tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
 // delays. It keeps each step after which the claim is still broken, and repeats until none helps.
 // While the run is large, each step also tries other seeds.
 //
 // In the program world it removes faults first, gives each step several attempts, and also keeps the
 // code of the violation. The result is deterministic unless the time runs out.
+//
+// In real time it tries the faults around the counterexample and a lighter load, and then measures how
+// often the result fails. That result is valid even with an error, unless its Recurrence is nil.
 func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
+	if !Simulated(s.World) {
+		return shrinkRecipe(ctx, s, claim, o)
+	}
 	if WorldNamed(s.World).StateMachines {
 		return shrinkBy(ctx, s, claim, o, (*shrinker).shrinkMachines)
 	}
@@ -67,25 +81,11 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 // shrinkBy repeats the original run, and passes its outcome to a search, which reports whether it
 // was completed.
 func shrinkBy(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions, search func(*shrinker, *trial.Outcome) bool) (Shrunk, error) {
-	if !Simulated(s.World) {
-		return Shrunk{}, fmt.Errorf("a run in the %s world cannot be shrunk, because it cannot be repeated", s.World)
-	}
-	if err := rangecheck.First(shrinkRange.Check(o.Time), Workers.Check(o.Jobs)); err != nil {
-		return Shrunk{}, err
-	}
-	var err error
-	if s.Schedule, err = s.Faults(); err != nil {
-		return Shrunk{}, err
-	}
-	k := &shrinker{ctx: ctx, opts: o, claim: claim, best: Shrunk{Claim: claim}}
-	x, err := s.Expect(claim)
+	judged := s.Claims
+	k, err := newShrinker(ctx, &s, claim, o)
 	if err != nil {
 		return Shrunk{}, err
 	}
-	k.promised = x.Holds
-	judged := s.Claims
-	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
-	s.Claims = []checkers.Claim{claim}
 	original := k.attempt(s)
 	if original == nil {
 		if err := cmp.Or(k.err, ctx.Err()); err != nil {
@@ -116,7 +116,7 @@ func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 	return out, nil
 }
 
-// shrinker has the state that both searches share.
+// shrinker has the state that all searches share.
 type shrinker struct {
 	ctx      context.Context
 	opts     ShrinkOptions
@@ -130,6 +130,26 @@ type shrinker struct {
 	helped   bool           // this pass has found a smaller run
 	seeds    uint64         // how many seeds each change is tried with
 	err      error
+}
+
+// newShrinker also fixes the schedule of the spec, and restricts it to the claim.
+func newShrinker(ctx context.Context, s *Spec, claim checkers.Claim, o ShrinkOptions) (_ *shrinker, err error) {
+	if o.Time != 0 || Simulated(s.World) {
+		err = shrinkRange.Check(o.Time)
+	}
+	if err := rangecheck.First(err, Workers.Check(o.Jobs)); err != nil {
+		return nil, err
+	}
+	if s.Schedule, err = s.Faults(); err != nil {
+		return nil, err
+	}
+	x, err := s.Expect(claim)
+	if err != nil {
+		return nil, err
+	}
+	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
+	s.Claims = []checkers.Claim{claim}
+	return &shrinker{ctx: ctx, opts: o, claim: claim, promised: x.Holds, best: Shrunk{Claim: claim}}, nil
 }
 
 func (k *shrinker) over() bool {

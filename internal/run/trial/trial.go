@@ -98,6 +98,14 @@ type Outcome struct {
 	Phases []results.PhaseStats
 }
 
+// Stored returns the outcome of a checked run that was loaded from its directory. Its Run has only the
+// history and the run manifest.
+func Stored(run *results.Run) *Outcome {
+	v := run.Verdicts
+	return &Outcome{Verdict: v.Verdict, Results: v.Results, Hash: v.HistoryHash, report: *run,
+		Run: &harness.Result{History: run.History, Account: run.Account}}
+}
+
 // Story returns the run's report, about 30 lines of plain text.
 func (o *Outcome) Story() string { return results.Story(&o.report) }
 

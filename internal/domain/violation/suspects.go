@@ -1,0 +1,61 @@
+package violation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// Suspects returns the positions in a.Planned of the faults that may have caused a broken result, the
+// nearest to its counterexample first. It omits faults that never began, or began after the violation.
+func Suspects(h *history.History, a *harness.Account, r *checkers.Result) (planned []int) {
+	if a == nil {
+		return nil
+	}
+	// The final state may show the effect of any fault, such as the loss of an earlier write.
+	final := slices.Contains([]checkers.Claim{checkers.NoLostWrites, checkers.Converges, checkers.ConvergesWhenRead},
+		r.Claim)
+	times := evidenceTimes(h, a, r)
+	scores := map[int]float64{}
+	for i, p := range a.Planned {
+		at := slices.IndexFunc(h.Faults, func(f history.Fault) bool { return p.ID != nil && f.ID == *p.ID })
+		if at < 0 || !final && h.Faults[at].Start > slices.Max(times) {
+			continue
+		}
+		f := &h.Faults[at]
+		for _, t := range times {
+			scores[i] += 1 / (1 + time.Duration(max(0, f.Start-t, t-min(t, f.End))).Seconds())
+		}
+		if p.Leader != nil { // decides among simultaneous faults
+			scores[i] *= 1.5
+		}
+		if p.Idle || !f.Effect.OK {
+			scores[i] /= 4
+		}
+		planned = append(planned, i)
+	}
+	slices.SortStableFunc(planned, func(i, j int) int { return cmp.Compare(scores[j], scores[i]) })
+	return planned
+}
+
+// evidenceTimes returns when the events of a counterexample ended, or else when the history did.
+func evidenceTimes(h *history.History, a *harness.Account, r *checkers.Result) (times []int64) {
+	switch m := Locate(h, a, r); m.Evidence {
+	case None:
+		return []int64{h.End()}
+	case Crash, Watched:
+		return []int64{m.At}
+	}
+	for _, i := range Ops(h, r) {
+		if op := &h.Ops[i]; op.Return == history.Never {
+			times = append(times, op.Call)
+		} else {
+			times = append(times, op.Return)
+		}
+	}
+	return times
+}
