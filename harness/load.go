@@ -24,7 +24,7 @@ const (
 // flight.
 func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	for !r.result.Stopped {
-		if r.reached(r.test.Cutoff.Load) {
+		if r.reached(r.test.Cutoff.Load) || r.giveUp(r.now()) {
 			r.result.Stopped = true
 			break
 		}

@@ -56,7 +56,8 @@ const (
 // readiness tracks which restarted nodes have become ready. The tasks of the faults share it.
 type readiness struct {
 	world    ReadyChecker // nil: the run does not wait for readiness
-	timedOut atomic.Bool  // a node has exceeded the start timeout
+	timedOut atomic.Bool  // the run has given up waiting for a node
+	reviewed int64        // when [run.giveUp] last looked for a violation; only the main loop uses it
 
 	mu        sync.Mutex
 	confirmed map[int]uint64 // by node: the incarnation that was ready
@@ -174,6 +175,12 @@ func (r *run) awaitReady(ctx context.Context, node int, from int64) error {
 		if calm && time.Duration(r.now()-from) >= r.test.StartTimeout && ctx.Err() == nil {
 			r.ready.timedOut.Store(true)
 			return fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(r.test.StartTimeout), err)
+		}
+		if calm && ctx.Err() == nil {
+			if crashed := r.checkPeers(ctx, time.Duration(r.now()-from)); crashed != nil {
+				r.ready.timedOut.Store(true)
+				return fmt.Errorf("%w: %w", crashed, err)
+			}
 		}
 		if stop := errors.Join(r.lost(), r.world.Sleep(ctx, readyPoll)); stop != nil {
 			return fmt.Errorf("was not ready when the run ended: %w", stop)

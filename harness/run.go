@@ -32,6 +32,10 @@ type Options struct {
 	// Review is like Observe, but receives the whole history each time that it has grown by a
 	// quarter. The load pauses during the call.
 	Review func(*history.History) (stop bool)
+	// Violated reports whether the history so far is certain to fail the test. If it is not nil, a run
+	// with such a violation, or with a node that has crashed for good, does not spend all of
+	// Test.StartTimeout on a restarted node.
+	Violated func(*history.History) bool
 	// Missing returns the keys whose final reads do not yet show every acknowledged write. They are
 	// reread until Test.Settle expires. If Missing is nil, a key is reread unless some response
 	// shows its latest acknowledged write. See checkers.JudgeOptions.Missing.
