@@ -47,13 +47,19 @@ func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, 
 		return nil, nil, err
 	}
 	o.Seeds = ShrinkSeeds
+	if f.Path != "" {
+		o.Original, _ = results.Load(f.Path) // a shard may have left it on another machine
+	}
 	saved, err := campaign.Save(ctx, s, campaign.SaveOptions{
 		Claim: f.Claim, ShrinkOptions: o, Root: cmp.Or(root, "."),
 		Name:   func(*experiment.Spec) string { return string(f.Claim) },
-		Replay: func(_ *experiment.Spec, dir *results.Dir) []string { return results.CommandWith("replay", dir.Path()) },
+		Replay: campaign.RepeatCommand,
 	})
 	if o.Time > 0 && !saved.Complete && ctx.Err() == nil && o.Run.Logf != nil {
 		o.Run.Logf("there may be a smaller run: %v", cmp.Or(saved.ShrinkErr, errors.New("the time to shrink it ran out")))
+	}
+	if saved.Recurrence != nil && o.Run.Logf != nil {
+		o.Run.Logf("the smallest recipe broke %s in %s", f.Claim, saved.Recurrence)
 	}
 	return saved.Dir, saved.Outcome, err
 }
@@ -70,6 +76,9 @@ func (h *hunter) known(ctx context.Context) error {
 	corpus, err := campaign.ReadCorpus(h.Known)
 	if err != nil {
 		return err
+	}
+	if h.swarm.real { // a shrunk recipe goes before the run that it came from
+		slices.SortStableFunc(corpus, func(a, b campaign.Known) int { return cmp.Compare(a.Test.During, b.Test.During) })
 	}
 	for _, k := range corpus {
 		if k.Test.Claims = k.Claims; !h.covers(&k.Test) {

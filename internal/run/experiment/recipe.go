@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -199,10 +200,26 @@ func (p *recipeShrinker) run(r *recipe) (failed bool) {
 		r.Failed++
 	}
 	if o.Logf != nil {
-		o.Logf("%s (%s), %s at rate %g: %s is broken in %s", textfmt.Plural(len(s.Schedule), "fault"),
-			cmp.Or(s.Nemesis, "none"), textfmt.Plural(s.Clients, "client"), s.Rate, p.claim, &r.Recurrence)
+		o.Logf("%s; %s at rate %g: %s is broken in %s", describeFaults(s.Schedule),
+			textfmt.Plural(s.Clients, "client"), s.Rate, p.claim, &r.Recurrence)
 	}
 	return failed
+}
+
+// describeFaults names a few faults, and counts any other number.
+func describeFaults(schedule []harness.Episode) string {
+	if len(schedule) == 0 || len(schedule) > fewFaults {
+		return textfmt.Plural(len(schedule), "fault")
+	}
+	var names []string
+	for _, e := range schedule {
+		target := e.Fault.String()
+		if e.Aim != nil {
+			target = "of the " + e.Aim.Target()
+		}
+		names = append(names, e.Fault.Kind()+" "+target)
+	}
+	return textfmt.Printable(textfmt.List(names))
 }
 
 // discard removes a run directory that the search has created. dir may be nil.

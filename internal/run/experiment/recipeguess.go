@@ -25,6 +25,9 @@ func (g guess) chance() float64 { return math.Ldexp(g.likelihood, -g.Runs) }
 // and then growing groups of them.
 func (p *recipeShrinker) guesses() (all []guess) {
 	base, run := p.base.spec, p.base.Example.Run
+	if a := run.Account; a != nil && a.Leadership != nil {
+		base = withFixedLengths(base, a.Leadership.Failover)
+	}
 	result := p.base.Example.Result(p.claim)
 	suspects := slices.DeleteFunc(violation.Suspects(run.History, run.Account, &result),
 		func(i int) bool { return i >= len(base.Schedule) }) // an action after an outage is no episode
@@ -71,6 +74,23 @@ func (p *recipeShrinker) guesses() (all []guess) {
 		add(0.1, slices.Delete(slices.Clone(suspects), i, i+1)...)
 	}
 	return all
+}
+
+// withFixedLengths gives the episodes that scale with the failover time the lengths that they had. A
+// recipe may lack the fault that measured that time.
+func withFixedLengths(s Spec, failover time.Duration) Spec {
+	s.Schedule = slices.Clone(s.Schedule)
+	for i := range s.Schedule {
+		e := &s.Schedule[i]
+		extra := max(0, time.Duration(e.FailoverFactor*float64(failover))-e.For)
+		for j := i + 1; j < len(s.Schedule); j++ {
+			if later := &s.Schedule[j]; later.At >= e.At+e.For {
+				later.At += extra
+			}
+		}
+		e.For, e.FailoverFactor, s.During = e.For+extra, 0, s.During+extra
+	}
+	return s
 }
 
 // recipePhase bounds the planned phases before and after the faults of a recipe. Recovery is
