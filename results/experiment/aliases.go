@@ -265,6 +265,11 @@ type Run = experiment.Run
 //		Progress func(Shrunk)
 //		// Run are the options of every run.
 //		Run Options
+//		// Original is the stored run that failed in real time. Without it, the spec has to fail again first.
+//		Original *results.Run
+//		// Save, if not nil, returns the options of a run in real time that may become the result, with a new
+//		// directory. The search removes all of these directories but that of the result.
+//		Save func(*Spec) (Options, error)
 //	}
 type ShrinkOptions = experiment.ShrinkOptions
 
@@ -278,17 +283,22 @@ type ShrinkOptions = experiment.ShrinkOptions
 //		Runs   int // how many were tried
 //		// Complete means that no further step helps. It is false if the time ran out first.
 //		Complete bool
+//		// Recurrence is nil in a simulated world, where Spec always fails.
+//		Recurrence *Recurrence
 //	}
 //	func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error)
 type Shrunk = experiment.Shrunk
 
-// Shrink searches for a smaller simulated run that breaks the claim, which the spec must break. It
+// Shrink searches for a smaller run that breaks the claim, which the spec must break. It
 // tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
 // delays. It keeps each step after which the claim is still broken, and repeats until none helps.
 // While the run is large, each step also tries other seeds.
 //
 // In the program world it removes faults first, gives each step several attempts, and also keeps the
 // code of the violation. The result is deterministic unless the time runs out.
+//
+// In real time it tries the faults around the counterexample and a lighter load, and then measures how
+// often the result fails. That result is valid even with an error, unless its Recurrence is nil.
 func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
 	return experiment.Shrink(ctx, s, claim, o)
 }
@@ -335,6 +345,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) Command() []string
 //	func (s *Spec) DefaultNodes() int
 //	func (s *Spec) DefaultSetting() string
+//	func (s *Spec) DefaultedFlags() []string
 //	func (s *Spec) Deployed() (subject.Deployed, error)
 //	func (s *Spec) Duration() time.Duration
 //	func (s *Spec) EmulationNote() string
@@ -355,8 +366,10 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) NodeFlags(f *pflag.FlagSet)
 //	func (s *Spec) Resolve() (*Run, error)
 //	func (s *Spec) SetDuration(d time.Duration)
+//	func (s *Spec) SettingDefaults() Overrides
 //	func (s *Spec) Told() bool
 //	func (s *Spec) Unfit() bool
+//	func (s *Spec) UseDefaults(pinned ...string) []string
 //	func (s *Spec) Usual(list string) string
 //	func (s *Spec) UsualClients() int
 //	func (s *Spec) Validate() error

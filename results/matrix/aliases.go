@@ -42,6 +42,8 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// Base is the spec of every run, but for what a row, a mix and the claims
 //		// decide. Run i of a cell has the seed Base.Seed + i.
 //		Base experiment.Spec
+//		// Pinned names the flags whose values in Base take precedence over the defaults of a setting.
+//		Pinned []string
 //		// Settings, Nodes, Grid and Workloads make the rows, see rows.go. Nodes
 //		// are sizes of the cluster; none: Base.Nodes.
 //		Settings  []string
@@ -92,6 +94,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		Self []string
 //		// contains filtered or unexported fields
 //	}
+//	func (c *Config) DefaultMixes(fallback []Mix) []Mix
 type Config = matrix.Config
 
 // Measured is how often a cell was broken, under the name that the

@@ -73,6 +73,9 @@ type Cell = nightly.Cell
 //		// DockerNemesis and DockerDuration are those of a run in containers.
 //		DockerNemesis  string
 //		DockerDuration time.Duration
+//		// Overrides take precedence over the defaults of the settings, and those over the two fields above.
+//		// DockerOverrides take precedence over all of them in containers and local processes.
+//		Overrides, DockerOverrides experiment.Overrides
 //		// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
 //		RecoverWithin, StartTimeout time.Duration
 //		Workers                     int // simulated runs at a time; 0: one per processor

@@ -81,6 +81,9 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 // shrinkBy repeats the original run, and passes its outcome to a search, which reports whether it
 // was completed.
 func shrinkBy(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions, search func(*shrinker, *trial.Outcome) bool) (Shrunk, error) {
+	if err := shrinkRange.Check(o.Time); err != nil {
+		return Shrunk{}, err
+	}
 	judged := s.Claims
 	k, err := newShrinker(ctx, &s, claim, o)
 	if err != nil {
@@ -134,7 +137,7 @@ type shrinker struct {
 
 // newShrinker also fixes the schedule of the spec, and restricts it to the claim.
 func newShrinker(ctx context.Context, s *Spec, claim checkers.Claim, o ShrinkOptions) (_ *shrinker, err error) {
-	if o.Time != 0 || Simulated(s.World) {
+	if o.Time != 0 {
 		err = shrinkRange.Check(o.Time)
 	}
 	if err := rangecheck.First(err, Workers.Check(o.Jobs)); err != nil {
