@@ -30,6 +30,9 @@ func Suspects(h *history.History, a *harness.Account, r *checkers.Result) (plann
 		for _, t := range times {
 			scores[i] += 1 / (1 + time.Duration(max(0, f.Start-t, t-min(t, f.End))).Seconds())
 		}
+		if r.Claim == checkers.NoLostWrites && f.End < slices.Min(times) { // it was over before the write
+			scores[i] /= 2
+		}
 		if p.Leader != nil { // decides among simultaneous faults
 			scores[i] *= 1.5
 		}

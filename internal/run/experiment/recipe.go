@@ -123,7 +123,7 @@ func (p *recipeShrinker) searching() bool {
 }
 
 // removeFaults runs the most promising guess until none is left, and reports whether it got that far.
-// Each run without the failure halves a guess's likelihood.
+// Each run without the failure makes a guess less likely.
 func (p *recipeShrinker) removeFaults() (complete bool) {
 	for guesses := p.guesses(); ; {
 		guesses = slices.DeleteFunc(guesses, func(g guess) bool { return g.Runs >= g.tries })

@@ -19,7 +19,7 @@ type guess struct {
 	tries      int
 }
 
-func (g guess) chance() float64 { return math.Ldexp(g.likelihood, -g.Runs) }
+func (g guess) chance() float64 { return g.likelihood / math.Pow(3, float64(g.Runs)) }
 
 // guesses returns the recipes to try next: the faults nearest to the counterexample, alone and in pairs,
 // and then growing groups of them.
@@ -54,7 +54,7 @@ func (p *recipeShrinker) guesses() (all []guess) {
 		}
 		if aimed, ok := aimedAtLeader(s); ok && len(episodes) <= fewFaults {
 			offer(likelihood, aimed)
-			likelihood *= 0.7
+			likelihood *= 0.4
 		}
 		offer(likelihood, s)
 	}
@@ -64,11 +64,11 @@ func (p *recipeShrinker) guesses() (all []guess) {
 	for rank, i := range suspects {
 		add(1/float64(1+rank), i)
 		if rank > 0 {
-			add(0.8/float64(rank), suspects[0], i)
+			add(0.45/float64(rank), suspects[0], i)
 		}
 	}
 	for n := 2 * fewFaults; n < 2*len(suspects); n *= 2 {
-		add(0.3, suspects[:min(n, len(suspects))]...)
+		add(0.2, suspects[:min(n, len(suspects))]...)
 	}
 	for i := 0; i < len(suspects) && len(suspects) > fewFaults+1; i++ {
 		add(0.1, slices.Delete(slices.Clone(suspects), i, i+1)...)
