@@ -48,6 +48,15 @@ var knownResults = []struct {
 	{"galera/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
 	// InnoDB flushes once per second, so a single outage may lose nothing.
 	{"galera/assay.yaml", "--setting lazy-flush --nemesis kill:all --claims no-lost-write,recovers --duration 30s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
+
+	{"patroni/assay.yaml", "--setting sync --nemesis partition:one:leader", results.ExitHeld,
+		[]string{`strict-serializable +held`}},
+	{"patroni/assay.yaml", "--setting async --nemesis partition:one:leader", results.ExitBroken,
+		[]string{`no-lost-write +broken`}},
+	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s", results.ExitHeld,
+		[]string{`no-lost-element +held`}},
+	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one@2s-20s", results.ExitBroken,
+		[]string{`no-lost-(element|write) +broken`}},
 }
 
 func TestSubjectFiles(t *testing.T) {

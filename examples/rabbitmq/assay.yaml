@@ -1,6 +1,6 @@
 # Three RabbitMQ brokers, tested through a client in Python:
 #
-#   assay run -f assay.yaml --setting mirrored
+#   assay run -f assay.yaml --nemesis partition:one@2s-20s --setting mirrored
 #
 # On Debian: apt-get install rabbitmq-server python3-pika
 name: rabbitmq
@@ -31,6 +31,10 @@ roles:
         cluster_partition_handling = {{partitions}}
         cluster_formation.peer_discovery_backend = classic_config
         cluster_formation.classic_config.nodes.1 = rabbit@rabbit0
+
+rate: 30
+duration: 40s
+op-timeout: 3s # the first operation on a queue creates it
 
 # Delivery is at least once: after a fault, a message may arrive twice or out of order.
 promises: [no-lost-element, no-lost-write, no-phantom, recovers]
