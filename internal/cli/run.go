@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -244,5 +245,6 @@ func reportWith(w io.Writer, dir *results.Dir, asJSON bool, shrunk *recipe) erro
 		Expected   []harness.LogMatches   `json:"expected_logs,omitempty"`
 		Assertions *harness.AssertionScan `json:"assertions,omitempty"`
 		Recipe     *recipe                `json:"recipe,omitempty"`
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, shrunk})
+		Leadership *harness.Leadership    `json:"leadership,omitempty"`
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, shrunk, leadership.Of(run.Account)})
 }

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -19,6 +21,7 @@ type series struct {
 	ops, faults int
 	held        []checkers.Claim
 	crossCheck  checkers.CrossCheck
+	leader      *harness.Leadership
 	// The first undecided run.
 	undecided experiment.Spec
 	outcome   *trial.Outcome
@@ -61,6 +64,9 @@ func (k *test) runAll() {
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}
+	if all.leader != nil {
+		k.Log(leadership.Describe(all.leader))
+	}
 	switch {
 	case last != nil && k.opts.breaks != "":
 		k.Logf("as expected, %s is broken with seed %d: %s", k.opts.breaks, lastSpec.Seed, last.Result(k.opts.breaks).Reason)
@@ -74,6 +80,7 @@ func (k *test) runAll() {
 func (all *series) add(s experiment.Spec, out *trial.Outcome) {
 	all.Runs++
 	all.crossCheck.Add(checkers.CrossCheckOf(out.Results))
+	all.leader = leadership.Sum(all.leader, leadership.Of(out.Run.Account))
 	all.ops += len(out.Run.History.Ops)
 	all.faults += len(out.Run.History.Faults)
 	for _, r := range out.Results {

@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -39,8 +42,10 @@ type sweep struct {
 type rowRuns struct {
 	cells   []*cell
 	prices  []priceRun
-	waiting int  // runs of cells that were queued and not delivered
-	filled  bool // its cells in the matrix are final, except for the paths of counterexamples
+	setting string
+	leader  *harness.Leadership // the sum over its runs
+	waiting int                 // runs of cells that were queued and not delivered
+	filled  bool                // its cells in the matrix are final, except for the paths of counterexamples
 }
 
 // run fills the matrix. An error means that it could not be carried out.
@@ -66,6 +71,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 		return !slices.Contains(w.m.Claims, r.Group) &&
 			!slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
+	w.noteLeaders()
 	w.m.Tested, w.m.Interrupted = tested(cells), ctx.Err() != nil
 	for i := range rows {
 		w.m.Setups[i].Cost = costOf(prices[i])
@@ -98,6 +104,19 @@ func (w *sweep) next() (job campaign.Job) {
 	return nil
 }
 
+// noteLeaders adds a note on the leader changes of each setting that has a leader.
+func (w *sweep) noteLeaders() {
+	sums := map[string]*harness.Leadership{}
+	for _, r := range w.rows {
+		if r.leader != nil {
+			sums[r.setting] = leadership.Sum(sums[r.setting], r.leader)
+		}
+	}
+	for _, setting := range slices.Sorted(maps.Keys(sums)) {
+		w.m.Notes = append(w.m.Notes, setting+": "+leadership.Describe(sums[setting]))
+	}
+}
+
 // counted wraps a delivery with the progress report.
 func (w *sweep) counted(deliver func()) campaign.Delivery {
 	return func() bool {
@@ -122,6 +141,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
 			if out != nil {
 				t := out.Record()
+				r.setting, r.leader = t.Setting, leadership.Sum(r.leader, leadership.Of(out.Run.Account))
 				if note := t.Emulated.Note(t.Workload); note != "" && !slices.Contains(w.m.Notes, note) {
 					w.m.Notes = append(w.m.Notes, note)
 				}

@@ -8,10 +8,12 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 )
 
 const reportSchema = 1
@@ -31,6 +33,8 @@ type Report struct {
 	Runs        []Run  `json:"runs"`
 	// CrossCheck is the sum over all runs.
 	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
+	// Leadership is the sum over all runs.
+	Leadership *harness.Leadership `json:"leadership,omitempty"`
 	// Note qualifies the verdict; see experiment.Spec.EmulationNote.
 	Note string `json:"note,omitempty"`
 }
@@ -49,6 +53,7 @@ type Run struct {
 	Ops    int    `json:"ops"`
 	// CrossCheck counts the keys on which Porcupine agrees.
 	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
+	Leadership *harness.Leadership `json:"leadership,omitempty"`
 	// Path is the run directory. A run that held has none.
 	Path string `json:"path,omitempty"`
 	// Elapsed and CPU cover running, checking and saving, but not building programs for the simulator.
@@ -95,6 +100,7 @@ func (r Run) String() string {
 func (r *Report) add(run Run) {
 	r.Runs = append(r.Runs, run)
 	r.CrossCheck.Add(run.CrossCheck)
+	r.Leadership = leadership.Sum(r.Leadership, run.Leadership)
 	switch run.Status() {
 	case tally.Held:
 		r.Held++
@@ -151,6 +157,9 @@ func (r *Report) Summary() string {
 	summary := word + "  " + strings.Join(parts, ", ") + "."
 	if status == tally.Held {
 		summary += " Up to " + confidence.Percent(confidence.Unseen(r.Held)) + " of other seeds may still break a claim."
+	}
+	if r.Leadership != nil {
+		summary += " " + leadership.Describe(r.Leadership)
 	}
 	return strings.TrimSpace(summary + " " + r.Note)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -168,6 +169,7 @@ func summarize(seed uint64, out *trial.Outcome, err error) Run {
 	run, verdict := Run{Seed: seed}, checkers.Unknown
 	if out != nil {
 		verdict, run.Ops = out.Verdict, len(out.Run.History.Ops)
+		run.Leadership = leadership.Of(out.Run.Account)
 		run.CrossCheck = checkers.CrossCheckOf(out.Results)
 		for _, r := range out.Broken() {
 			run.Broken = append(run.Broken, failure.Of(r))

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -87,6 +88,9 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 // and for the stacks of stuck nodes.
 func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	out, err := r.executeOnce(ctx, o)
+	if out != nil {
+		failovers.record(r.attempt(), leadership.Of(out.Run.Account))
+	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err
 	}

@@ -103,6 +103,6 @@ func (r *Run) setWaits(t *harness.Test) {
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
-		t.FailoverWithin = s.RecoverWithin
+		t.FailoverWithin = failovers.bound(r.attempt(), s.RecoverWithin)
 	}
 }

@@ -22,16 +22,18 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		return workloads.Layered{}, err
 	}
 	per := cmp.Or(w.OpsPerKey, 100)
+	extended := *s
+	extended.During += d.extraLoad()
 	keys := 1000
 	if s.Rate > 0 {
-		keys = min(int(s.meanRate()*s.Duration().Seconds())/per, 10_000)
+		keys = min(int(extended.meanRate()*extended.Duration().Seconds())/per, 10_000)
 	}
 	if s.MaxOps > 0 {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
 		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate,
-			ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(w)},
+			ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: extended.writeOnce(w)},
 		Speculate: s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -20,6 +21,9 @@ func answer(run *rundir.Run) string {
 	}
 	if h := run.History; h != nil {
 		says += fmt.Sprintf(". %s, %s", textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Faults), "fault"))
+	}
+	if changes := leadership.Count(leadership.Of(run.Account)); changes != "" {
+		says += ", " + changes
 	}
 	return says + "."
 }

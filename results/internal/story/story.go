@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -196,6 +197,10 @@ func Facts(run *rundir.Run) []string {
 	if t.World == "" {
 		return slices.Concat(lines, elsewhere(h), crossCheck(run))
 	}
+	leader := leadership.Of(run.Account)
+	if leadership.Unchanged(leader) { // it qualifies the verdict
+		lines = append(lines, leadership.Describe(leader))
+	}
 	if t.Emulated != "" {
 		lines = append(lines, textfmt.Printable(t.Emulated.Note(t.Workload)))
 	}
@@ -216,6 +221,9 @@ func Facts(run *rundir.Run) []string {
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut, faultsRejected(run)))
+	if leader != nil && !leadership.Unchanged(leader) {
+		lines = append(lines, leadership.Describe(leader))
+	}
 	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, siteCrashes(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
