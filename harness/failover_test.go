@@ -2,6 +2,7 @@ package harness_test
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -14,7 +15,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// primaries is a system of two nodes. An isolated leader keeps naming itself and serving its connections.
+// primaries is a system in which n0 or n1 leads. An isolated leader keeps naming itself and serving its connections,
+// and n2 does not learn of its successor.
 type primaries struct {
 	memSystem
 	timeout time.Duration // after which the other node takes over
@@ -28,13 +30,16 @@ func (s *primaries) Leader(_ context.Context, _ harness.World, node int) (int, e
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.isolated.IsZero() && time.Since(s.isolated) >= s.timeout {
-		return node, nil
+		return []int{0, 1, -1}[node], nil
 	}
 	return s.leader, nil
 }
 
 func (s *primaries) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
 	leader, err := s.Leader(ctx, w, node)
+	if leader < 0 {
+		return nil, errors.New("no leader")
+	}
 	return primaryClient(leader), err
 }
 
@@ -106,7 +111,7 @@ func TestFaultsLastUntilFailover(t *testing.T) {
 					{At: 3 * time.Second, For: time.Second, Fault: &fault{kind: "pause"}, FailoverFactor: 0.5},
 					s.isolation(6*time.Second, !c.explicit),
 				}
-				r, err := harness.Run(t.Context(), test, ledWorld{newMemWorld(t, 2), s}, harness.Options{})
+				r, err := harness.Run(t.Context(), test, ledWorld{newMemWorld(t, 3), s}, harness.Options{})
 				require.NoError(t, err)
 				h := r.History
 				require.Len(t, h.Faults, 3)

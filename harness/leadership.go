@@ -107,7 +107,7 @@ func (r *run) watchLeader(ctx context.Context) (stop func()) {
 			switch leader, err := r.leaderAmong(ctx, r.leaders.withoutDeposed(r.roster.members()), limit); {
 			case err == nil && ctx.Err() == nil:
 				r.leaders.observe(leader, askedAt, r.now())
-			case errors.Is(err, errFewAnswers):
+			case r.now()-askedAt >= int64(limit): // the slow node may be the leader
 				limit = min(2*limit, stateAsk)
 			}
 			for next := r.now() + int64(calmPoll); r.world.Sleep(ctx, failoverPoll) == nil; {
@@ -120,11 +120,23 @@ func (r *run) watchLeader(ctx context.Context) (stop func()) {
 	return stop
 }
 
+// informed is a system whose nodes abstain if they know of no leader. A promoted replica may serve for a long time
+// before the other replicas follow it.
+type informed struct{ Led }
+
+func (s informed) Leader(ctx context.Context, w World, node int) (int, error) {
+	leader, err := s.Led.Leader(ctx, w, node)
+	if err == nil && leader < 0 {
+		err = errors.New("no leader known")
+	}
+	return leader, err
+}
+
 // leaderAmong asks some nodes once which of them leads.
 func (r *run) leaderAmong(ctx context.Context, nodes []int, limit time.Duration) (int, error) {
 	system := r.world.System()
 	if !slices.Contains(declaredStates(system), leaderState) {
-		return pollLeader(ctx, r.world, system.(Led), r.world.Nodes()+r.world.Spares(), nodes, limit)
+		return pollLeader(ctx, r.world, informed{system.(Led)}, r.world.Nodes()+r.world.Spares(), nodes, limit)
 	}
 	found, err := r.inState(ctx, leaderState, nodes, limit)
 	if len(found) != 1 {
