@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"internal/domain/optext"},
 	{"harness", "harness/history/exchange"},
 	{"harness/program/instrument"},
-	{"internal/domain/linked"},
+	{"internal/domain/linked", "internal/domain/leadership"},
 	{"harness/internal/realworld/namespaces"},
 	{"harness/sim", "harness/program", "harness/docker", "harness/local", "nemesis", "checkers"},
 	{"harness/cluster", "workloads", "internal/domain/failure", "internal/domain/violation"},
