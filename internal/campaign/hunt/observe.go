@@ -158,6 +158,9 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	if f := o.failure; o.broken != nil && w.real {
 		o.cutOff, f.Path, f.Test, f.outcome = false, o.path, out.Record(), out
+		o.answers = slices.DeleteFunc(o.answers, func(r checkers.Result) bool {
+			return out.Run.Stopped && r.Verdict == checkers.Unknown // the violation ended the run early
+		})
 	}
 	if o.broken != nil && h.Log != nil {
 		o.failureReport = out.Story()
