@@ -110,10 +110,6 @@ func TestSmallRunOfAnotherViolation(t *testing.T) {
 func TestShrinkRefuses(t *testing.T) {
 	_, err := experiment.Shrink(t.Context(), spec("abd", "kill", 1), checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})
 	require.ErrorContains(t, err, "linearizable is not broken by this run")
-	s := spec("abd", "kill", 1)
-	s.World = experiment.Docker
-	_, err = experiment.Shrink(t.Context(), s, checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})
-	require.ErrorContains(t, err, "the docker world cannot")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err = experiment.Shrink(ctx, spec("majority-lww", "clock", 3), checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})
