@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -153,4 +154,12 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-1, "only maintenance does not apply")
 	require.Equal(t, 80*time.Second, durations["split-network"])
 	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")
+}
+
+func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
+	for faults, want := range map[string]bool{"kill:n1": false, "kill": true, "kill:all@1x": true} {
+		c := Usual(sut.Subject(), experiment.Local)
+		c.Base.Setting, c.Base.Nemesis = "abd", faults
+		require.Equal(t, want, slices.Contains(hunterOf(t, c).report.required(), "total-outage"), faults)
+	}
 }

@@ -103,7 +103,14 @@ func (w *swarm) offer(wanted nemesis.Spec, anyFault bool) (nemesis.Spec, bool) {
 			wanted.Options = ""
 		}
 	}
-	return w.faults.offers(wanted, anyFault)
+	entry, ok := w.faults.offers(wanted, anyFault)
+	// A verdict in real time rests on a few scenarios, so a fault on other nodes cannot stand in for theirs.
+	sameTarget := entry.NeedsLeader() && wanted.NeedsLeader() ||
+		entry.Variant == wanted.Variant && entry.Options == wanted.Options
+	if w.real && !sameTarget {
+		return nemesis.Spec{}, false
+	}
+	return entry, ok
 }
 
 // offers returns a fault of a scenario if the pool has it. A fault that the user has named with a size,

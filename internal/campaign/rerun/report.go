@@ -220,7 +220,7 @@ func (r *Report) conclusionText() string {
 	if r.Interrupted {
 		return "Undecided: the rerun was interrupted. " + notSeen + ", which does not show that it is gone."
 	}
-	return fmt.Sprintf("Too few runs to tell. %s, which at the unchanged rate has a probability %s. %s",
+	return fmt.Sprintf("Too few runs to tell. %s, and so large a difference has a probability %s by chance. %s",
 		notSeen, chance, r.advice())
 }
 

@@ -190,6 +190,9 @@ func (r *report) repeat(t *rundir.Test) {
 		command = slices.Clone(command)
 		command[file] = path.Join(rundir.SubjectDir, t.SubjectFile)
 	}
+	if i := slices.Index(command, "rerun"); i >= 0 && i == len(command)-2 {
+		command, relative = append(slices.Clone(command[:i+1]), "."), true
+	}
 	r.block("How to repeat it", textfmt.Command(command))
 	if relative {
 		r.WriteString("\nRun the command inside the run directory, which contains this report.\n")
