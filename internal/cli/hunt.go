@@ -23,19 +23,13 @@ import (
 const huntHelp = `Search for a run that breaks a claim.
 
 Each run draws its own faults, cluster and load. In --nemesis, a comma separates
-the faults to draw from. Runs that came close to a violation are repeated with
-targeted faults, and runs with rare behaviour are mutated. The first failure is
-shrunk and saved, and later hunts run it first. A hunt that finds nothing
-reports how much it may have missed.
-
-In docker and local, one cluster runs at a time. The hunt starts with faults on
-the leader and an outage of all nodes, and scales later runs to the measured
-start and failover times. A failure is saved as it happens, and is shrunk only
-with --shrink-time. --for also stops the last run, which then does not count.
+the faults to draw from. The first failure is saved, and later hunts run it
+first. A hunt that finds nothing reports how much it may have missed. Simulated
+runs with rare behaviour are mutated, and their failures are shrunk.
+In docker and local, a failure is shrunk only with --shrink-time.
 
 The hunt also accepts the flags of run for the cluster and the load. A value
-that you give applies to every run; the others are drawn. A simulated hunt does
-not depend on --jobs or, after merge, on the number of shards.
+that you give applies to every run; the others are drawn.
 
 Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run could
 not be carried out, 130 interrupted before a claim was broken.`
