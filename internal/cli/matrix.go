@@ -26,12 +26,12 @@ import (
 const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.
 
 In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
-is one claim of one setting under one mix. The same --seed gives the same result.
+is one claim of one setting under one mix. A --seed repeats the result.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
 
 --out receives a page, the matrix as text and JSON, a Markdown summary, and a run
-directory for each broken cell. The page and -v add reasons, rates and all costs.
+directory for each broken cell. The page and -v add reasons and all costs.
 
 A cell that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.

@@ -30,6 +30,8 @@ var layers = [][]string{
 	{"internal/domain/etcdreport"},
 	{"internal/domain/optext"},
 	{"harness", "harness/history/exchange"},
+	{"internal/domain/leaderrule"},
+	{"harness/driver/http"},
 	{"harness/program/instrument"},
 	{"internal/domain/linked", "internal/domain/leadership"},
 	{"harness/internal/realworld/namespaces"},
