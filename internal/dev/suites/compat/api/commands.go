@@ -98,8 +98,11 @@ func commandBreaks(b breaks, old, now string, command ...string) (compared int, 
 		}
 	}
 	for _, sub := range before.commands() {
-		compared++
 		full := append(slices.Clone(command), sub)
+		if h, err := helpOf(old, full); err == nil && h == before {
+			continue // The line is an example in the description: the release has no such command.
+		}
+		compared++
 		if h, err := helpOf(now, full); err != nil || h == after {
 			b[name+" "+sub] = "command removed"
 			continue
