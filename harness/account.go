@@ -41,6 +41,8 @@ type Account struct {
 	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
+	// QuietWaits are the waits of the quiet checks, in time order; see [Test.Quiet].
+	QuietWaits []QuietWait `json:"quiet_waits,omitempty"`
 	// Leadership is nil if the run did not look for a leader.
 	Leadership *Leadership `json:"leadership,omitempty"`
 	// Crashes are the process crashes, in time order.
@@ -251,7 +253,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		a.Crashes = append(a.Crashes, c)
 	}
 	a.Disks = r.diskUse(ctx)
-	a.Sites = r.sites()
+	a.Sites, a.QuietWaits = r.sites(), r.quiet.recorded()
 	a.Leadership = r.leaders.summary()
 	a.Losses = r.stalls
 	for _, l := range r.world.Losses() {

@@ -22,8 +22,17 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(r.test.Faults[i].At, r.test.Faults[j].At) })
 	var pending []int    // started, and may restart nodes
 	var extensible []int // started, and may outlast their plan
+	checkFrom := func(calm time.Duration) {
+		if r.sleepUntil(ctx, begin+r.faults.late.Load()+int64(calm)) == nil {
+			extensible, pending = r.awaitExtended(ctx, begin, calm, extensible), nil
+			r.checkQuietly(ctx, begin, calm)
+		}
+	}
 	for _, i := range order {
 		e := r.test.Faults[i]
+		if calm, ok := r.calmFrom(); ok && calm < e.At && !e.Eager {
+			checkFrom(calm)
+		}
 		if r.sleepUntil(ctx, begin+r.faults.late.Load()+int64(e.At)) != nil {
 			return
 		}
@@ -31,16 +40,22 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 		if !e.Eager {
 			pending = r.holdAt(ctx, begin, e.At, pending)
 		}
-		if ctx.Err() != nil || r.ready.timedOut.Load() {
+		if ctx.Err() != nil || r.ready.timedOut.Load() || r.quiet.missed.Load() {
 			return
 		}
 		launch(i, r.faults.late.Load())
+		if r.test.Quiet != nil && !atBoot(e) {
+			r.quiet.unchecked = append(r.quiet.unchecked, i)
+		}
 		if r.extends(e) && !atBoot(e) {
 			extensible = append(extensible, i)
 		}
 		if mayRestart(e.Fault) {
 			pending = append(pending, i)
 		}
+	}
+	if calm, ok := r.calmFrom(); ok {
+		checkFrom(calm)
 	}
 	if r.sleepUntil(ctx, begin+r.faults.late.Load()+int64(r.test.During)) == nil {
 		r.awaitExtended(ctx, begin, r.test.During, extensible)

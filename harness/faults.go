@@ -19,7 +19,7 @@ type faults struct {
 	elections []atomic.Pointer[election] // by episode
 	cancel    context.CancelFunc         // makes every episode heal now
 
-	mayBeLate  bool // the plan waits for readiness or for extended faults
+	mayBeLate  bool // the plan waits for readiness, extended faults or quiet checks
 	placed     placements
 	epochs     epochs
 	inForce    atomic.Int32
@@ -60,7 +60,7 @@ func (r *run) startFaults(ctx context.Context, begin int64) {
 	r.watchOutages(ctx, begin)
 	ctx, r.faults.cancel = context.WithCancel(ctx)
 	r.faults.prepare(len(r.test.Faults))
-	r.faults.mayBeLate = r.ready.world != nil || slices.ContainsFunc(r.test.Faults, r.extends)
+	r.faults.mayBeLate = r.ready.world != nil || r.test.Quiet != nil || slices.ContainsFunc(r.test.Faults, r.extends)
 	if !r.faults.mayBeLate || len(r.test.Faults) == 0 {
 		for i := range r.test.Faults {
 			r.launch(ctx, i, begin, 0)

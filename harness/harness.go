@@ -164,6 +164,8 @@ type Test struct {
 	Invariants []Invariant
 	// Cutoff ends the faults or the load early.
 	Cutoff Cutoff
+	// Quiet, if not nil, enables quiet checks during the fault phase.
+	Quiet *QuietChecks
 }
 
 // Episode is a scheduled fault.

@@ -24,7 +24,7 @@ const (
 // flight.
 func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	for !r.result.Stopped {
-		if r.reached(r.test.Cutoff.Load) || r.giveUp(r.now()) {
+		if r.reached(r.test.Cutoff.Load) || r.quiet.missed.Load() || r.giveUp(r.now()) {
 			r.result.Stopped = true
 			break
 		}
@@ -35,6 +35,7 @@ func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 		}
 		if now >= end {
 			if over == nil || over() {
+				r.result.Stopped = r.result.Stopped || r.quiet.missed.Load() // a real-time task may just have set it
 				return nil
 			}
 			wake = now + overPoll
@@ -52,6 +53,7 @@ func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 
 // observe passes a recorded event to Options.Observe, and calls Options.Review when a review is due.
 func (r *run) observe(s *slot, done bool) {
+	r.noteQuiet(s, done)
 	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
 		r.result.Stopped = true
 	}
@@ -86,6 +88,9 @@ func (r *run) offer(now int64) (next int64, err error) {
 		}
 	}()
 	next = r.wakeRested(now)
+	if r.quiet.paused.Load() {
+		return now + int64(quietPoll), nil
+	}
 	for !r.genDone && !r.idle.Empty() && !r.result.Stopped {
 		if due := gen.Due(r.gen); due > now && r.bursts.at(now) == 0 {
 			return min(next, due), nil
@@ -94,6 +99,7 @@ func (r *run) offer(now int64) (next int64, err error) {
 		switch st {
 		case gen.Done:
 			r.genDone = true
+			r.quiet.exhausted.Store(true)
 			return next, nil
 		case gen.Pending:
 			if r.inFlight == 0 && len(r.resting) == 0 {

@@ -195,7 +195,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		err = e
 	}
 	if err == nil {
-		err = r.settle(ctx, stopped)
+		err = r.settle(ctx, r.settlingSince(stopped))
 	}
 	stopMeasuring()
 	if stopReading(); err == nil {
@@ -278,6 +278,7 @@ type run struct {
 	ready    readiness
 	outage   outage
 	recovery recovery
+	quiet    quiet
 	stalls   []Loss // of the harness itself
 	aborted  *Abort
 	warnings []string

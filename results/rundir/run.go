@@ -104,6 +104,8 @@ type Plan struct {
 	// Freeze draws the faults for half of their phase, and keeps the last ones in force for the
 	// rest of it.
 	Freeze bool `json:"freeze,omitempty"`
+	// QuietChecks stops the load after each heal until the system has recovered; see harness.QuietChecks.
+	QuietChecks bool `json:"quiet_checks,omitempty"`
 	// PlainDelays makes every message and every sync of the simulator take the same time,
 	// instead of some of them long.
 	PlainDelays bool `json:"plain_delays,omitempty"`

@@ -67,6 +67,41 @@ func activityOf(in verdict.Input) activity {
 	return all
 }
 
+// pausesOf returns when quiet checks stopped the load.
+func pausesOf(in verdict.Input) (pauses activity) {
+	for _, w := range in.Account.QuietWaits {
+		if !w.Loaded {
+			pauses = append(pauses, interval{w.From, w.To})
+		}
+	}
+	return pauses
+}
+
+// union returns the times that are in either activity.
+func (l activity) union(other activity) (all activity) {
+	if len(other) == 0 {
+		return l
+	}
+	both := slices.Concat(l, other)
+	slices.SortFunc(both, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
+	for _, v := range both {
+		if n := len(all); n > 0 && v.from <= all[n-1].to {
+			all[n-1].to = max(all[n-1].to, v.to)
+		} else {
+			all = append(all, v)
+		}
+	}
+	return all
+}
+
+// overlap returns how much of an interval the activity covers.
+func (l activity) overlap(from, to int64) (sum int64) {
+	for _, v := range l {
+		sum += max(0, min(v.to, to)-max(v.from, from))
+	}
+	return sum
+}
+
 // during reports whether anything was in flight at some time of an interval.
 func (l activity) during(from, to int64) bool {
 	n := sort.Search(len(l), func(i int) bool { return l[i].to >= from })

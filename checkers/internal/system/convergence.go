@@ -20,7 +20,15 @@ import (
 // need not be equal. Nodes that are no replicas of a key do not count for it, nor do
 // keys that nobody used. Its rate is that of keys. A single node agrees with itself.
 func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
-	res := converged(verdict.Converges, in, in.Replicas, in.Settled, "after the clients had stopped")
+	settled, missed := in.Settled, in.Account.MissedWait()
+	if missed != nil && !missed.Loaded {
+		settled = -1
+	}
+	res := converged(verdict.Converges, in, in.Replicas, settled, "after the clients had stopped")
+	if res.Verdict == verdict.Broken && missed != nil && !missed.Loaded {
+		res.Reason += fmt.Sprintf("; a quiet check waited for %s from %s, without faults or load",
+			view.Span(missed.To-missed.From), view.Clock(missed.From))
+	}
 	return unlessSettledUnderLoad(in, res, 0)
 }
 

@@ -74,6 +74,9 @@ func unlessSettledUnderLoad(in verdict.Input, r verdict.Result, earlier int64) v
 	if all := overloadsOf(in); r.Verdict == verdict.Broken && all != nil {
 		limit := int64(in.Account.Settle)
 		from := in.History.End() + earlier*limit
+		if w := in.Account.MissedWait(); w != nil && !w.Loaded && earlier == 0 {
+			from, limit = w.From, w.To-w.From
+		}
 		if why := all.explain(from, from+limit, limit, false); why != "" {
 			return overloaded(in.History, r, why)
 		}

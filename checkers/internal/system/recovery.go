@@ -57,6 +57,9 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 				phase = &h.Phases[i]
 			}
 		}
+		if w := in.Account.MissedWait(); w != nil && w.Loaded { // it ended the run, and stands for the phase
+			phase = &history.Phase{Name: history.PhaseRecovery, Start: w.From, End: history.Never}
+		}
 		if phase == nil {
 			res.Code, res.Reason = code.Unsuitable, "the history has no recovery phase"
 			return res

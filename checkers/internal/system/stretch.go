@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// A stretch is a time in which no fault begins or ends.
+// A stretch is a time in which no fault begins or ends, and no quiet check stops the load.
 type stretch struct {
 	from, to int64
 	faulty   []int // ascending; the other nodes are healthy, and so are the links between them
@@ -25,9 +25,13 @@ func stretches(in verdict.Input, least int64) (all []stretch) {
 	for _, j := range in.Account.Rejoins {
 		edges = append(edges, min(j.From, end), min(j.To, end))
 	}
+	pauses := pausesOf(in)
+	for _, p := range pauses {
+		edges = append(edges, min(p.from, end), min(p.to, end))
+	}
 	slices.Sort(edges)
 	for i, to := range edges[1:] {
-		if from := edges[i]; to-from >= least {
+		if from := edges[i]; to-from >= least && pauses.overlap(from, to) == 0 {
 			all = append(all, stretch{from, to, faultyWithin(in, from, to), remoteWithin(in.History, from, to)})
 		}
 	}

@@ -262,10 +262,14 @@ func silent(in verdict.Input, busy activity, slowest time.Duration) []string {
 		return nil
 	}
 	var why []string
+	pauses := pausesOf(in)
+	busy = busy.union(pauses)
 	interval := max(int64(slowest), in.History.End()/int64(max(len(in.History.Ops), 1)))
 	for _, p := range in.History.Phases {
 		length := min(p.End, in.History.End()) - p.Start
-		if quiet := busy.silence(p.Start, p.Start+length, max(length/10, 10*interval)); length > 0 && 4*quiet >= length {
+		end := p.Start + length
+		length -= pauses.overlap(p.Start, end)
+		if quiet := busy.silence(p.Start, end, max(length/10, 10*interval)); length > 0 && 4*quiet >= length {
 			why = append(why, fmt.Sprintf("no operation was in flight for %s of the %s of phase %q", view.Span(quiet), view.Span(length), p.Name))
 		}
 	}

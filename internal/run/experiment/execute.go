@@ -222,6 +222,12 @@ func (r *Run) harnessTest() (harness.Test, error) {
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}
+	if s.QuietChecks {
+		counts := func(c checkers.Claim) bool {
+			return slices.Contains(r.claims, c) && !slices.Contains(r.informational, c)
+		}
+		t.Quiet = &harness.QuietChecks{MustConverge: counts(checkers.Converges), MustServe: counts(checkers.Recovers)}
+	}
 	r.setWaits(&t)
 	return t, nil
 }

@@ -51,6 +51,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.StringVar(&s.Release, "release", s.Release,
 		"`version` of the system under test, if the subject has several; see help settings")
 	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "keep the faults unchanged during the second half of the fault phase")
+	f.BoolVar(&s.QuietChecks, "quiet-checks", s.QuietChecks,
+		"after each heal, stop the load and the faults until the replicas converge and serve")
 	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "give every simulated message and sync a constant delay")
 	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default",
 		"99th percentile of the simulated network delay; 0: 5ms")

@@ -21,7 +21,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"reads": "0.8", "write-once": "0", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
-		"log-never": "panic", "log-expect": "elected", "burst": "5", "checker": "assay",
+		"log-never": "panic", "log-expect": "elected", "burst": "5", "checker": "assay", "quiet-checks": "true",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)

@@ -267,6 +267,7 @@ var simplifications = []func(*Spec) bool{
 	func(s *Spec) bool { return reset(&s.Faster) },
 	func(s *Spec) bool { return reset(&s.TailDelay) },
 	func(s *Spec) bool { return reset(&s.Preempt) },
+	func(s *Spec) bool { return reset(&s.QuietChecks) },
 }
 
 func reset[T comparable](field *T) (changed bool) {

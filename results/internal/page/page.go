@@ -406,6 +406,9 @@ func testFacts(run *rundir.Run) []fact {
 	if t.MaxOps > 0 {
 		add("maximum operations", "%s", textfmt.Count(t.MaxOps))
 	}
+	if t.QuietChecks {
+		add("quiet checks", "after each heal")
+	}
 	if t.Preempt {
 		add("goroutines", "preempted at seeded points")
 	}
