@@ -21,7 +21,7 @@ func withdrawIfAborted(in Input, r Result) Result {
 func survivesAbort(in Input, c Claim) bool {
 	switch d, _ := Define(c); {
 	case c == NoCrash && !d.custom:
-		return slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool {
+		return in.Account.Aborted.Crashed || slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool {
 			return !c.Excused() && c.At < disturbedFrom(in)
 		})
 	case d.Ending && d.Replicas:

@@ -62,7 +62,9 @@ type Account struct {
 	// Interrupted reports that the user or Options.Observe ended the run before its plan was
 	// complete.
 	Interrupted bool `json:"interrupted,omitempty"`
-	// Aborted is set if cancellation or an error ended the run.
+	// EndedEarly is why [Test.StopOn], [Test.Brief] or [Options.Unrecovered] ended the run, or "".
+	EndedEarly string `json:"ended_early,omitempty"`
+	// Aborted is set if the run ended without its final states, as by cancellation or an error.
 	Aborted *Abort `json:"aborted,omitempty"`
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
 	// replica that could not be read.
@@ -81,6 +83,8 @@ type Account struct {
 type Abort struct {
 	Phase string `json:"phase"` // as in a [Snapshot]
 	At    int64  `json:"at"`    // nanoseconds on the history's clock
+	// Crashed reports that the cause was a crash that no fault can excuse.
+	Crashed bool `json:"crashed,omitempty"`
 }
 
 // noteAbort records the point of the run's first error.
@@ -233,7 +237,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
 		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
-		Aborted: r.aborted, Overloads: r.overloads, Settle: r.test.Settle,
+		Aborted: r.aborted, EndedEarly: r.stopping.reason, Overloads: r.overloads, Settle: r.test.Settle,
 	}
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))

@@ -43,6 +43,9 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 		if ctx.Err() != nil || r.ready.timedOut.Load() || r.quiet.missed.Load() {
 			return
 		}
+		if r.overdue() {
+			return
+		}
 		launch(i, r.faults.late.Load())
 		if r.test.Quiet != nil && !atBoot(e) {
 			r.quiet.unchecked = append(r.quiet.unchecked, i)

@@ -36,6 +36,7 @@ type episodeState struct {
 	outage  bool                  // its healing has ended a total outage; only its own task uses this
 	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
+	due     atomic.Int64          // when it should end; 0: it has not begun
 	hits    *DiskHits             // may be read once ended is set
 	hitsErr error                 // why hits is unknown
 
@@ -172,6 +173,10 @@ func (r *run) stopFaults(ctx context.Context) {
 	if r.lost() != nil {
 		patience = min(patience, lostPatience)
 	}
+	discarded := r.aborted != nil && r.world.Cooperative()
+	if discarded {
+		patience = min(patience, abortPatience)
+	}
 	err := r.world.Await(context.WithoutCancel(ctx), func(ctx context.Context) error {
 		ctx, cancel := r.world.Timeout(ctx, patience)
 		defer cancel()
@@ -182,7 +187,7 @@ func (r *run) stopFaults(ctx context.Context) {
 		}
 		return nil
 	})
-	if err != nil {
+	if err != nil && !discarded {
 		r.warn("some faults could not be healed (%v): they are healed when their leases expire", err)
 	}
 }
@@ -217,6 +222,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	started := r.now()
 	end := max(started, begin+int64(e.At)) + int64(length) // it may have waited
 	longest := r.longestHold(e)
+	r.faults.episodes[i].due.Store(end)
 	lease := max(longest, time.Duration(end-started)) + r.opts.LeaseMargin
 	record := history.Fault{Kind: f.Kind(), Detail: detail, Nodes: f.Nodes(), Start: started}
 	if p, ok := f.(Partitioning); ok {
@@ -332,7 +338,12 @@ func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error)
 }
 
 // startLimit bounds a step of a fault that may wait for nodes to start.
-func (r *run) startLimit() time.Duration { return max(r.opts.FaultTimeout, r.test.StartTimeout) }
+func (r *run) startLimit() time.Duration {
+	if r.test.Brief {
+		return max(r.opts.FaultTimeout, min(r.test.StartTimeout, r.test.RecoverWithin))
+	}
+	return max(r.opts.FaultTimeout, r.test.StartTimeout)
+}
 
 // step calls f, limited by Options.FaultTimeout.
 func (r *run) step(ctx context.Context, f func(ctx context.Context) error) error {

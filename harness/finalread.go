@@ -80,7 +80,7 @@ func (f *finalRead) untilComplete(ctx context.Context, end int64) error {
 			return err
 		}
 		left := time.Duration(end - f.now())
-		if pending = f.pending(round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
+		if pending = f.pending(ctx, round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
 			return nil
 		}
 		if err := f.world.Sleep(ctx, max(min(pause, left), 0)); err != nil {
@@ -121,10 +121,20 @@ func (f *finalRead) answers() (n int) {
 }
 
 // pending returns the probes that have to be repeated after a round.
-func (f *finalRead) pending(round int) []*keyProbe {
-	missing := f.missing()
+func (f *finalRead) pending(ctx context.Context, round int) []*keyProbe {
+	missing, lost := f.missing(), f.lostForGood(ctx)
+	var awaited [][]Replica
+	for i, node := range f.members {
+		if !slices.Contains(lost, node) {
+			awaited = append(awaited, f.rows[i])
+		}
+	}
+	if awaited == nil {
+		return nil
+	}
 	return slices.DeleteFunc(slices.Clone(f.probes), func(p *keyProbe) bool {
-		unanswered := slices.ContainsFunc(f.rows, func(row []Replica) bool { return row[p.key].Unanswered })
+		unanswered := slices.ContainsFunc(awaited, func(row []Replica) bool { return row[p.key].Unanswered }) ||
+			!slices.ContainsFunc(awaited, func(row []Replica) bool { return !row[p.key].Elsewhere }) && lost != nil
 		unsettled := !f.inspected && !p.changes() && (round == 0 || !agreeOn(f.rows, int(p.key)))
 		return !missing[p.key] && !unanswered && !unsettled
 	})

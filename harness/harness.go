@@ -166,6 +166,14 @@ type Test struct {
 	Cutoff Cutoff
 	// Quiet, if not nil, enables quiet checks during the fault phase.
 	Quiet *QuietChecks
+	// StopOn aborts a simulated run at a violation, without reading the final states.
+	StopOn StopOn
+	// Brief bounds the work of a simulated run, but not the time that the system has to start, recover or
+	// converge. A step of a fault gets RecoverWithin instead of StartTimeout, and a fault that outlasts its plan
+	// by twice that aborts the run. No fault begins once the plan is late by both During and RecoverWithin.
+	// The load thins out during a long wait. A Recovery of up to 10 s ends after a second if the system serves,
+	// and the final reads do not wait for nodes that have crashed.
+	Brief bool
 }
 
 // Episode is a scheduled fault.

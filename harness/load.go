@@ -24,7 +24,7 @@ const (
 // flight.
 func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	for !r.result.Stopped {
-		if r.reached(r.test.Cutoff.Load) || r.quiet.missed.Load() || r.giveUp(r.now()) {
+		if r.reached(r.test.Cutoff.Load) || r.quiet.missed.Load() || r.giveUp(r.now()) || r.abortIfDue(ctx) {
 			r.result.Stopped = true
 			break
 		}
@@ -54,11 +54,15 @@ func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 // observe passes a recorded event to Options.Observe, and calls Options.Review when a review is due.
 func (r *run) observe(s *slot, done bool) {
 	r.noteQuiet(s, done)
+	running := !r.result.Stopped
 	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
 		r.result.Stopped = true
 	}
 	if r.opts.Review != nil && done && !r.result.Stopped && r.invoked > r.reviewed+r.reviewed/4 {
 		r.reviewed, r.result.Stopped = r.invoked, r.opts.Review(r.rec.SoFar())
+	}
+	if running && r.result.Stopped && r.test.Brief {
+		r.stopping.reason = "the history had a violation"
 	}
 }
 

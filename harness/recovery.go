@@ -11,12 +11,14 @@ import (
 // recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
 // member serves every kind of operation.
 type recovery struct {
-	kinds []history.F // that were invoked in the run
+	kinds    []history.F   // that were invoked in the run
+	patience time.Duration // for a kind that a responsive node has not received
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
 	answered   map[int]bool        // nodes that have served anything
 	begin, end int64               // end grows when a node serves late
 	waiting    bool                // the phase is past its end, and a call is still unserved
+	unserved   bool                // the phase has ended although a call was unserved
 	retired    []int               // nodes that stay down because their files are damaged
 }
 
@@ -30,6 +32,18 @@ type probe struct {
 	firstCall   int64
 	lastFailure int64
 	served      bool
+}
+
+// A brief run cuts its recovery phase to briefRecovery, and extends it as usual until the system serves. A phase
+// longer than timersRecovery stays, because it was planned for the system's timers to fire.
+const briefRecovery, timersRecovery = time.Second, 10 * time.Second
+
+// shortestRecovery returns the length of the recovery phase if the system serves at once.
+func (t *Test) shortestRecovery() time.Duration {
+	if t.Brief && t.RecoverWithin > 0 && t.Recovery <= timersRecovery {
+		return min(t.Recovery, briefRecovery)
+	}
+	return t.Recovery
 }
 
 // recover runs the recovery phase: for its planned length, and then until the system serves or
@@ -51,7 +65,11 @@ func (r *run) recover(ctx context.Context) error {
 			v.retired = append(v.retired, c.Node)
 		}
 	}
-	return r.load(ctx, v.end, r.recovered)
+	err := r.load(ctx, v.end, r.recovered)
+	for _, p := range v.probes {
+		v.unserved = v.unserved || !p.served
+	}
+	return err
 }
 
 func (v *recovery) invoked(op *history.Op) {
@@ -114,11 +132,14 @@ func (r *run) recovered() bool {
 	if untried && !v.waiting { // a low rate may not get to the remaining calls in time
 		r.bursts.begin(now)
 	}
-	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(r.test.Recovery)))
+	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(v.patience)))
 }
 
 // slowestPace is the longest pause of a worker while the run waits.
 const slowestPace = 200 * time.Millisecond
+
+// slowestBriefPace replaces slowestPace while a brief run waits for a node to become ready. No claim needs those calls.
+const slowestBriefPace = 3 * time.Second
 
 // pace returns how long a worker pauses after each operation while the run waits for a node to become ready or to
 // serve. The pause grows with the wait, so that a long wait adds few operations.
@@ -130,5 +151,9 @@ func (r *run) pace(now int64) time.Duration {
 	if now <= since {
 		return 0
 	}
-	return min(time.Duration(now-since)/50, slowestPace)
+	pause := time.Duration(now-since) / 50
+	if pause > slowestPace && r.test.Brief && len(r.ready.awaited()) > 0 {
+		return min(4*pause, slowestBriefPace)
+	}
+	return min(pause, slowestPace)
 }

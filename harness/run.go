@@ -36,6 +36,9 @@ type Options struct {
 	// with such a violation, or with a node that has crashed for good, does not spend all of
 	// Test.StartTimeout on a restarted node.
 	Violated func(*history.History) bool
+	// Unrecovered is called after the load if some calls were never served after the faults. If it
+	// returns true, the run is aborted without reading the final states.
+	Unrecovered func(*history.History, *Account) bool
 	// Missing returns the keys whose final reads do not yet show every acknowledged write. They are
 	// reread until Test.Settle expires. If Missing is nil, a key is reread unless some response
 	// shows its latest acknowledged write. See checkers.JudgeOptions.Missing.
@@ -111,7 +114,7 @@ type Result struct {
 	FinalReads [][]Replica
 	// Start is the world's time at the history's time 0.
 	Start int64
-	// Stopped reports that Options.Observe, Options.Review or Test.Cutoff ended the load.
+	// Stopped reports that Options.Observe, Options.Review, Test.Cutoff or an abort ended the load.
 	Stopped bool
 
 	// Warnings is the same as Account.Warnings.
@@ -194,17 +197,17 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if e := r.rec.Close(stopped); err == nil {
 		err = e
 	}
-	if err == nil {
+	if r.abortIfUnrecovered(ctx); err == nil && r.aborted == nil {
 		err = r.settle(ctx, r.settlingSince(stopped))
 	}
 	stopMeasuring()
-	if stopReading(); err == nil {
+	if stopReading(); err == nil && r.aborted == nil {
 		err = r.readFinalFacts(ctx)
 	}
 	if err == nil {
 		err = r.lost()
 	}
-	if err == nil {
+	if err == nil && r.aborted == nil {
 		r.askVersions(ctx, true)
 	}
 	r.noteAbort(err)
@@ -281,6 +284,7 @@ type run struct {
 	quiet    quiet
 	stalls   []Loss // of the harness itself
 	aborted  *Abort
+	stopping stopping
 	warnings []string
 	secrets  redact.Secrets
 	versions []NodeVersion // by node
@@ -307,6 +311,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		buf:    make([]Completion, 0, t.Clients),
 	}
 	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
+	r.test.Recovery, r.recovery.patience = t.shortestRecovery(), t.Recovery
 	r.bursts.factor = t.Burst
 	r.secrets = redact.New(o.Secrets)
 	r.faults.heldSince.Store(history.Never)

@@ -65,7 +65,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		} else if settled < 0 {
 			settled = time.Duration(r.now() - from)
 		}
-		if r.now() >= end {
+		if r.now() >= end || err != nil && r.othersSettled(ctx, replicas) {
 			if err != nil {
 				r.warn("some keys could not be read back: %v", err)
 			}
@@ -81,6 +81,21 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 			waiting = unsettled >= 0 && r.now() < end && r.unchanged(ctx, last, unsettled) && r.now() < end
 		}
 	}
+}
+
+// othersSettled reports whether only nodes that are lost for good could not be read, and the other replicas agree on
+// current values.
+func (r *run) othersSettled(ctx context.Context, replicas [][]Replica) bool {
+	lost := r.lostForGood(ctx)
+	var others [][]Replica
+	for node, row := range replicas {
+		if row != nil {
+			others = append(others, row)
+		} else if !slices.Contains(lost, node) {
+			return false
+		}
+	}
+	return others == nil || firstDiffering(others) < 0 && firstOutdated(r.rec.History(), others) < 0
 }
 
 // unchanged reports whether all replicas of a key still hold what they held. It is much cheaper

@@ -134,6 +134,10 @@ type Plan struct {
 	StartTimeout  time.Duration `json:"start_timeout_ns,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
+	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.
+	StopOn []checkers.Claim `json:"stop_on,omitempty"`
+	// Brief bounds the work of a simulated run; see harness.Test.
+	Brief bool `json:"brief,omitempty"`
 	// LogNever and LogExpect are log patterns in addition to those of the setting; see
 	// harness.LogPatterns.
 	LogNever  []string `json:"log_never,omitempty"`

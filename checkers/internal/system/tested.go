@@ -116,6 +116,9 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 func absent(in verdict.Input) []string {
 	var why []string
 	if in.Account != nil {
+		if a := in.Account; a.EndedEarly != "" {
+			why = append(why, "the run ended early, because "+a.EndedEarly)
+		}
 		for _, l := range in.Account.Losses {
 			why = append(why, fmt.Sprintf("part of the test environment failed at %s, so its behaviour is uncertain: %s", view.Clock(l.At), l.What))
 		}

@@ -238,7 +238,7 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 		}
 		h.Run.Logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
 	}
-	o := h.observe(ctx, s)
+	o := h.observe(ctx, h.economize(w, s))
 	o.from = from
 	if f := o.failure; f != nil && f.start != nil && s.Nodes == 1 && h.swarm.calm.Nodes > 1 { // only a scenario asked for one node
 		o.failure, o.unstarted, o.idle = nil, true, "the system does not start with one node"

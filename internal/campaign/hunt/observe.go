@@ -158,9 +158,15 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	if f := o.failure; o.broken != nil && w.real {
 		o.cutOff, f.Path, f.Test, f.outcome = false, o.path, out.Record(), out
-		o.answers = slices.DeleteFunc(o.answers, func(r checkers.Result) bool {
-			return out.Run.Stopped && r.Verdict == checkers.Unknown // the violation ended the run early
-		})
+	}
+	switch early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; {
+	case early && o.broken != nil: // the violation has left other claims undecided
+		o.answers = slices.DeleteFunc(o.answers, func(r checkers.Result) bool { return r.Verdict == checkers.Unknown })
+		if !w.real {
+			o.idle, o.cause = "", ""
+		}
+	case early && !w.real:
+		o.cause = endedEarly
 	}
 	if o.broken != nil && h.Log != nil {
 		o.failureReport = out.Story()

@@ -50,8 +50,8 @@ func (c *Config) question() Question {
 	defaults, always := flagsOf(&usual.Base), append(s.DefaultedFlags(), "world")
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
-		pins := slices.Contains(c.Pinned, f.Name) &&
-			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name })
+		pins := slices.Contains(c.Pinned, f.Name) && (f.Name == briefFlag || f.Name == stopOnFlag ||
+			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name }))
 		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
 			add(slices.Contains(always, f.Name) || pins || value != defaults.Lookup(f.Name).Value.String(),
 				"--"+f.Name+"="+one)

@@ -20,6 +20,7 @@ type Uncounted struct {
 // The causes in addition to those of the claim tested.
 const (
 	runFailed    checkers.Cause = "the run itself failed"
+	endedEarly   checkers.Cause = "the run ended early"
 	unclassified checkers.Cause = "too little was tested"
 )
 

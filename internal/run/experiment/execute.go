@@ -38,7 +38,7 @@ type Options struct {
 	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 	// command that needs only the run directory.
 	InGoTest bool
-	// StopOn is trial.Options.StopOn. A simulated run ignores it, because its plan alone must determine it.
+	// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 	StopOn []checkers.Claim
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
@@ -166,7 +166,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		start.logs = start.logs.Observed(o.LogLines)
 	}
 	if r.world.Simulated {
-		o.StopOn = nil
+		o.StopOn = r.spec.StopOn
 	}
 	return trial.Run(ctx, test, trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
@@ -218,7 +218,10 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		Workload: w.Workload, Faults: r.schedule,
 		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before,
 		During: s.During, Recovery: s.Recovery, Forks: s.Forks,
-		Invariants: invariants, Cutoff: s.Cutoff}
+		Invariants: invariants, Cutoff: s.Cutoff, Brief: s.Brief}
+	stops := func(c checkers.Claim) bool { return slices.Contains(s.StopOn, c) }
+	t.StopOn = harness.StopOn{Crash: stops(checkers.NoCrash), Log: stops(checkers.NoForbiddenLog),
+		Invariant: stops(checkers.Invariants), Assertion: stops(checkers.Assertions)}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}

@@ -64,6 +64,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	s.waitFlags(f)
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability, an isolation level or a claim about watches")
+	f.Var((*claimNames)(&s.StopOn), "stop-on", "claims whose first certain violation ends a simulated run")
+	f.BoolVar(&s.Brief, "brief", s.Brief, "bound the waits of a simulated run, as a hunt of programs does")
 	f.Var((*patternList)(&s.LogNever), "log-never", "a pattern that no log line may match; can be repeated")
 	f.Var((*patternList)(&s.LogExpect), "log-expect",
 		"a pattern to look for in the logs, without effect on the verdict; can be repeated")
@@ -168,13 +170,7 @@ func ParseClaims(list string) ([]checkers.Claim, error) {
 // spec, so that somebody has to say it later, with [Spec.Judged].
 type claimList Spec
 
-func (c *claimList) String() string {
-	names := make([]string, len(c.Claims))
-	for i, claim := range c.Claims {
-		names[i] = string(claim)
-	}
-	return strings.Join(names, ",")
-}
+func (c *claimList) String() string { return (*claimNames)(&c.Claims).String() }
 
 func (*claimList) Type() string { return "list" }
 
@@ -184,5 +180,25 @@ func (c *claimList) Set(list string) (err error) {
 		return nil
 	}
 	c.Claims, err = ParseClaims(list)
+	return err
+}
+
+// claimNames is the flag for a plain list of claims.
+type claimNames []checkers.Claim
+
+func (c *claimNames) String() string {
+	names := make([]string, len(*c))
+	for i, claim := range *c {
+		names[i] = string(claim)
+	}
+	return strings.Join(names, ",")
+}
+
+func (*claimNames) Type() string { return "list" }
+
+func (c *claimNames) Set(list string) (err error) {
+	if *c = nil; list != "" {
+		*c, err = ParseClaims(list)
+	}
 	return err
 }

@@ -83,12 +83,26 @@ func (d *deployment) checkForks() error {
 
 func isAboutFeeds(c checkers.Claim) bool { return slices.Contains(checkers.FeedClaims(), c) }
 
+// Stops reports whether a violation of the claim can end a run; see rundir.Plan.StopOn.
+func Stops(c checkers.Claim) bool {
+	return checkers.IsLevel(c) || isAboutFeeds(c) || slices.Contains([]checkers.Claim{checkers.Linearizable,
+		checkers.Recovers, checkers.NoCrash, checkers.NoForbiddenLog, checkers.Invariants, checkers.Assertions}, c)
+}
+
 func (s *Spec) checkSelection(claims []checkers.Claim) error {
+	for _, c := range s.StopOn {
+		if !Stops(c) {
+			return fmt.Errorf("--stop-on: %s is decided only at the end of a run; these are not: %s", c,
+				checkers.ListClaims(slices.DeleteFunc(checkers.Claims(), func(c checkers.Claim) bool { return !Stops(c) })))
+		}
+	}
 	switch {
 	case s.StopOnViolation && !slices.Contains(claims, checkers.Linearizable) &&
 		!slices.ContainsFunc(claims, checkers.IsLevel) && !slices.ContainsFunc(claims, isAboutFeeds):
 		return fmt.Errorf("--stop-on-violation needs %s or an isolation level among the claims, "+
 			"or one about watches or revisions", checkers.Linearizable)
+	case (len(s.StopOn) > 0 || s.Brief) && !Simulated(s.World):
+		return fmt.Errorf("--stop-on and --brief need a simulated world: use --stop-on-violation in the %s world", s.World)
 	case len(claims) == 0:
 		return fmt.Errorf("the setting %s claims nothing under these faults: choose claims with --claims", s.Setting)
 	}

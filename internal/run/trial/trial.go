@@ -340,7 +340,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress,
 		Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
-		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs, Violated: t.violated(w)})
+		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs, Violated: t.violated(w),
+		Unrecovered: t.unrecovered(w)})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run), exposures(w)
 	}

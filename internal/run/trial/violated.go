@@ -27,3 +27,14 @@ func (t *trial) violated(w harness.World) func(*history.History) bool {
 			func(r checkers.Result) bool { return r.Verdict == checkers.Broken && slices.Contains(claims, r.Claim) })
 	}
 }
+
+// unrecovered returns harness.Options.Unrecovered if a simulated run stops on the claim recovers.
+func (t *trial) unrecovered(w harness.World) func(*history.History, *harness.Account) bool {
+	if !w.Cooperative() || !slices.Contains(t.opts.StopOn, checkers.Recovers) {
+		return nil
+	}
+	return func(h *history.History, a *harness.Account) bool {
+		in := checkers.Input{History: h, Account: a, Settled: -1}
+		return checkers.Check(in, []checkers.Claim{checkers.Recovers}, checkers.Budget{}, t.opts.Judge)[0].Verdict == checkers.Broken
+	}
+}

@@ -215,7 +215,9 @@ func Facts(run *rundir.Run) []string {
 	}
 	lines = append(lines, ran+".")
 	lines = append(lines, roles(run.Account)...)
-	if run.Verdicts != nil && run.Verdicts.Stopped {
+	if a := run.Account; a != nil && a.EndedEarly != "" {
+		lines = append(lines, "The run ended early, because "+textfmt.Printable(a.EndedEarly)+".")
+	} else if run.Verdicts != nil && run.Verdicts.Stopped {
 		lines = append(lines, "The load stopped at the first violation, as requested.")
 	}
 	n := tallyOf(h)
