@@ -35,7 +35,7 @@ type findings struct {
 func (k *findings) flags(f *pflag.FlagSet) {
 	f.StringVar(&k.out, "out", runsDir+"/hunt", "parent of the hunt's directory")
 	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
-	f.StringVar(&k.corpus, "corpus", "", "directory of rare runs that guide hunts of programs (default: OUT/corpus)")
+	f.StringVar(&k.corpus, "corpus", "", "directory of runs that earlier releases saved to guide hunts (default: OUT/corpus)")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
 	k.shrinkFlag = f.Lookup("shrink-time")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")

@@ -121,14 +121,6 @@ func (n *blockNames) executed(run *instrument.Cover) (all []string) {
 	return all
 }
 
-// workOf returns the millions of blocks that a run executed.
-func workOf(run *instrument.Cover) (sum uint64) {
-	for _, count := range run.Counts {
-		sum += count
-	}
-	return sum/1e6 + 1
-}
-
 // Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each
 // kind of operation has ended under each kind of fault. It takes O(operations × faults).
 func Behaviours(out *trial.Outcome) []string {

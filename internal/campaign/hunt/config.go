@@ -29,8 +29,8 @@ type Config struct {
 	Progress func(*Report)
 	// Log, if not nil, is called for each run, in order and never concurrently.
 	Log func(Entry)
-	// Corpus is a directory with the rare runs of earlier hunts of servers, which guide this one;
-	// see [Report.SaveCorpus]. "": none.
+	// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
+	// derives some of its runs from them. "": none.
 	Corpus string
 	// Out is where runs in real time are saved while they happen. Those that hold are removed. "": nowhere.
 	Out string

@@ -9,7 +9,7 @@ import (
 )
 
 // A corpus collects the exposures and behaviours of a block's runs, which guide its later runs. Exposures take
-// priority over rare behaviours.
+// priority over rare behaviours. In a hunt of servers, the behaviours only group the failures.
 //
 // Source of the latter: Lemieux, Sen, FairFuzz, ASE 2018.
 type corpus struct {
@@ -20,6 +20,7 @@ type corpus struct {
 	passed   int                         // runs that have added their behaviours
 	suspects map[symptom]map[string]bool // see cause.go
 	retries  retries
+	saved    []*observation // the runs of a corpus file
 
 	all    []*behaviour
 	byName map[string]*behaviour
@@ -35,11 +36,11 @@ type lead struct {
 	drew     *fittedScenario // the scenario that the run got
 	retry    string          // the name of a scenario that is to run again
 	first    nemesis.Spec    // the entry of the scenario's first row whose turn it is; zero: any
+	spent    []string        // scenarios whose runs mostly repeat a known symptom
 	hopeless []string        // scenarios whose first fault never takes effect
 	// due are the faults of a random run of servers, whose turn it is.
 	due      []nemesis.Spec
 	parent   *observation
-	moved    bool      // run the parent's faults with another workload
 	exposure *exposure // the parent's exposure to target; nil: mutate the parent
 }
 
@@ -140,8 +141,11 @@ func (c *corpus) choose(rng *rand.Rand) lead {
 	if name := c.retries.next(); name != "" {
 		return lead{retry: name}
 	}
-	if c.servers {
-		return c.weighted(rng)
+	if c.saved != nil {
+		return lead{parent: pick(rng, c.saved)}
+	}
+	if c.servers { // mutants of its own runs found no bug sooner than scenarios did
+		return lead{}
 	}
 	var freshest *trail
 	followed := 0

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -20,10 +19,8 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// This file keeps the corpus of a hunt of servers for later hunts.
-
-// The size of a saved corpus.
-const savedRuns, savedBehaviours = 32, 16
+// This file reads the corpus that a hunt of servers left in an earlier release. Later hunts derive runs from it, but
+// add none.
 
 // savedCorpus is the content of a corpus file.
 type savedCorpus struct {
@@ -49,45 +46,18 @@ type savedRun struct {
 // restore adds saved runs. They become parents without being executed again.
 func (c *corpus) restore(runs []savedRun) {
 	for _, r := range runs {
-		o := &observation{number: -1, test: r.Test, work: r.Work, children: r.Children}
+		o := &observation{number: -1, test: r.Test}
 		o.listed, _ = r.Test.FaultList() // parseCorpus has checked it
-		for _, name := range slices.Sorted(maps.Keys(r.Behaviours)) {
-			b := c.behaviour(name)
-			b.uses, b.last = b.uses+r.Behaviours[name], o
-		}
+		c.saved = append(c.saved, o)
 	}
 }
 
-// best returns the runs whose behaviours weigh most.
-func (c *corpus) best() (runs []savedRun) {
-	var order []*observation
-	own, weight := map[*observation][]*behaviour{}, map[*observation]uint64{}
-	for _, b := range c.all {
-		if own[b.last] == nil {
-			order = append(order, b.last)
-		}
-		own[b.last] = append(own[b.last], b)
-		weight[b.last] += b.weight()
-	}
-	slices.SortStableFunc(order, func(a, b *observation) int { return cmp.Compare(weight[b], weight[a]) })
-	for _, o := range order[:min(len(order), savedRuns)] {
-		r := savedRun{Test: o.test, Work: o.work, Children: o.children, Behaviours: map[string]int{}}
-		slices.SortStableFunc(own[o], func(a, b *behaviour) int { return a.uses - b.uses })
-		for _, b := range own[o][:min(len(own[o]), savedBehaviours)] {
-			r.Behaviours[b.name] = b.uses
-		}
-		runs = append(runs, r)
-	}
-	return runs
-}
-
-// runs returns the best runs of all blocks.
-func (s *savedCorpus) runs() []savedRun {
-	c := newCorpus()
+// runs returns the runs of all blocks.
+func (s *savedCorpus) runs() (all []savedRun) {
 	for _, first := range slices.Sorted(maps.Keys(s.Blocks)) {
-		c.restore(s.Blocks[first])
+		all = append(all, s.Blocks[first]...)
 	}
-	return c.best()
+	return all
 }
 
 // readCorpus reads a corpus file. A missing file is an empty corpus.
@@ -140,18 +110,13 @@ func (q *Question) corpusName() string {
 	return fmt.Sprintf("%s-%.4x.json", q.Setting, sha256.Sum256([]byte(q.Subject+"\n"+strings.Join(flags, "\n"))))
 }
 
-// keepsCorpus reports whether the hunt reads and writes a corpus.
+// keepsCorpus reports whether the hunt reads a corpus.
 func (q *Question) keepsCorpus() bool { return q.ofServers() && !q.Unguided && q.Scenarios == "" }
 
 // loadCorpus reads the corpus of earlier hunts.
 func (h *hunter) loadCorpus() error {
 	if h.Corpus == "" || !h.report.keepsCorpus() {
 		return nil
-	}
-	if h.Shard.Of == 1 { // it will save a corpus
-		if err := os.MkdirAll(h.Corpus, 0o755); err != nil {
-			return fmt.Errorf("creating the directory of the corpus: %w", err)
-		}
 	}
 	saved, err := readCorpus(filepath.Join(h.Corpus, h.report.corpusName()))
 	if err != nil {
@@ -190,8 +155,8 @@ type Inherited struct {
 	Digest string `json:"digest"`
 }
 
-// SaveCorpus writes the runs with the rarest behaviours into a directory, for [Config.Corpus], and
-// returns the file. It writes nothing, and returns "", unless the report is of a guided hunt of servers.
+// SaveCorpus writes the corpus of a loaded report into a directory, for [Config.Corpus], and returns the file.
+// Only reports of earlier releases have a corpus: for others it writes nothing, and returns "".
 func (r *Report) SaveCorpus(dir string) (string, error) {
 	runs := r.corpus.runs()
 	if runs == nil {

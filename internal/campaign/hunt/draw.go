@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -39,8 +38,6 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
 		case l.exposure != nil:
 			s, err = w.target(*l)
-		case l.moved:
-			s, err = w.move(rng, seed, l.parent)
 		default:
 			s, err = w.mutate(rng, seed, l.parent)
 		}
@@ -113,16 +110,22 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 		}
 	}
 	vary(rng, s, f.load...)
+	if w.lengthens && !w.faults.timed() {
+		if w.servers {
+			stretch(s, list, w.slowdown(s, f.Failover), !w.fixedRate)
+		}
+		list = repeat(s, list, f.Repeat)
+	}
+	if w.servers {
+		list = w.faults.nameActions(rng, list)
+	}
 	for i := range list {
 		e := &list[i]
 		if e.When == (nemesis.Timing{To: wholePhase}) {
 			e.When.To = s.During
 		}
-		if w.servers && e.Kind == harness.ActionKind && e.Variant == "" && e.Options == "" && e.When.Every > 0 {
-			e.Variant = w.faults.repeatedAction(rng)
-		}
 		if e.Has(allFiles) {
-			if classes := w.fileClasses(); classes != nil {
+			if classes := w.survey.fileClasses(); classes != nil {
 				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)
 			}
 		}
@@ -136,6 +139,7 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 		}
 		s.Claims = append(s.Claimed(), checkers.Progresses)
 	}
+	w.boundStalls(s)
 	if err := w.freezeFaults(s, checkers.Progresses); err != nil {
 		return err
 	}

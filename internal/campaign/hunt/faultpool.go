@@ -182,21 +182,6 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	return f
 }
 
-// repeatedAction returns the name of the only action of a run, or "" for a mixture. A race with an action
-// needs many repetitions, and in a mixture slow actions take most of the time.
-func (p *pool) repeatedAction(rng *rand.Rand) string {
-	var names []string
-	for _, f := range slices.Concat(p.groups...) {
-		if f.Kind == harness.ActionKind {
-			names = append(names, f.Variant)
-		}
-	}
-	if names == nil || !p.named && rng.IntN(5) == 0 {
-		return ""
-	}
-	return pick(rng, names)
-}
-
 // toggle returns the list with one entry removed, added or replaced.
 func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
 	if p.named || p.groups == nil {

@@ -1,12 +1,13 @@
 // Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
 //   - Run i takes its random choices from the hunt's seed plus i.
-//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go).
-//   - A run is either drawn at random (draw.go), or derived from an earlier run that was close to a
-//     violation or showed rare behaviour (corpus.go, target.go, mutate.go).
+//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are
+//     dense (dense.go), and fitted to measurements of the system (survey.go).
+//   - A run of state machines is either drawn at random (draw.go), or derived from an earlier run that was
+//     close to a violation or showed rare behaviour (corpus.go, target.go, mutate.go).
 //     Only drawn runs count for bounds (verdict.go).
-//   - The behaviours of servers include their log lines and their code (behaviour.go). They choose the
-//     guided runs (rare.go), also those of later hunts (corpusfile.go), and group failures (cause.go).
+//   - The behaviours of servers include their log lines and their code (behaviour.go). They group the
+//     failures (cause.go).
 //   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
 //   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
@@ -116,6 +117,7 @@ func (h *hunter) prepare(ctx context.Context) error {
 		other := cfg
 		other.Base.Workload, other.Base.Promised = load.name, true
 		if w, err := newSwarm(ctx, &other, scenarios, h.probed); err == nil { // the flags or promises may not fit it
+			w.survey = h.swarm.survey
 			if h.swarms = append(h.swarms, w); load.distinct {
 				again = append(again, w)
 			}
@@ -170,7 +172,7 @@ func (h *hunter) search(ctx context.Context) {
 		if !h.report.drawn(number) {
 			from = c.choose(h.rng(number, ofParents))
 		}
-		from.hopeless = c.retries.hopeless()
+		from.hopeless, from.spent = c.retries.hopeless(), c.retries.spent()
 		c := c
 		return func(ctx context.Context) campaign.Delivery {
 			if h.For > 0 && time.Since(began) >= h.For {
@@ -216,9 +218,7 @@ func (h *hunter) finish(c *corpus) {
 		return
 	}
 	block := h.report.Blocks[len(h.report.Blocks)-1]
-	if c.sign(block.Failures); h.report.keepsCorpus() {
-		h.report.corpus.Blocks[block.First] = c.best()
-	}
+	c.sign(block.Failures)
 }
 
 func (h *hunter) try(ctx context.Context, number int, from lead) *observation {

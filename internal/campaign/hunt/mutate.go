@@ -16,20 +16,6 @@ func (w *swarm) restore(o *observation) (s experiment.Spec, err error) {
 	return s, err
 }
 
-// move returns a run of this swarm's workload with the faults, the options and the pace of a run of
-// another one.
-func (w *swarm) move(rng *rand.Rand, seed uint64, parent *observation) (experiment.Spec, error) {
-	s, was := w.base, &parent.test
-	if was.Freeze && !w.freezes {
-		return s, errors.New("a frozen run of programs is too long to be repeated")
-	}
-	vary(rng, &s, w.free...)
-	s.Seed, s.Nemesis, s.With = seed, was.Plan.Nemesis, was.With
-	s.Nodes, s.Clients, s.Rate, s.Burst = was.Nodes, was.Clients, was.Rate, was.Burst
-	s.Before, s.During, s.Recovery = was.Before, was.During, was.Recovery
-	return s, nil
-}
-
 // mutate changes a run's parameters, kinds of fault or schedule. The mutant has a new seed, so that races can
 // resolve differently.
 func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s experiment.Spec, err error) {

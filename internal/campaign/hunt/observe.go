@@ -56,10 +56,6 @@ type observation struct {
 	episodes     int  // of faults that took effect and healed
 	cutOff       bool // it was stopped before it had a verdict
 	mayLackFault bool // it did not start, possibly because the machine cannot inject its faults
-
-	// For the guidance of servers.
-	work     uint64 // a measure of its cost that is the same on every machine
-	children int    // guided runs that were derived from it
 }
 
 // exposure is a [harness.Exposure] whose time is relative to the start of the fault phase.
@@ -110,7 +106,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}
 	if o.cover != nil {
-		o.cover.Nodes, o.work = nil, workOf(o.cover)
+		o.cover.Nodes = nil
 	}
 	for _, x := range out.Exposures {
 		x.At -= out.Run.Start + int64(s.Before)

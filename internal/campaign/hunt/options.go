@@ -1,8 +1,14 @@
 package hunt
 
 import (
+	"cmp"
+	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"time"
+
+	"github.com/docker/go-units"
 
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -52,20 +58,24 @@ func variationLists(base *experiment.Spec) (lists []optionlist.List) {
 	return lists
 }
 
-// optionLists returns combinations of the subject's variations and options. Most set nearly all
-// options, because rare paths often need several small limits at once.
+// optionLists returns combinations of the subject's variations and options. Half of them have all
+// options at an extreme, because rare paths often need several small limits at once.
 func (w *swarm) optionLists() (lists []optionlist.List) {
 	variations, options := variationLists(&w.base), w.acceptedOptions()
 	if options == nil {
 		return variations
 	}
 	rng := rand.New(rand.NewPCG(w.base.Seed, ofOptions))
-	for range combinations {
+	for i := range combinations {
 		var list optionlist.List
 		if variations != nil {
 			list = slices.Clone(pick(rng, variations))
 		}
-		share := pick(rng, []float64{0, 0.5, 0.9, 0.9, 1})
+		if i%2 == 0 {
+			lists = append(lists, append(list, extremes(rng, options)...))
+			continue
+		}
+		share := pick(rng, []float64{0, 0.5, 0.9, 1})
 		for _, entries := range options {
 			if rng.Float64() < share {
 				list = append(list, pick(rng, entries))
@@ -74,6 +84,41 @@ func (w *swarm) optionLists() (lists []optionlist.List) {
 		lists = append(lists, list)
 	}
 	return lists
+}
+
+// extremes returns most options at their lowest value, and the others at their highest. The other extreme of an option
+// with one value is its default. An option whose values have no order gets any of them, or its default.
+func extremes(rng *rand.Rand, options [][]optionlist.Entry) (list optionlist.List) {
+	high := pick(rng, []float64{0.15, 0.35})
+	for _, entries := range options {
+		ordered := !slices.ContainsFunc(entries, func(e optionlist.Entry) bool { return math.IsNaN(magnitude(e)) })
+		byMagnitude := func(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) }
+		switch {
+		case !ordered:
+			if i := rng.IntN(len(entries) + 1); i < len(entries) {
+				list = append(list, entries[i])
+			}
+		case rng.Float64() >= high:
+			list = append(list, slices.MinFunc(entries, byMagnitude))
+		case len(entries) > 1:
+			list = append(list, slices.MaxFunc(entries, byMagnitude))
+		}
+	}
+	return list
+}
+
+// magnitude returns the value of an option that is a number, a duration or a size, and otherwise NaN.
+func magnitude(e optionlist.Entry) float64 {
+	if n, err := strconv.ParseFloat(e.Value, 64); err == nil {
+		return n
+	}
+	if d, err := time.ParseDuration(e.Value); err == nil {
+		return d.Seconds()
+	}
+	if n, err := units.RAMInBytes(e.Value); err == nil {
+		return float64(n)
+	}
+	return math.NaN()
 }
 
 // acceptedOptions returns the valid values of each option. It omits options that the release under test lacks.

@@ -30,27 +30,15 @@ const (
 	randomSlot
 )
 
-// The slots repeat in a cycle. Guidance reaches more new code than scenarios do only after about a
-// hundred runs (docs/reference/benchmarks.md), so the first earlyRuns after the opening have none.
-var (
-	earlyCycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot}
-	lateCycle  = []slot{scenarioSlot, guidedSlot, scenarioSlot, randomSlot, scenarioSlot, guidedSlot}
-)
-
-const earlyRuns = 96
+// cycle is the order of the slots. Random runs are sparse: they find the bugs that a dense run would hide. A guided
+// slot retries a scenario that has not counted, or mutates a run of a saved corpus; otherwise it has any scenario.
+var cycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot}
 
 // slotOf returns the slot of a run after the opening, and how many earlier runs had that slot.
 func (q *Question) slotOf(number int) (s slot, turn int) {
-	i, early := number-q.openingRuns(), earlyRuns
-	if q.Inherited != nil { // it continues an earlier hunt
-		early = 0
-	}
-	if i < early {
-		s = earlyCycle[i%len(earlyCycle)]
-		return s, occurrences(earlyCycle, s, i)
-	}
-	s = lateCycle[(i-early)%len(lateCycle)]
-	return s, occurrences(earlyCycle, s, early) + occurrences(lateCycle, s, i-early)
+	i := number - q.openingRuns()
+	s = cycle[i%len(cycle)]
+	return s, occurrences(cycle, s, i)
 }
 
 // drawn reports whether a run is independent of all others.
@@ -69,11 +57,7 @@ func (q *Question) drawn(number int) bool {
 func (h *hunter) plan(number int, from *lead) *swarm {
 	rng, opening := h.rng(number, ofWorkloads), h.report.opening()
 	if from.parent != nil {
-		w := h.swarmOf(&from.parent.test)
-		if other := pick(rng, h.swarms); from.exposure == nil && other != w && rng.IntN(2) == 0 {
-			w, from.moved = other, true
-		}
-		return w
+		return h.swarmOf(&from.parent.test)
 	}
 	if from.retry != "" {
 		return h.planScenario(from.retry, rng.IntN(h.Block), from)
@@ -94,8 +78,12 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
 	}
 	name := h.rotation[turn%len(h.rotation)]
-	hopeless := func(s string) bool { return slices.Contains(from.hopeless, s) }
-	if others := slices.DeleteFunc(slices.Clone(h.rotation), hopeless); len(others) > 0 && hopeless(name) {
+	skipped := from.hopeless
+	if from.spent != nil && rng.IntN(4) > 0 { // it keeps some turns, because it may show another bug too
+		skipped = slices.Concat(skipped, from.spent)
+	}
+	skips := func(s string) bool { return slices.Contains(skipped, s) }
+	if others := slices.DeleteFunc(slices.Clone(h.rotation), skips); len(others) > 0 && skips(name) {
 		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
 	}
 	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)

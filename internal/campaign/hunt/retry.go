@@ -1,12 +1,13 @@
 package hunt
 
-import ()
-
 // retries are the scenarios of servers whose runs have not counted so far. They take the place of guided
 // runs, because a hunt is unknown without them, and their next turn may be far away.
 type retries struct {
 	queue []string
 	runs  map[string]ScenarioRuns
+	// repeats counts, by scenario, the failures whose symptom an earlier run had.
+	repeats  map[string]int
+	symptoms map[symptom]bool
 }
 
 // mostRetries bounds the retries of a scenario in a block.
@@ -17,9 +18,16 @@ func (r *retries) add(o *observation) {
 		return
 	}
 	if r.runs == nil {
-		r.runs = map[string]ScenarioRuns{}
+		r.runs, r.repeats, r.symptoms = map[string]ScenarioRuns{}, map[string]int{}, map[symptom]bool{}
 	}
 	name := o.from.drew.Name
+	if f := o.failure; f != nil {
+		if s := (symptom{f.Claim, f.Cause}); r.symptoms[s] {
+			r.repeats[name]++
+		} else {
+			r.symptoms[s] = true
+		}
+	}
 	n := r.runs[name]
 	switch n.Runs++; {
 	case o.unstarted:
@@ -48,6 +56,16 @@ func (r *retries) next() (name string) {
 func (r *retries) hopeless() (names []string) {
 	for name, n := range r.runs {
 		if n.inapplicable() {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// spent returns the scenarios in which most runs, and at least two, have repeated a known symptom.
+func (r *retries) spent() (names []string) {
+	for name, n := range r.repeats {
+		if n >= 2 && 2*n > r.runs[name].Runs {
 			names = append(names, name)
 		}
 	}

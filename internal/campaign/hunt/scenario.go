@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -23,6 +24,8 @@ type scenario struct {
 	Load       map[string]words
 	Needs      words
 	Weight     int
+	Repeat     int
+	Failover   time.Duration
 	Frozen     bool
 	Survivable bool
 	Optional   bool
@@ -50,7 +53,7 @@ const (
 	allFiles = "files=*"
 )
 
-const maxWeight = 100
+const maxWeight, maxRepeat = 100, 100
 
 //go:embed scenarios/*.yaml
 var builtinFiles embed.FS

@@ -2,10 +2,8 @@ package hunt
 
 import (
 	"context"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -168,7 +166,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 	h := hunterOf(t, c)
 	var runs []experiment.Spec
 	for _, w := range h.swarms {
-		w.fileClasses = func() []string { return []string{"*.wal"} }
+		w.survey = survey{func() []string { return []string{"*.wal"} }, func() time.Duration { return time.Second }}
 	}
 	for number := range c.Seeds {
 		var from lead
@@ -189,7 +187,7 @@ func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
 		workloads[h.swarmOf(new(Record(s))).base.Workload], options[s.With] = true, true
 		faults += " " + s.Nemesis
 		require.Zero(t, s.Deletes, "the subject has no deletes")
-		require.Equal(t, s.Freeze, s.During > 100*time.Second, "%+v", s.Plan)
+		require.Equal(t, s.Freeze, s.RecoverWithin == 10*time.Second, "only a frozen run has a measured bound: %+v", s.Plan)
 	}
 	require.Equal(t, map[string]bool{"": true, "txn-append": true}, workloads)
 	require.Equal(t, map[string]bool{"": true, "snapshots=10": true, "snapshots=100": true}, options)
@@ -217,25 +215,6 @@ func (operated) Actions() []harness.Action {
 }
 
 func (operated) Act(context.Context, harness.World, string, int) (string, error) { return "done", nil }
-
-func TestScenarioRepeatsOneActionOrMixesThem(t *testing.T) {
-	for faults, want := range map[string][]string{
-		"":               {"action", "action:backup", "action:compact"},
-		"action":         {"action"},
-		"action:compact": {"action:compact"},
-	} {
-		_, runs := serverHunt(t, func(c *Config) {
-			c.Base.Subject.Settings[0].System = operated{}
-			c.Base.Nemesis, c.Scenarios, c.Seeds = faults, "crash-after-action", 40
-		})
-		drawn := map[string]bool{}
-		for _, s := range runs {
-			first, _, _ := strings.Cut(s.Nemesis, "@")
-			drawn[first] = true
-		}
-		require.Equal(t, want, slices.Sorted(maps.Keys(drawn)), "--nemesis %q", faults)
-	}
-}
 
 func TestFileClasses(t *testing.T) {
 	for file, want := range map[string]string{

@@ -88,7 +88,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 	if err := n.Decode(&given); err != nil {
 		return err
 	}
-	weight := "0"
+	weight, repeat := "0", "0"
 	fields := map[string]struct {
 		into any
 		want string
@@ -99,6 +99,8 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 		"load":       {&s.Load, "a mapping that gives each flag once, with a value or a list of values"},
 		"needs":      {&s.Needs, "a list of flags"},
 		"weight":     {&weight, "a whole number"},
+		"repeat":     {&repeat, "a whole number"},
+		"failover":   {&s.Failover, "a duration with a unit, such as 2s"},
 		"frozen":     {&s.Frozen, "true or false"},
 		"optional":   {&s.Optional, "true or false"},
 		"survivable": {&s.Survivable, "true or false"},
@@ -116,6 +118,9 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 	var err error
 	if s.Weight, err = strconv.Atoi(weight); err != nil {
 		return fmt.Errorf("line %d: weight is %q: use a whole number", given["weight"].Line, weight)
+	}
+	if s.Repeat, err = strconv.Atoi(repeat); err != nil {
+		return fmt.Errorf("line %d: repeat is %q: use a whole number", given["repeat"].Line, repeat)
 	}
 	return nil
 }
@@ -180,6 +185,12 @@ func (s *scenario) parseFields(parse faultParser) error {
 		return errors.New("the first row of faults cannot have the entry none")
 	case s.Weight < 0 || s.Weight > maxWeight:
 		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, maxWeight)
+	case s.Repeat < 0 || s.Repeat > maxRepeat:
+		return fmt.Errorf("repeat is %d: use 1 to %d", s.Repeat, maxRepeat)
+	case s.Repeat > 1 && s.Frozen:
+		return errors.New("frozen faults cannot be repeated: remove repeat or frozen")
+	case s.Failover < 0:
+		return fmt.Errorf("failover is %v: use a positive duration", s.Failover)
 	}
 	s.rows = make([][]nemesis.Spec, len(s.Faults))
 	for i, row := range s.Faults {

@@ -85,9 +85,9 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	case !s.opens:
 		return f, nil
 	}
-	// The survey of the files is a whole run, and is not needed to try the scenario.
+	// A survey takes whole runs, and is not needed to try the scenario.
 	trial := *w
-	trial.fileClasses = func() []string { return nil }
+	trial.survey = noSurvey
 	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{scenario: &f})
 	return f, errors.Unwrap(err)
 }

@@ -2,26 +2,87 @@ package hunt
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/fileclass"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
+// A survey measures a system of servers. Each measurement takes a run, so it is made at its first use.
+type survey struct {
+	// fileClasses returns a pattern for each class of files that the nodes write.
+	fileClasses func() []string
+	// failover returns how long writes stall when the leader is isolated, or 0 if that is unknown.
+	failover func() time.Duration
+}
+
+var noSurvey = survey{func() []string { return nil }, func() time.Duration { return 0 }}
+
+func (w *swarm) newSurvey(ctx context.Context, o experiment.Options) survey {
+	if !w.servers {
+		return noSurvey
+	}
+	return survey{
+		fileClasses: sync.OnceValue(func() []string { return w.surveyFiles(ctx, o) }),
+		failover:    sync.OnceValue(func() time.Duration { return w.surveyFailover(ctx, o) }),
+	}
+}
+
+// surveyFailover isolates the leader for increasingly long, until the other nodes serve a write meanwhile.
+func (w *swarm) surveyFailover(ctx context.Context, o experiment.Options) time.Duration {
+	if !w.led || w.calm.Nodes < 3 {
+		return 0
+	}
+	for _, isolation := range []time.Duration{2500 * time.Millisecond, 15 * time.Second, 90 * time.Second} {
+		s := w.calm
+		s.SetDuration(isolation * 8 / 5)
+		s.Nemesis, s.Schedule = fmt.Sprintf("partition:one:leader@0s-%v", isolation), nil
+		s.Rate, s.Burst = 50/isolation.Seconds(), 0
+		o.Cover = new(instrument.Cover) // the same compiled programs as the other runs
+		out, err := experiment.Execute(ctx, s, o)
+		if err != nil {
+			return 0
+		}
+		if took := failoverIn(out.Run.History); took > 0 {
+			return took
+		}
+	}
+	return 0
+}
+
+// failoverIn returns the time from the first fault until a later write was acknowledged, or 0 if none
+// was before the fault ended.
+func failoverIn(h *history.History) time.Duration {
+	if len(h.Faults) == 0 || !h.Faults[0].Effect.OK {
+		return 0
+	}
+	f := &h.Faults[0]
+	first := f.End
+	for i := range h.Ops {
+		if op := &h.Ops[i]; op.Outcome == history.OK && !op.F.ReadOnly() && op.Call > f.Start {
+			first = min(first, op.Return)
+		}
+	}
+	if first == f.End {
+		return 0
+	}
+	return time.Duration(first - f.Start)
+}
+
 // surveyLength lets timers of a minute create their files.
 const surveyLength = 72 * time.Second
 
-// survey makes a run without faults, and returns a pattern for each class of files that the nodes have
+// surveyFiles makes a run without faults, and returns a pattern for each class of files that the nodes have
 // at its end. It returns nil if that run fails, which the runs of the hunt then do too.
-func (w *swarm) survey(ctx context.Context, o experiment.Options) []string {
-	if !w.servers {
-		return nil
-	}
+func (w *swarm) surveyFiles(ctx context.Context, o experiment.Options) []string {
 	s := w.calm
 	s.SetDuration(surveyLength)
 	s.Rate, s.Burst, s.Schedule = 2, 100, nil

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -28,6 +27,7 @@ type swarm struct {
 	real      bool // the nodes are real processes
 	grows     bool // nodes are added where a run needs them
 	lengthens bool // a targeted run may extend the fault phase
+	fixedRate bool // the user or the setting has chosen the rate
 	rereads   bool // a targeted run may make the clients read the exposed key
 	freezes   bool // every requested claim needs frozen faults
 	faults    pool
@@ -37,7 +37,7 @@ type swarm struct {
 	deployed    subject.Deployed // without faults
 	led         bool             // faults can target the leader
 	storesFiles bool
-	fileClasses func() []string
+	survey      survey
 	// doubted are requested or commonly made claims that the setting does not promise under the default faults.
 	// They count in every run, and other claims only where they are promised.
 	doubted []checkers.Claim
@@ -49,7 +49,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 		base, pinned = forServers(base, pinned)
 	}
 	w := &swarm{servers: servers, unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"),
-		lengthens: !slices.Contains(pinned, "duration")}
+		lengthens: !slices.Contains(pinned, "duration"), fixedRate: slices.Contains(pinned, "rate")}
 	if w.grows {
 		base.Adjust(experiment.DefaultNodes)
 		if set, err := base.Subject.Setting(base.Setting); err == nil && set.Nodes > 0 {
@@ -71,7 +71,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 		return nil, err
 	}
 	w.describeSystem(calm.Deployed())
-	w.fileClasses = sync.OnceValue(func() []string { return w.survey(ctx, c.Run) })
+	w.survey = w.newSurvey(ctx, c.Run)
 	if w.faults, err = w.newPool(probed); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,6 @@
 # The scenarios of the program world. docs/reference/scenarios.md describes the format.
 # Unless a scenario sets the duration, its fault phase lasts 10 s.
-# Cheap scenarios come first and have more weight. One node costs a quarter of what three do.
+# Dense scenarios come first and have more weight. One node costs a quarter of what three do.
 
 - name: single-node
   doc: A cluster of one node, which no replica can repair, loses power repeatedly.
@@ -8,8 +8,9 @@
     - [power:torn@1s, power@1s, power:torn@1s, power:unsynced@1s, power:rare@1s]
     - [none, disk:slow:15ms@throughout]
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
+  repeat: 2
   needs: [nodes]
-  weight: 5
+  weight: 3
 
 - name: busy-node
   doc: A cluster of one node is under high load, and operator actions run.
@@ -20,20 +21,25 @@
   needs: [nodes]
   weight: 8
 
-- name: power-under-load
-  doc: Several nodes lose power at once, with writes in flight.
-  faults:
-    - [power:all@3s, power:unsynced:all@3s, power:majority@3s]
-    - [none, disk:slow:all:15ms@throughout]
-  weight: 2
-
 - name: crash-after-action
-  doc: A node crashes just after an operator action.
+  doc: Nodes crash during and just after operator actions, while one of them lags.
   faults:
     - [action@1s]
     - [kill:same@after=action, kill:rare@1s, kill:rare@1s, power:rare@1s]
-  load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1]}
-  weight: 3
+    - [none, link:delay:100ms:state=follower@throughout, link:delay:100ms:state=follower@throughout]
+  load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1, 0]}
+  weight: 5
+
+- name: action-on-faulty-node
+  doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
+  faults:
+    - [partition:one:n1@0s-3s, disk:hang:n1@0s-3s]
+    - [action:n1@1s]
+    - [none, pause:n2@1.5s-2.5s, pause:n0@1.5s-2.5s]
+  load: {nodes: [3], duration: [6400ms], rate: [12], burst: [4]}
+  repeat: 3
+  failover: 2500ms
+  weight: 4
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
@@ -41,38 +47,19 @@
     - [partition:one:n0@0s-4.5s]
     - [kill:quick:n1@2s-2.2s]
     - [kill:quick:n2@2.8s-3s]
-  load: {nodes: [3], duration: [8s], clients: [24, 36], rate: [80], burst: [0]}
-  weight: 5
-
-- name: crash-during-catch-up
-  doc: A node that has fallen behind crashes while it catches up.
-  faults:
-    - [partition:one:state=follower@0s-3s, kill:state=follower@0s-3s]
-    - [power:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, kill:rare:same@3.1s-6s]
-  load: {nodes: [3], duration: [10s], rate: [30], burst: [4], reads: [0.1]}
+  load: {nodes: [3], duration: [9s], clients: [24, 36], rate: [60], burst: [0]}
+  repeat: 2
+  failover: 2500ms
   weight: 4
 
-- name: repeated-kills
-  doc: Nodes are killed again and again.
+- name: isolated-leader
+  doc: The leader is cut off again and again, each time during a burst of writes.
   faults:
-    - [kill:one@2s, kill:majority@3s, kill:all@3s, kill:all@3s, kill:leader@2s]
-  weight: 2
-
-- name: maintenance
-  doc: Operator actions, such as compactions, run during the load and other faults.
-  faults:
-    - [action@1s, action@500ms]
-    - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay@throughout, link:delay@throughout, pause:failpoint]
-  load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
-  weight: 5
-
-- name: action-on-faulty-node
-  doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
-  faults:
-    - [partition:one:n1@1s-7s, disk:hang:n1@1s-5s, partition:one:n1@1s-7s]
-    - [action:same@1s]
-    - [none, pause:n2@3s, pause:n0@3s]
-  load: {nodes: [3], duration: [12s], rate: [16], burst: [4]}
+    - [partition:one:leader@1s, partition:one:leader@0s-2.5s, partition:one:leader@1s, partition:one-way:leader@0s-2.5s]
+    - [none, none, action@2s]
+  load: {nodes: [3], duration: [5s], clients: [24, 60], rate: [16], burst: [10], reads: [0, 0.1]}
+  repeat: 4
+  failover: 1s
   weight: 4
 
 - name: stale-leader
@@ -81,23 +68,47 @@
     - [clock:timer-drift:-99%:leader@0s-3.6s]
     - [partition:one:same@0.1s-3.2s]
     - [kill:leader@3.6s-4.3s]
-  load: {nodes: [3], duration: [7s], clients: [48], rate: [20], burst: [20], reads: [0, 0.1]}
+  load: {nodes: [3], duration: [8s], clients: [48], rate: [20], burst: [10], reads: [0, 0.1]}
+  repeat: 3
+  failover: 2500ms
   weight: 4
 
-- name: isolated-leader
-  doc: The leader is cut off during a burst of writes.
+- name: crash-during-catch-up
+  doc: A node that has fallen behind crashes while it catches up.
   faults:
-    - [partition:one:leader@1s-4s, partition:one:leader@5s, partition:one-way:leader@5s]
-    - [none, action@2.5s-2.6s]
-  load: {nodes: [3], clients: [24, 60], rate: [4], burst: [100], reads: [0, 0.1]}
+    - [partition:one:state=follower@0s-2s, kill:state=follower@0s-2s]
+    - [power:rare:same@2.1s-4.9s, power:reorder:rare:same@2.1s-4.9s, power:reorder:rare:same@2.1s-4.9s, kill:rare:same@2.1s-4.9s]
+  load: {nodes: [3], duration: [8s], rate: [20], burst: [2], reads: [0.1]}
+  repeat: 3
+  weight: 4
+
+- name: repeated-kills
+  doc: Nodes are killed again and again.
+  faults:
+    - [kill:all@3s, kill:one@2s, kill:majority@3s, kill:all@3s, kill:leader@2s]
   weight: 2
 
 - name: stalled-node
   doc: A fault of one node stays in place, and the others must serve.
   faults:
-    - [disk:hang:leader@1x, disk:eio:write:leader@1x]
+    - [disk:hang:leader@1x, "disk:eio:leader:files={class}@1x", disk:hang:leader@1x, "disk:hang:leader:files={class}@1x", disk:eio:write:leader@1x]
   load: {nodes: [3], rate: [2]}
   frozen: true
+  weight: 3
+
+- name: maintenance
+  doc: Operator actions, such as compactions, run during the load and other faults.
+  faults:
+    - [action@1s, action@500ms]
+    - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay@throughout, link:delay@throughout, pause:failpoint]
+  load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
+  weight: 4
+
+- name: power-under-load
+  doc: Several nodes lose power at once, with writes in flight.
+  faults:
+    - [power:all@3s, power:unsynced:all@3s, power:majority@3s]
+    - [none, disk:slow:all:15ms@throughout]
   weight: 2
 
 - name: rare-sites
@@ -139,13 +150,14 @@
 - name: failed-sync
   doc: Syncs fail on a node, which then loses power.
   faults:
-    - [disk:eio:sync:one@2s-3s, disk:eio:sync:leader@2s-3s]
+    - [disk:eio:sync:one@2s-3s, disk:eio:sync:leader@2s-3s, "disk:eio:one:files={class}@2s-3s"]
     - [power:same@after=disk]
 
 - name: hung-disk
   doc: The leader's disk stops responding for several election timeouts.
   faults:
-    - [disk:hang:leader@1s-8s]
+    - [disk:hang:leader@1s-8s, "disk:hang:leader:files={class}@1s-8s"]
+  failover: 5s
 
 - name: paused-leader
   doc: The leader freezes until another is elected, and old messages arrive late.
@@ -153,6 +165,7 @@
     - [pause:leader@1s-5s, pause:leader@4s]
     - [none, link:hold@2s]
   load: {reads: [0, 0.75]}
+  failover: 3s
 
 - name: membership
   doc: The members change during other faults.

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"bytes"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,7 +20,7 @@ var serverBlocks = []program.Block{{Function: "kv.put", Line: 1}, {Function: "kv
 
 // serverRun returns a run of servers that executed the first block and some others, and logged some lines.
 func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
-	o := &observation{test: Record(s), ops: 1, work: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}}
+	o := &observation{test: Record(s), ops: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}}
 	for _, b := range blocks {
 		o.cover.Counts[b] = 1
 	}
@@ -49,34 +48,14 @@ func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
 	return runs
 }
 
-func TestRareCodeAndLogLinesChooseTheParents(t *testing.T) {
-	h, specs := serverHunt(t, func(c *Config) { c.Seeds = 30 })
-	runs := ordinaryRuns(specs)
-	byCode, byLog := serverRun(specs[0], []int{1}, "elected"), serverRun(specs[1], nil, "elected", "sent snapshot")
-	runs[0], runs[1] = byCode, byLog
-	c, rng := countAll(h, 0, runs...), h.rng(0, ofParents)
-	for range 10 {
-		l := c.choose(rng)
-		require.Contains(t, []*observation{byCode, byLog}, l.parent)
-		require.Nil(t, l.exposure)
-		_, err := h.plan(40, &l).next(rng, 40, &l)
-		require.NoError(t, err)
-	}
-	require.NotZero(t, byCode.children)
-	for range 200 {
-		c.choose(rng)
-	}
-	require.NotZero(t, runs[len(runs)-1].children, "two parents take all guided runs for ever")
-}
-
-func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
+func TestSavedCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	corpusDir := t.TempDir()
 	var shards []*Report
-	for i, line := range []string{"sent snapshot", "repaired log"} {
+	for i := range 2 {
 		h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Block, c.Shard, c.Corpus = 24, 12, Shard{i, 2}, corpusDir })
-		runs := ordinaryRuns(specs[:12])
-		runs[i] = serverRun(specs[i], nil, line)
-		countAll(h, 12*i, runs...)
+		countAll(h, 12*i, ordinaryRuns(specs[:12])...)
+		require.Empty(t, h.report.corpus.Blocks)
+		h.report.corpus.Blocks[12*i] = []savedRun{{Test: Record(specs[i])}} // as an earlier release left it
 		dir := t.TempDir()
 		require.NoError(t, h.report.Save(dir))
 		r, err := Load(dir)
@@ -87,15 +66,15 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	require.NoError(t, err)
 
 	next, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Seed, c.Corpus = 1, 99, corpusDir })
-	require.Equal(t, 3, next.report.Inherited.Runs, "two rare runs, and the latest ordinary one")
+	require.Equal(t, 2, next.report.Inherited.Runs)
 	c := newCorpus()
 	c.restore(next.saved)
 	rng := next.rng(0, ofParents)
-	for range 10 {
-		c.weighted(rng)
-	}
-	require.NotZero(t, c.byName["log:sent snapshot"].last.children)
-	require.NotZero(t, c.byName["log:repaired log"].last.children)
+	l := c.choose(rng)
+	require.Contains(t, c.saved, l.parent)
+	_, err = next.plan(40, &l).next(rng, 40, &l)
+	require.NoError(t, err)
+	require.NotNil(t, l.parent, "the run was drawn at random")
 
 	other, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Pinned, c.Corpus = 1, []string{"nodes"}, corpusDir })
 	require.Nil(t, other.report.Inherited, "its guided runs would have another number of nodes")
@@ -109,7 +88,7 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, append([]byte("\ufeff"), bytes.ReplaceAll(text, []byte(`"during_ns": `), []byte(`"during_ns": -`))...), 0o644))
 	require.NoError(t, next.loadCorpus())
 	require.Empty(t, next.saved)
-	require.Equal(t, []string{"3 runs of the corpus are not valid for this subject, and not used."}, next.report.Notes)
+	require.Equal(t, []string{"2 runs of the corpus are not valid for this subject, and not used."}, next.report.Notes)
 
 	require.NoError(t, os.WriteFile(file, []byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3},"behaviours":{"log:a":0}}]}}`), 0o644))
 	require.ErrorContains(t, next.loadCorpus(), filepath.Base(file))
@@ -135,9 +114,7 @@ func FuzzCorpus(f *testing.F) {
 		}
 		c := newCorpus()
 		c.restore(saved.runs())
-		c.weighted(new(Config).rng(0, ofParents))
-		_, err = json.Marshal(c.best())
-		require.NoError(t, err)
+		require.Len(t, c.saved, len(saved.runs()))
 	})
 }
 
@@ -191,6 +168,27 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 	}
 	require.Equal(t, []string{"no effect"}, r.hopeless())
 	require.Empty(t, r.next())
+}
+
+func TestScenarioThatRepeatsASymptomLosesMostTurns(t *testing.T) {
+	var r retries
+	for _, cause := range []string{"panic", "panic", "short log", "panic", "panic"} {
+		drew := &fittedScenario{scenario: &scenario{Name: "single-node"}}
+		r.add(&observation{from: lead{drew: drew}, failure: &Failure{Claim: checkers.NoCrash, Cause: cause}})
+		require.Equal(t, r.runs["single-node"].Runs == 5, r.spent() != nil)
+	}
+	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
+	turns := func(spent []string) (n int) {
+		for number := range 2000 {
+			from := lead{spent: spent}
+			if h.plan(number, &from); from.scenario != nil && from.scenario.Name == "single-node" {
+				n++
+			}
+		}
+		return n
+	}
+	require.NotZero(t, turns(r.spent()))
+	require.Less(t, 2*turns(r.spent()), turns(nil))
 }
 
 func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
