@@ -36,7 +36,7 @@
     - [partition:one:n1@0s-3s, disk:hang:n1@0s-3s]
     - [action:n1@1s]
     - [none, pause:n2@1.5s-2.5s, pause:n0@1.5s-2.5s]
-  load: {nodes: [3], duration: [6400ms], rate: [12], burst: [4]}
+  load: {nodes: [3], duration: [6400ms], rate: [12], burst: [4], quiet-checks: [true, true, false]}
   repeat: 3
   failover: 2500ms
   weight: 4
@@ -57,7 +57,7 @@
   faults:
     - [partition:one:leader@1s, partition:one:leader@0s-2.5s, partition:one:leader@1s, partition:one-way:leader@0s-2.5s]
     - [none, none, action@2s]
-  load: {nodes: [3], duration: [5s], clients: [24, 60], rate: [16], burst: [10], reads: [0, 0.1]}
+  load: {nodes: [3], duration: [5s], clients: [24, 60], rate: [16], burst: [10], reads: [0, 0.1], quiet-checks: [true]}
   repeat: 4
   failover: 1s
   weight: 4
@@ -86,6 +86,7 @@
   doc: Nodes are killed again and again.
   faults:
     - [kill:all@3s, kill:one@2s, kill:majority@3s, kill:all@3s, kill:leader@2s]
+  load: {quiet-checks: [false, true]}
   weight: 2
 
 - name: stalled-node
@@ -123,7 +124,7 @@
   faults:
     - [kill:state=follower@1s-8s, partition:one:state=follower@1s-8s, partition:one:leader@1s-8s]
     - [none, none, action@3s]
-  load: {rate: [30], burst: [4]}
+  load: {rate: [30], burst: [4], quiet-checks: [false, true]}
   weight: 2
 
 - name: forgetful-majority
@@ -172,6 +173,7 @@
   faults:
     - [join, leave, replace:lost, replace:live]
     - [none, partition:one@3s, kill:one@3s]
+  load: {quiet-checks: [false, true]}
 
 - name: steady-load
   doc: The load is high, and only the network or the server's own code is slow at times.
