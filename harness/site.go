@@ -95,6 +95,12 @@ type SiteTrap struct {
 	// only if the loss would remove something.
 	Power bool
 	Loss  PowerLoss
+	// Pass, if not 0, is the only pass that triggers the trap, whatever the loss would remove; see [SitePass.Count].
+	Pass uint64
+	// Seed, if not 0, decides what the loss removes and which bit flips, in place of the world's seed.
+	Seed uint64
+	// Corrupt, if not empty, selects files in which one durable bit flips after the crash.
+	Corrupt Files
 	// Patience is how long the trap is armed. Lease is as in [World.Kill].
 	Patience, Lease time.Duration
 }

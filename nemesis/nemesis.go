@@ -128,8 +128,8 @@ func traitsOf(f harness.Fault) harness.Traits {
 	if b, ok := f.(*Boot); ok {
 		return bootTraits(b.Power)
 	}
-	if isSiteCrash(f) {
-		return SpecOf(f).Traits() | siteTraits
+	if c, ok := f.(*SiteCrash); ok {
+		return c.traits()
 	}
 	return SpecOf(f).Traits()
 }

@@ -26,6 +26,13 @@ type SiteCrash struct {
 	Site harness.SitePattern `json:",omitempty"`
 	Rare bool                `json:",omitempty"`
 	Lag  time.Duration       `json:",omitempty"`
+	// Pass, Seed and Corrupt are as in [harness.SiteTrap]. Fault lists cannot set them: a hunt does, to
+	// reproduce one state of a disk.
+	Pass    uint64        `json:",omitempty"`
+	Seed    uint64        `json:",omitempty"`
+	Corrupt harness.Files `json:",omitempty"`
+	// Again, if not nil, is a second crash. The node is restarted for it at once. Its Targets and Down are ignored.
+	Again *SiteCrash `json:",omitempty"`
 	// Down is how long the node stays down.
 	Down time.Duration
 
@@ -146,8 +153,17 @@ func (c *SiteCrash) String() string {
 // describe returns a text such as "torn: n1 at after-write/data/log + 20 ms".
 func (c *SiteCrash) describe(nodes []int, lag time.Duration, site string) string {
 	text := nodeList(nodes) + " at " + site
+	if c.Pass > 0 {
+		text += fmt.Sprintf(" (pass %d)", c.Pass)
+	}
 	if lag > 0 {
 		text += " + " + textfmt.Span(lag)
+	}
+	if c.Corrupt != "" {
+		text += ", with a flipped bit" + inFiles(c.Corrupt)
+	}
+	if c.Again != nil {
+		text += ", then " + c.Again.Kind() + " " + c.Again.describe(nodes, c.Again.Lag, string(c.Again.Site))
 	}
 	if c.Loss != harness.LoseAny {
 		text = string(c.Loss) + inFiles(c.Files) + ": " + text
@@ -180,10 +196,7 @@ func (c *SiteCrash) crash(ctx context.Context, w harness.World, window, margin t
 	if err != nil {
 		return nil, err
 	}
-	pass, err := world.CrashAt(ctx, harness.SiteTrap{
-		Nodes: c.Targets, Site: c.Site, Rare: c.Rare, Lag: c.Lag, Power: c.Power, Loss: lossIn(c.Loss, c.Files),
-		Patience: window, Lease: c.Down + margin,
-	})
+	pass, err := world.CrashAt(ctx, c.trap(c.Targets, window, c.Down+margin))
 	if pass == nil && (err == nil || ctx.Err() != nil) {
 		return nil, idleError(c.whyMissed(world.Sites()))
 	} else if err != nil {
@@ -194,11 +207,31 @@ func (c *SiteCrash) crash(ctx context.Context, w harness.World, window, margin t
 	if felt != nil {
 		kill.felt = felt[slices.Index(c.Targets, pass.Node):][:1]
 	}
-	crash := &siteCrashed{Fault: &kill, armed: c, pass: *pass, lag: time.Duration(w.Now() - pass.At)}
+	crash := &siteCrashed{Fault: &kill, kill: &kill, armed: c, pass: *pass, lag: time.Duration(w.Now() - pass.At)}
 	if c.Power {
-		crash.Fault = &Power{Kill: kill, Loss: c.Loss, Files: c.Files}
+		power := &Power{Kill: kill, Loss: c.Loss, Files: c.Files}
+		crash.Fault, crash.kill = power, &power.Kill
 	}
 	return crash, err
+}
+
+func (c *SiteCrash) trap(nodes []int, patience, lease time.Duration) harness.SiteTrap {
+	return harness.SiteTrap{
+		Nodes: nodes, Site: c.Site, Rare: c.Rare, Lag: c.Lag, Power: c.Power, Loss: lossIn(c.Loss, c.Files),
+		Pass: c.Pass, Seed: c.Seed, Corrupt: c.Corrupt, Patience: patience, Lease: lease,
+	}
+}
+
+// traits returns the traits of the crash and of the second one.
+func (c *SiteCrash) traits() harness.Traits {
+	t := SpecOf(c).Traits() | siteTraits
+	if c.Corrupt != "" {
+		t |= harness.Corrupts
+	}
+	if c.Again != nil {
+		t |= c.Again.traits() &^ harness.ReordersNames // that trait changes the run before the first crash
+	}
+	return t
 }
 
 // idleError is [harness.ErrIdle] with a different text.
@@ -223,7 +256,12 @@ func (c *SiteCrash) Validate() error {
 	if !c.Power && c.Loss != harness.LoseAny {
 		return errors.New("a kill cannot have a Loss")
 	}
-	return errors.Join(validateLoss(c.Loss), c.Files.Validate(), c.Site.Validate(),
+	if c.Again != nil && c.Again.Again != nil {
+		return errors.New("only the first crash can have Again")
+	} else if c.Again != nil && c.Again.Validate() != nil {
+		return fmt.Errorf("its second crash: %w", c.Again.Validate())
+	}
+	return errors.Join(validateLoss(c.Loss), c.Files.Validate(), c.Site.Validate(), c.Corrupt.Validate(),
 		rangecheck.Range[time.Duration]{Field: "Lag", Most: longestLag}.Check(c.Lag),
 		rangecheck.Range[time.Duration]{Field: "Down", Most: time.Minute}.Check(c.Down))
 }
@@ -262,6 +300,7 @@ func (m *missedCrash) ProveInForce(context.Context, harness.World) (string, erro
 // siteCrashed is a SiteCrash that has crashed a node. It is verified and healed as a [Kill] or a [Power].
 type siteCrashed struct {
 	harness.Fault
+	kill  *Kill // in Fault
 	armed *SiteCrash
 	pass  harness.SitePass
 	lag   time.Duration
@@ -270,11 +309,41 @@ type siteCrashed struct {
 func (c *siteCrashed) Variant() string { return c.armed.Variant() }
 func (c *siteCrashed) String() string  { return c.armed.describe(c.Nodes(), c.lag, c.pass.Site) }
 
-func (c *siteCrashed) Apply(ctx context.Context, w harness.World, _ time.Duration) error {
+func (c *siteCrashed) Apply(ctx context.Context, w harness.World, lease time.Duration) (err error) {
 	if p, ok := c.Fault.(*Power); ok {
-		return p.noteLostFiles(ctx, w)
+		err = p.noteLostFiles(ctx, w)
 	}
-	return nil
+	if err != nil || c.armed.Again == nil {
+		return err
+	}
+	return c.crashAgain(ctx, w.(harness.SiteWorld), lease)
+}
+
+// recoveryPatience is how long a second crash waits for its site.
+const recoveryPatience = 10 * time.Second
+
+// crashAgain restarts the node, and crashes it during its recovery.
+func (c *siteCrashed) crashAgain(ctx context.Context, w harness.SiteWorld, lease time.Duration) error {
+	again := c.armed.Again
+	err := w.All(ctx, 2, func(ctx context.Context, i int) error {
+		if i == 1 {
+			_ = w.Start(ctx, c.pass.Node) // it may end before the start is reported
+			return nil
+		}
+		pass, err := w.CrashAt(ctx, again.trap(c.Nodes(), recoveryPatience, lease))
+		if err == nil && pass == nil {
+			return fmt.Errorf("the restarted node did not pass %s", again.Site)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	status, err := w.Status(ctx, c.pass.Node)
+	if c.kill.before[0] = status.Incarnation; again.Power && !c.armed.Power {
+		c.kill.felt = nil // a kill would otherwise be blamed for the lost writes
+	}
+	return err
 }
 
 func (c *siteCrashed) DataLoss() *harness.DataLoss {

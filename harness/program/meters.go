@@ -140,6 +140,7 @@ var _ harness.HistoryClock = (*World)(nil)
 // StartHistory implements [harness.HistoryClock]. Without it, a [Cover] with Since counts nothing, and
 // [Calls] are reported when the world is closed, on the world's clock.
 func (w *World) StartHistory(at int64) {
+	w.record(w.cfg.crashPoints, at)
 	if w.meters != nil {
 		w.meters.start(at)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 )
 
 // Program describes what to build. Its fields are:
@@ -106,7 +107,9 @@ type Config struct {
 	// Snapshots receive the state of the nodes at their times.
 	Snapshots []*Snapshot
 
-	fuel uint64 // see machine.Config
+	fuel        uint64                // see machine.Config
+	crashPoints *crashpoint.Recording // receives disk states from the start of the history; may be nil
+	clientsOnly bool                  // no node is started
 }
 
 // StartTimeout was the fixed time that the nodes had to be ready.
@@ -203,7 +206,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		}
 	}
 	for i := range w.cfg.Nodes {
-		if len(containers[i].After) > 0 {
+		if len(containers[i].After) > 0 || w.cfg.clientsOnly {
 			continue
 		}
 		if err := w.nodes[i].life.Boot(); err != nil {
@@ -217,6 +220,9 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 			if w.remote, err = remote.Connect(ctx, line{w}, cluster); err != nil {
 				return err
 			}
+		}
+		if w.cfg.clientsOnly {
+			return nil
 		}
 		var first error
 		started, ready := make([]bool, w.cfg.Nodes), make([]bool, w.cfg.Nodes)

@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -35,6 +36,10 @@ func (registration) Start(ctx context.Context, c linked.ProgramConfig) (harness.
 	return w, nil
 }
 
+func (registration) Bench(ctx context.Context, c linked.ProgramConfig) (crashpoint.Bench, error) {
+	return startBench(ctx, configOf(c))
+}
+
 func (registration) Clients(s harness.System) harness.System { return Clients(s.(System)) }
 
 func (registration) Invariants(s harness.System, all []harness.Invariant) []harness.Invariant {
@@ -51,5 +56,6 @@ func configOf(c linked.ProgramConfig) Config {
 		Override: c.Override, Args: c.Args, Env: c.Env, BootFaults: c.BootFaults, Preempt: c.Preempt,
 		Cached: Programs{Nodes: c.Cached.Nodes, Clients: c.Cached.Clients}, Building: c.Building,
 		Logs: c.Logs, Record: c.Record, Trace: c.Trace, Cover: c.Cover, Calls: c.Calls, Snapshots: c.Snapshots,
+		crashPoints: c.CrashPoints,
 	}
 }

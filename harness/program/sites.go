@@ -93,6 +93,9 @@ func (n nodeSites) Pass(now int64, point harness.SitePoint, object string) (end 
 	}
 	s.passes++
 	own.Count, own.Last = own.Count+1, now
+	if n.w.crashPoints != nil {
+		n.w.crashPoints.pass(n.node, s, now)
+	}
 	if n.trap == nil {
 		return nil
 	}

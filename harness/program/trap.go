@@ -114,13 +114,16 @@ func (w *World) KillAt(ctx context.Context, nodes []int, at harness.Moment, pati
 
 // CrashAt implements [harness.SiteWorld].
 func (w *World) CrashAt(ctx context.Context, c harness.SiteTrap) (*harness.SitePass, error) {
-	if err := cmp.Or(c.Site.Validate(), c.Loss.Validate(), refuse.Lease(c.Lease)); err != nil {
+	if err := cmp.Or(c.Site.Validate(), c.Loss.Validate(), c.Corrupt.Validate(), refuse.Lease(c.Lease)); err != nil {
 		return nil, fmt.Errorf("program: %w", err)
 	}
 	removes := func(n *node) bool { return !c.Power || c.Loss == harness.LoseAny || n.Exposed(c.Loss) }
 	rarity := newRarity(&w.trapRand, w.cfg.Nodes, w.loop.Now(), c.Patience)
 	t := &trap{pattern: c.Site, holds: c.Lag <= 0}
 	t.fires = func(n *node, s *site, now int64) bool {
+		if c.Pass > 0 {
+			return s.byNode[n.id].Count == c.Pass
+		}
 		return (!c.Rare || random.Chance(&w.trapRand, rarity.chance(s, now))) && removes(n)
 	}
 	if err := w.await(ctx, t, c.Nodes, c.Patience); err != nil || t.caught == nil {
@@ -138,6 +141,12 @@ func (w *World) CrashAt(ctx context.Context, c harness.SiteTrap) (*harness.SiteP
 		if !removes(n) {
 			return t.caught, w.LosePower(ctx, []int{n.id}, c.Loss, c.Lease) // it waits for something to remove
 		}
+	}
+	if c.Seed != 0 {
+		n.SeedCrash(c.Seed)
+	}
+	if c.Corrupt != "" {
+		defer n.FlipBit(c.Corrupt)
 	}
 	if c.Power {
 		n.life.PowerOff(c.Loss, c.Lease)

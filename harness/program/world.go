@@ -42,6 +42,7 @@ type World struct {
 	meters           *meters // nil: no code is counted
 	sites            siteTable
 	trapRand         rand.PCG
+	crashPoints      *crashRecorder // nil: no states are recorded
 
 	assertions antithesis.Collector
 	asserting  map[*machine.Executable]bool // the programs whose assertions are collected

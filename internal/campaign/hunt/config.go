@@ -128,6 +128,7 @@ const (
 	ofOptions
 	ofWorkloads
 	ofTurns
+	ofCrashPoints
 )
 
 func (c *Config) rng(number int, stream uint64) *rand.Rand {

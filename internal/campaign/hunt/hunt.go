@@ -144,7 +144,7 @@ func (h *hunter) prepare(ctx context.Context) error {
 			h.report.Notes = append(h.report.Notes, note)
 		}
 	}
-	return nil
+	return h.checkCrashPoints()
 }
 
 // search plans runs and counts them, both in order and exactly MostJobs apart.
@@ -155,7 +155,12 @@ func (h *hunter) search(ctx context.Context) {
 		h.searchInRealTime(ctx, numbers)
 		return
 	}
+	if _, alone := h.namesCrashPoints(); alone {
+		h.searchCrashPoints(ctx, numbers)
+		return
+	}
 	began := time.Now()
+	var crashes *crashSteps // of the block whose runs are being planned
 	var c, counting *corpus // of the blocks whose runs are being planned, and counted
 	defer func() { h.finish(counting) }()
 	campaign.Pool{Jobs: h.Jobs, Window: MostJobs}.Run(ctx, func() campaign.Job {
@@ -164,6 +169,7 @@ func (h *hunter) search(ctx context.Context) {
 			return nil
 		}
 		if number%h.Block == 0 {
+			crashes = h.newCrashSteps(number)
 			c = newCorpus()
 			c.servers = h.report.ofServers()
 			c.restore(h.saved)
@@ -174,11 +180,12 @@ func (h *hunter) search(ctx context.Context) {
 		}
 		from.hopeless, from.spent = c.retries.hopeless(), c.retries.spent()
 		c := c
+		try := crashes.before(number, func(ctx context.Context) *observation { return h.try(ctx, number, from) })
 		return func(ctx context.Context) campaign.Delivery {
 			if h.For > 0 && time.Since(began) >= h.For {
 				return nil
 			}
-			o := h.try(ctx, number, from)
+			o := try(ctx)
 			return func() bool {
 				if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
 					return false
@@ -240,8 +247,13 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 	}
 	o := h.observe(ctx, h.economize(w, s))
 	o.from = from
-	if f := o.failure; f != nil && f.start != nil && s.Nodes == 1 && h.swarm.calm.Nodes > 1 { // only a scenario asked for one node
+	h.excuseSingleNode(o)
+	return o
+}
+
+// excuseSingleNode removes the failed start of a run for which only a scenario has asked for one node.
+func (h *hunter) excuseSingleNode(o *observation) {
+	if f := o.failure; f != nil && f.start != nil && o.test.Nodes == 1 && h.swarm.calm.Nodes > 1 {
 		o.failure, o.unstarted, o.idle = nil, true, "the system does not start with one node"
 	}
-	return o
 }

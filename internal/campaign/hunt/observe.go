@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -41,7 +42,8 @@ type observation struct {
 	unstarted     bool              // see ScenarioRuns
 	leaders       Leaders
 	failure       *Failure
-	from          lead // what it was made from
+	from          lead                  // what it was made from
+	crashPoints   *crashpoints.Coverage // of the step before it; nil: there was none
 
 	// For the log of the hunt; see Entry.
 	number, fresh int
@@ -66,8 +68,15 @@ type exposure struct {
 
 // observe executes a run and summarizes it.
 func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
+	o, _ := h.observeWith(ctx, s, h.Run)
+	return o
+}
+
+// observeWith is observe with other options. It also returns the outcome, which may be nil.
+func (h *hunter) observeWith(
+	ctx context.Context, s experiment.Spec, options experiment.Options,
+) (*observation, *trial.Outcome) {
 	o := &observation{test: Record(s)}
-	options := h.Run
 	options.Reach, s.Sampled = true, true
 	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string]bool{}}
 	if h.swarm.servers {
@@ -95,7 +104,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		o.failure.Path = o.path
 	}
 	if out == nil {
-		return o
+		return o, nil
 	}
 	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
 	o.crossCheck = checkers.CrossCheckOf(out.Results)
@@ -167,7 +176,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	if o.broken != nil && h.Log != nil {
 		o.failureReport = out.Story()
 	}
-	return o
+	return o, out
 }
 
 // causeOf returns [Failure.Cause] for a violation.

@@ -103,10 +103,14 @@ func (c *Config) scenarios() (all []scenario, err error) {
 	if only == nil {
 		return nil, cmp.Or(err, errors.New("--scenarios names no scenario"))
 	}
+	known := namesOf(all)
+	if experiment.WorldNamed(c.Base.World).Compiled {
+		known = append(known, crashPointsName)
+	}
 	for _, name := range only {
-		if !slices.Contains(namesOf(all), name) {
+		if !slices.Contains(known, name) {
 			return nil, fmt.Errorf("%s: %w",
-				experiment.Where(c.Base.World), textfmt.Unknown("scenario", name, namesOf(all)))
+				experiment.Where(c.Base.World), textfmt.Unknown("scenario", name, known))
 		}
 	}
 	all = slices.DeleteFunc(all, func(s scenario) bool { return !slices.Contains(only, s.Name) })

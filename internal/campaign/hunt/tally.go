@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 )
 
 // Tally counts runs.
@@ -41,6 +42,8 @@ type Tally struct {
 	Episodes int     `json:"episodes,omitempty"`
 	Timings  Timings `json:"timings,omitzero"`
 	Leaders  Leaders `json:"leaders,omitzero"`
+	// CrashPoints is nil unless a hunt of programs has tested some.
+	CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
 }
 
 // Leaders counts what happened to the leader.
@@ -68,6 +71,7 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	t := newTally(number)
 	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
 	t.CrossCheck, t.Timings, t.Leaders = o.crossCheck, o.timings, o.leaders
+	t.CrashPoints = o.crashPoints
 	if o.idle == "" && o.ops > 0 {
 		t.Tested, t.Episodes = 1, o.episodes
 	} else {
@@ -137,6 +141,7 @@ func (t *Tally) add(later *Tally) {
 	t.Leaders.Runs += later.Leaders.Runs
 	t.Leaders.Changes += later.Leaders.Changes
 	t.Leaders.Targeted += later.Leaders.Targeted
+	t.addCrashPoints(later.CrashPoints)
 	t.addUncounted(later.Uncounted)
 	t.addExpected(later.Expected)
 	t.Exposed += later.Exposed

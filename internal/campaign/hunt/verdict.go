@@ -26,6 +26,10 @@ const huntLonger = "raise --for or --runs"
 // Doubts returns why a hunt without a failure is not green, as sentences.
 func (r *Report) Doubts() []string {
 	all, t := r.gaps(), r.Total()
+	all = append(all, r.crashPointDoubts(t)...)
+	if _, alone := r.namesCrashPoints(); alone { // its few runs only provide the states
+		return all
+	}
 	switch {
 	case !tally.Tolerated(t.Runs-t.Tested, t.Runs):
 		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s",
@@ -73,7 +77,8 @@ func (r *Report) gaps() (all []string) {
 	if r.Interrupted {
 		all = append(all, "the hunt was "+results.Interrupted)
 	}
-	if runs := r.Total().Runs; all == nil && r.Shard.Of == 1 && runs < r.Seeds && !r.over() {
+	_, alone := r.namesCrashPoints() // it ends when it is complete
+	if runs := r.Total().Runs; all == nil && r.Shard.Of == 1 && runs < r.Seeds && !r.over() && !alone {
 		all = append(all, fmt.Sprintf("%s of %s were run", textfmt.Count(runs), textfmt.Plural(r.Seeds, "seed")))
 	}
 	return all
@@ -115,7 +120,7 @@ type Thoroughness struct {
 // Thoroughness says how hard the hunt has looked. It is nil where a failure ended it, since the
 // number of runs then depends on what they showed.
 func (r *Report) Thoroughness() *Thoroughness {
-	if r.over() {
+	if _, alone := r.namesCrashPoints(); alone || r.over() {
 		return nil
 	}
 	var drawn []int
@@ -198,7 +203,7 @@ func (r *Report) Text(width int) string {
 		}
 		say("Bounds have 95 %% confidence, based on the %s %s.", textfmt.Plural(bounds.Drawn, "run"), how)
 	}
-	for _, sentence := range expectedText(t.Expected, t.Runs) {
+	for _, sentence := range append(r.crashPointText(t), expectedText(t.Expected, t.Runs)...) {
 		say("%s", sentence)
 	}
 	if t.Uncounted != nil {

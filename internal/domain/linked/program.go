@@ -5,6 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 )
 
 // ProgramWorld is the program world. Package program documents the functions of the same names.
@@ -14,6 +15,8 @@ type ProgramWorld interface {
 	Supports(harness.System, harness.Capability) error
 	Build(context.Context, ProgramConfig) (Programs, error)
 	Start(context.Context, ProgramConfig) (harness.World, error)
+	// Bench is like Start, but starts no node.
+	Bench(context.Context, ProgramConfig) (crashpoint.Bench, error)
 	Clients(harness.System) harness.System
 	Invariants(harness.System, []harness.Invariant) []harness.Invariant
 	// Parted returns the number of the first host call in which two results of Start differ.
@@ -35,6 +38,8 @@ type ProgramConfig struct {
 	Cover      *instrument.Cover
 	Calls      *instrument.Calls
 	Snapshots  []*instrument.Snapshot
+	// CrashPoints, if not nil, receives the states that crashes could leave.
+	CrashPoints *crashpoint.Recording
 }
 
 // Programs has the hashes of the nodes' programs and of the client program.

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -51,6 +52,9 @@ type Options struct {
 	Calls *instrument.Calls
 	// Snapshots receive the state of the nodes at their times. Only the program world supports them.
 	Snapshots []*instrument.Snapshot
+	// CrashPoints, if not nil, receives the disk states that crashes could leave. Other worlds than the
+	// program world ignore it.
+	CrashPoints *crashpoint.Recording
 	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 	// gets the stacks of stuck nodes, which takes a second execution.
 	Reported bool

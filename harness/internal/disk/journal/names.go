@@ -29,6 +29,15 @@ type Names[C NameChange[C]] struct {
 	ordered uint64 // the last change of that prefix
 }
 
+// Clone returns a journal with a copy of each pending change.
+func (n *Names[C]) Clone(copyOf func(C) C) Names[C] {
+	c := Names[C]{Journal[C]{entries: slices.Clone(n.Pending()), seq: n.seq}, n.ordered}
+	for i := range c.entries {
+		c.entries[i].Change = copyOf(c.entries[i].Change)
+	}
+	return c
+}
+
 // LastOf returns the sequence number of the latest matching change that the ordered model has not
 // committed, or 0.
 func (n *Names[C]) LastOf(match func(Entry[C]) bool) uint64 {

@@ -19,16 +19,7 @@ type File = instrument.File
 // Files returns the files as programs see them at a time, and as a power loss then would leave them
 // if it took everything that is not durable. Directories precede their entries. The disk is not changed.
 func (m *Machine) Files(now int64) (written, durable []File) {
-	d, copies := m.disk.clone()
-	if p := m.process; p != nil {
-		for _, v := range p.views {
-			if f := copies[v.file.inode]; f != nil {
-				for off, b := range p.stores(v, 0, never) {
-					f.write(now, b, off)
-				}
-			}
-		}
-	}
+	d := m.Image(now).disk
 	written = list(nil, "/", d.root, now)
 	d.losePower(now, harness.LoseUnsynced, nil, new(harness.Felt))
 	return written, list(nil, "/", d.root, now)
@@ -74,8 +65,7 @@ func (f *inode) unsyncedBytes() (n int64) {
 	return n
 }
 
-// clone copies the files and the changes that [harness.LoseUnsynced] would take. It also returns the
-// copy of each file.
+// clone copies the files and the changes that are not durable. It also returns the copy of each file.
 func (d *storage) clone() (_ *storage, copies map[*inode]*inode) {
 	copies = map[*inode]*inode{nil: nil}
 	var copyOf func(*inode) *inode
@@ -89,6 +79,9 @@ func (d *storage) clone() (_ *storage, copies map[*inode]*inode) {
 		for name, entry := range f.entries {
 			c.entries[name] = copyOf(entry)
 		}
+		for at, page := range f.stale {
+			c.stale[at] = slices.Clone(page)
+		}
 		for i, block := range f.blocks {
 			c.blocks[i] = slices.Clone(block)
 		}
@@ -98,13 +91,16 @@ func (d *storage) clone() (_ *storage, copies map[*inode]*inode) {
 		}
 		return c
 	}
-	c := &storage{root: copyOf(d.root), ledger: new(ledger.Ledger)}
-	for _, e := range d.renames.Unordered() {
-		r := rename{file: copyOf(e.Change.file)}
-		for _, p := range e.Change.before {
+	c := &storage{root: copyOf(d.root), inodes: d.inodes, ledger: new(ledger.Ledger)}
+	c.renames = d.renames.Clone(func(from rename) rename {
+		r := rename{file: copyOf(from.file)}
+		for _, p := range from.before {
 			r.before = append(r.before, place{copyOf(p.dir), p.name, copyOf(p.file)})
 		}
-		c.renames.Add(e.At, r)
-	}
+		for _, dir := range from.into {
+			r.into = append(r.into, copyOf(dir))
+		}
+		return r
+	})
 	return c, copies
 }

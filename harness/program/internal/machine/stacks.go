@@ -2,6 +2,7 @@ package machine
 
 import (
 	"io"
+	"iter"
 	"os"
 	"runtime"
 	"sync"
@@ -81,4 +82,21 @@ func (m *Machine) Stack() stacks.Stack {
 		return nil
 	}
 	return program.Running(process)
+}
+
+// Callers yields the function and line of the innermost frames of the host call that is being reported to
+// [Sites]. Unlike Stack, it needs no sources. It yields nothing if the program's symbols cannot be read.
+func (m *Machine) Callers() iter.Seq2[string, int] {
+	const depth = 24
+	return func(yield func(string, int) bool) {
+		program, err := m.process.x.unwinder.withoutSources()
+		if err != nil {
+			return
+		}
+		for _, f := range program.Innermost(m.process.state(), depth) {
+			if !yield(f.Function, f.Line) {
+				return
+			}
+		}
+	}
 }

@@ -131,8 +131,13 @@ func (p *Program) Running(proc Process) stacks.Stack {
 
 // CalledBy reports whether a function is among the innermost frames of the host call. It uses no [Locator].
 func (p *Program) CalledBy(proc Process, function string, depth int) bool {
+	return slices.ContainsFunc(p.Innermost(proc, depth), func(f symbols.Frame) bool { return f.Function == function })
+}
+
+// Innermost returns about depth frames of the host call. It uses no [Locator].
+func (p *Program) Innermost(proc Process, depth int) []symbols.Frame {
 	frames, _ := p.walk(proc, proc.G, depth)
-	return slices.ContainsFunc(frames, func(f symbols.Frame) bool { return f.Function == function })
+	return frames
 }
 
 // maxFrames bounds the frames of one goroutine, which endless recursion could make millions.

@@ -32,7 +32,7 @@ var layers = [][]string{
 	{"harness", "harness/history/exchange"},
 	{"internal/domain/leaderrule"},
 	{"harness/driver/http"},
-	{"harness/program/instrument"},
+	{"harness/program/instrument", "internal/domain/crashpoint"},
 	{"internal/domain/linked", "internal/domain/leadership"},
 	{"harness/internal/realworld/namespaces"},
 	{"harness/sim", "harness/program", "harness/docker", "harness/local", "nemesis", "checkers"},

@@ -1,0 +1,267 @@
+package crashpoints
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+)
+
+// result is the outcome of starting a node on a state.
+type result struct {
+	served, refused bool
+	suspicion       *suspicion
+}
+
+// A suspicion is a failure of a node on the bench.
+type suspicion struct {
+	what    string // a clause
+	symptom string
+	// lost means that the node served wrong data, and later that it failed only after more writes and a power loss.
+	lost, later bool
+}
+
+func (s *suspicion) Error() string { return s.what }
+
+// bench starts the nodes of one source.
+type bench struct {
+	crashpoint.Bench
+	world harness.World
+	test  harness.Test
+}
+
+func (s *step) closeBench(ctx context.Context) {
+	if s.bench != nil {
+		_ = s.bench.world.Close(ctx) // a simulated world closes without an error
+		s.bench = nil
+	}
+}
+
+// check starts the node of a state, and queues the states of its recovery.
+func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
+	if s.bench == nil {
+		b, test, err := s.source.run.Bench(ctx, s.Options)
+		if err != nil {
+			return r, fmt.Errorf("starting the clients for crash points: %w", err)
+		}
+		s.bench = &bench{b, b.Cluster(), test}
+		s.spent++
+	}
+	n := &node{bench: s.bench, id: c.Node}
+	recovery := &crashpoint.Recording{Groups: &s.groups, Context: s.source.Context + " recovery", To: recoveryWindow}
+	if c.first == nil && !c.Damaged {
+		recovery.Faults = crashpoint.Faults{Kill: s.source.Faults.Kill, Losses: s.source.Faults.Losses}
+	}
+	err = n.world.Await(ctx, func(ctx context.Context) error {
+		defer n.disconnect()
+		return s.examine(ctx, n, c, recovery)
+	})
+	if s.spent += n.starts; ctx.Err() != nil {
+		return r, nil
+	}
+	var exit *exited
+	switch {
+	case err == nil:
+		r.served = s.source.writes != nil
+		s.enqueue(recovery, c.State)
+	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
+		r.refused = true
+	case exit != nil:
+		r.suspicion = &suspicion{what: exit.Error(), symptom: s.Symptom(exit.lastLine())}
+	case !errors.As(err, &r.suspicion):
+		return r, fmt.Errorf("checking the crash point %s: %w", describe(c), err)
+	}
+	if r.suspicion != nil {
+		r.suspicion.what = redact.New(s.source.Spec.Subject.Secrets).Text(r.suspicion.what)
+		r.suspicion.later = n.starts > 1 || n.written
+	}
+	return r, nil
+}
+
+const (
+	// recoveryWindow bounds the time after a start in which a crash counts as one during recovery.
+	recoveryWindow = 5 * time.Second
+	// loneTime is how long a node of a larger cluster must run without its peers.
+	loneTime = 3 * time.Second
+	// followUps is how many recoveries of one kind are followed by writes and a power loss.
+	followUps = 2
+	// newWrites is the number of those writes.
+	newWrites = 4
+)
+
+// examine returns a [*suspicion] or an [*exited] if the node fails.
+func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *crashpoint.Recording) error {
+	if err := n.Restore(ctx, c.State); err != nil {
+		return err
+	}
+	n.Record(recovery)
+	defer n.Record(nil)
+	if err := n.start(ctx); err != nil {
+		return err
+	}
+	if s.source.Spec.Nodes > 1 {
+		return n.idle(ctx, loneTime)
+	}
+	if err := n.awaitReady(ctx); err != nil || s.source.writes == nil {
+		return cmp.Or(err, n.idle(ctx, time.Second))
+	}
+	expected := s.source.writes.at(c.origin().At)
+	if err := n.verify(ctx, expected); err != nil {
+		return err
+	}
+	n.Record(nil)
+	kind := fmt.Sprint(s.source.Context, c.Effect, slices.Sorted(maps.Keys(recovery.Sites)))
+	if s.recoveries[kind]++; s.recoveries[kind] > followUps || !slices.Contains(s.source.Faults.Losses, harness.LoseUnsynced) {
+		return nil
+	}
+	// A recovery may leave files that only the next one cannot read.
+	for i := range newWrites {
+		e := expectation{key: fmt.Sprintf("%s-%d", s.source.writes.keys[0], i), allowed: []history.Value{history.Value(i + 1)}}
+		if err := n.invoke(ctx, e.key, &history.Op{F: history.Write, Arg: e.allowed[0]}); err != nil {
+			return err
+		}
+		n.written, expected = true, append(expected, e)
+	}
+	if err := n.world.LosePower(ctx, []int{n.id}, harness.LoseUnsynced, time.Hour); err != nil {
+		return err
+	}
+	n.disconnect()
+	if err := n.start(ctx); err != nil {
+		return err
+	}
+	if err := n.awaitReady(ctx); err != nil {
+		return err
+	}
+	return n.verify(ctx, expected)
+}
+
+// node is the node that is being checked.
+type node struct {
+	*bench
+	id      int
+	client  harness.Client // nil: there is no connection
+	starts  int
+	since   int64 // its latest start
+	written bool
+}
+
+// exited is the error of a node whose process has ended.
+type exited struct{ harness.Crash }
+
+func (e *exited) Error() string { return "the node " + e.How + ": " + textfmt.Clip(e.lastLine(), 200) }
+
+func (e *exited) lastLine() string {
+	_, line := harness.LastWords(e.Log)
+	log := strings.TrimSpace(e.Log)
+	return cmp.Or(line, log[strings.LastIndexByte(log, '\n')+1:])
+}
+
+func (n *node) start(ctx context.Context) error {
+	n.starts++
+	n.since = n.world.Now()
+	if err := n.world.Start(ctx, n.id); err != nil {
+		return cmp.Or(n.idle(ctx, time.Millisecond), err)
+	}
+	return nil
+}
+
+// idle waits, and then returns an error if the process has ended.
+func (n *node) idle(ctx context.Context, d time.Duration) error {
+	if err := n.world.Sleep(ctx, d); err != nil {
+		return err
+	}
+	crashes, err := n.world.Crashes(ctx)
+	if last := len(crashes) - 1; last >= 0 && crashes[last].At >= n.since {
+		return &exited{crashes[last]}
+	}
+	return err
+}
+
+// retry calls attempt until it succeeds, the process ends, or a time has passed.
+func (n *node) retry(ctx context.Context, what string, within time.Duration, attempt func(context.Context) error) error {
+	end := n.world.Now() + int64(within)
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+		limited, cancel := n.world.Timeout(ctx, max(n.test.OpTimeout, pause))
+		failure := attempt(limited)
+		if cancel(); failure == nil {
+			return nil
+		}
+		if err := n.idle(ctx, pause); err != nil {
+			return err
+		}
+		if n.world.Now() > end {
+			what = "the node " + what
+			return &suspicion{what: fmt.Sprintf("%s within %s: %v", what, textfmt.Span(within), failure), symptom: what}
+		}
+	}
+}
+
+func (n *node) awaitReady(ctx context.Context) error {
+	return n.retry(ctx, "was not ready", n.test.StartTimeout, func(ctx context.Context) error {
+		if err := n.world.(harness.ReadyChecker).Ready(ctx, n.id); !errors.Is(err, errors.ErrUnsupported) {
+			return err
+		}
+		return nil
+	})
+}
+
+// invoke repeats an idempotent operation until it succeeds.
+func (n *node) invoke(ctx context.Context, key string, op *history.Op) error {
+	return n.retry(ctx, "did not serve a "+op.F.String(), n.test.RecoverWithin, func(ctx context.Context) (err error) {
+		if n.client == nil {
+			if n.client, err = n.test.System.Open(ctx, n.world, n.id); err != nil {
+				n.client = nil
+				return err
+			}
+		}
+		op.Out, op.Node = history.Nil, int16(n.id)
+		err = n.client.Invoke(harness.WithDataType(ctx, n.test.Workload.Type), key, op)
+		if op.F == history.Read && errors.Is(err, harness.ErrGarbled) {
+			op.Out, err = history.Garbage, nil
+		}
+		if err != nil {
+			n.disconnect()
+		}
+		return err
+	})
+}
+
+func (n *node) disconnect() {
+	if n.client != nil {
+		_ = n.client.Close() // the connection is of no further use
+		n.client = nil
+	}
+}
+
+// verify reads keys. A node may serve before it has replayed its log, so a wrong value is read again.
+func (n *node) verify(ctx context.Context, expected []expectation) error {
+	for _, e := range expected {
+		op := history.Op{F: history.Read, Key: e.index}
+		for pause := 100 * time.Millisecond; ; pause *= 2 {
+			if err := n.invoke(ctx, e.key, &op); err != nil {
+				return err
+			}
+			if slices.Contains(e.allowed, op.Out) {
+				break
+			}
+			if pause > n.test.Settle {
+				return &suspicion{lost: true, symptom: "lost data",
+					what: fmt.Sprintf("the key %s had the value %v instead of %v", e.key, op.Out, e.allowed[0])}
+			}
+			if err := n.idle(ctx, pause); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,202 @@
+// Package crashpoints tests the recovery of a program from every distinct state that a crash could leave on
+// its disk.
+//
+//  1. A source run records the states. The program world takes the disk at each site (an operation, a class of
+//     files and a call stack), applies each kind of crash to a copy, and keeps one state of each group of similar
+//     ones; see package crashpoint.
+//  2. The node starts alone on each state (check.go). It must not exit. The only node of a cluster must also serve,
+//     and return what it had acknowledged (acknowledged.go). The sites of its recovery yield further states.
+//     After an unfamiliar recovery it gets more writes and another power loss.
+//  3. A state that fails is only a suspect. An ordinary run repeats the source run up to the same crash
+//     (confirm.go), and only its claims decide.
+//
+// States from before the load are not recorded; the fault timing "boot" covers the first start.
+//
+// Sources: Pillai et al., All File Systems Are Not Created Equal, OSDI 2014 (ALICE); Gu et al., Scalable and
+// Accurate Application-Level Crash-Consistency Testing via Representative Testing, OOPSLA 2025 (Pathfinder).
+package crashpoints
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+)
+
+// A Source is a run whose crash points are tested.
+type Source struct {
+	// Spec has a schedule, and no bursts.
+	Spec   experiment.Spec
+	Faults crashpoint.Faults
+	// Context separates its groups of states from those of sources with a different one.
+	Context string
+	// Late omits the first half of the fault phase, so that the disks have more data.
+	Late bool
+	// ChecksData means that the subject must keep acknowledged writes.
+	ChecksData bool
+}
+
+// An Explorer works through the crash points of some sources. Its results depend only on its fields and on the
+// budgets of its steps. It is not safe for concurrent use.
+type Explorer struct {
+	Sources []Source
+	// Options are those of the runs.
+	Options experiment.Options
+	// Run executes an ordinary run with a recording, which may be nil. It reports whether the run is a failure
+	// of the hunt. The outcome is nil if there is none.
+	Run func(context.Context, experiment.Spec, *crashpoint.Recording) (_ *trial.Outcome, failed bool)
+	// Symptom returns the key under which a message is grouped with similar ones.
+	Symptom func(message string) string
+
+	begun      int // sources
+	source     *source
+	queue      []*candidate
+	groups     crashpoint.Groups
+	recoveries map[string]int // how often each kind of recovery was followed by writes
+	attempts   map[string]int // to confirm each symptom; confirmed if one has succeeded
+}
+
+// source is a [Source] that has run.
+type source struct {
+	Source
+	run    *experiment.Run
+	writes *writes // nil: data is not checked
+	hashes map[uint64]bool
+}
+
+// A candidate is a state to check.
+type candidate struct {
+	*crashpoint.State
+	first *crashpoint.State // from which the node was recovering; nil: it was in the source run
+}
+
+// origin returns the state in the source run.
+func (c *candidate) origin() *crashpoint.State {
+	if c.first != nil {
+		return c.first
+	}
+	return c.State
+}
+
+// Done reports whether all states of all sources have been checked.
+func (e *Explorer) Done() bool { return e.begun == len(e.Sources) && len(e.queue) == 0 }
+
+// runCost is the cost of an ordinary run for each of its nodes, in starts of a node.
+const runCost = 6
+
+// Step continues until it has spent a budget, which counts starts of a node, or until a run has failed. It returns
+// what it has added to the coverage, and what it has spent. That can exceed the budget by one run or state.
+func (e *Explorer) Step(ctx context.Context, budget int) (_ *Coverage, spent int, err error) {
+	s := &step{Explorer: e}
+	defer s.closeBench(ctx)
+	if e.attempts == nil {
+		e.attempts, e.recoveries = map[string]int{}, map[string]int{}
+		s.covered.Unexplored = len(e.Sources)
+	}
+	for err == nil && s.spent < budget && !s.failed && !e.Done() && ctx.Err() == nil {
+		if len(e.queue) == 0 {
+			s.closeBench(ctx)
+			err = s.record(ctx)
+		} else {
+			err = s.checkNext(ctx)
+		}
+	}
+	if ctx.Err() != nil {
+		err = nil
+	}
+	return &s.covered, s.spent, err
+}
+
+// step is the state of one call of Step.
+type step struct {
+	*Explorer
+	bench   *bench // nil until it is needed
+	covered Coverage
+	spent   int
+	failed  bool
+}
+
+// afterCrash is the time that the fault phase must have left after a crash, for a further power loss.
+const afterCrash = 1500 * time.Millisecond
+
+// record executes the next source, and queues its states.
+func (s *step) record(ctx context.Context) error {
+	from := &source{Source: s.Sources[s.begun], hashes: map[uint64]bool{}}
+	s.begun++
+	spec := from.Spec
+	r := &crashpoint.Recording{Faults: from.Faults, Groups: &s.groups, Context: from.Context,
+		From: spec.Before, To: spec.Before + spec.During - min(afterCrash, spec.During/2)}
+	if from.Late {
+		r.From = (r.From + r.To) / 2
+	}
+	var err error
+	if spec.Schedule, err = copyOf(spec.Schedule); err != nil {
+		return err
+	}
+	if from.run, err = from.Spec.Resolve(); err != nil {
+		return err
+	}
+	out := s.execute(ctx, spec, r)
+	if ctx.Err() != nil {
+		return nil
+	}
+	if s.covered.Unexplored--; out == nil || out.Run.History == nil {
+		return nil
+	}
+	if from.ChecksData && spec.Nodes == 1 {
+		from.writes = writesOf(out.Run.History)
+	}
+	s.source = from
+	s.enqueue(r, nil)
+	return nil
+}
+
+func (s *step) execute(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) *trial.Outcome {
+	s.spent += runCost * spec.Nodes
+	out, failed := s.Run(ctx, spec, r)
+	s.failed = failed
+	return out
+}
+
+// enqueue adds the new states of a recording. Those of a source run come in the order in which bugs are likely.
+func (s *step) enqueue(r *crashpoint.Recording, first *crashpoint.State) {
+	if first == nil {
+		slices.SortStableFunc(r.States, func(a, b *crashpoint.State) int { return harm(b) - harm(a) })
+	}
+	for _, state := range r.States {
+		if key := state.Hash + uint64(state.Node); !s.source.hashes[key] {
+			s.source.hashes[key] = true
+			s.queue = append(s.queue, &candidate{state, first})
+			s.covered.States++
+		}
+	}
+	s.covered.Add(&Coverage{Sites: slices.Sorted(maps.Keys(r.Sites)), States: r.Skipped})
+}
+
+// checkNext checks the first state of the queue, and confirms it if it is suspect.
+func (s *step) checkNext(ctx context.Context) error {
+	c := s.queue[0]
+	s.queue = slices.Delete(s.queue, 0, 1)
+	result, err := s.check(ctx, c)
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	if result.suspicion == nil {
+		s.covered.count(result, c.first != nil)
+		return nil
+	}
+	switch confirmed, err := s.confirm(ctx, c, result.suspicion); {
+	case err != nil || !confirmed && ctx.Err() != nil:
+		return err
+	case confirmed:
+		s.covered.Failed++
+	default:
+		s.covered.Add(&Coverage{Unconfirmed: 1, Suspect: fmt.Sprintf("after %s, %s", describe(c), result.suspicion.what)})
+	}
+	return nil
+}

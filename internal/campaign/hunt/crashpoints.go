@@ -1,0 +1,184 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+)
+
+// This file gives crash points their share of a hunt of servers; see package crashpoints. Each block of runs
+// has its own explorer, which takes a step before some of the runs.
+
+// crashPointsName selects crash points in a list of scenarios.
+const crashPointsName = "crash-points"
+
+const (
+	// crashPeriod is the number of runs from one step to the next.
+	crashPeriod = 3
+	// crashBudget is the mean budget of a step, which gives crash points about a fifth of the time.
+	crashBudget = 12
+)
+
+// namesCrashPoints reports whether the list of scenarios has crash points, and whether it has nothing else.
+func (s *Search) namesCrashPoints() (named, alone bool) {
+	names, _ := textfmt.Names(s.Scenarios) // Config.scenarios reports the error
+	named = slices.Contains(names, crashPointsName)
+	return named, named && len(slices.Compact(names)) == 1
+}
+
+// checkCrashPoints returns an error if crash points are named and cannot be tested.
+func (h *hunter) checkCrashPoints() error {
+	const prefix = "the scenario " + crashPointsName + " does not apply: "
+	switch named, _ := h.namesCrashPoints(); {
+	case !named:
+	case !h.swarm.storesFiles:
+		return errors.New(prefix + "no node has a data directory")
+	case h.crashSources(0) == nil:
+		return errors.New(prefix + "it needs the fault kill or power, and a claim that is promised under it")
+	}
+	return nil
+}
+
+// crashSteps lets an explorer take its steps in the order of their runs, on any worker.
+type crashSteps struct {
+	explorer crashpoints.Explorer
+	previous chan struct{} // closed when the latest planned step has ended; nil before the first
+	credit   int
+	ran      func(*observation) // receives each run of the present step
+}
+
+// newCrashSteps returns nil if the hunt tests no crash points.
+func (h *hunter) newCrashSteps(block int) *crashSteps {
+	if named, _ := h.namesCrashPoints(); !h.swarm.servers || !h.swarm.storesFiles || h.Scenarios != "" && !named {
+		return nil
+	}
+	s := new(crashSteps)
+	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Options: h.Run,
+		Symptom: func(message string) string { return string(appendTemplate(nil, []byte(message))) },
+		Run: func(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) (*trial.Outcome, bool) {
+			options, test := h.Run, Record(spec)
+			options.CrashPoints = r
+			o, out := h.observeWith(ctx, h.economize(h.swarmOf(&test), spec), options)
+			h.excuseSingleNode(o)
+			o.from.drew = &fittedScenario{scenario: &scenario{Name: crashPointsName}}
+			s.ran(o)
+			return out, o.failure != nil
+		}}
+	s.explorer.Options.Cover = new(instrument.Cover) // the same compiled programs as the runs
+	if s.explorer.Sources == nil {
+		return nil
+	}
+	return s
+}
+
+// step takes a step. An error of the explorer becomes a run that has failed.
+func (s *crashSteps) step(ctx context.Context, budget int) (*crashpoints.Coverage, int) {
+	covered, spent, err := s.explorer.Step(ctx, budget)
+	if err != nil {
+		spec := s.explorer.Sources[0].Spec
+		s.ran(&observation{test: Record(spec), failure: failed(spec, err)})
+	}
+	return covered, spent
+}
+
+// before returns try, preceded by a step if it is the turn of one. A run of that step that fails takes the
+// place of the run of try. Call it for the runs of a block in order; s may be nil.
+func (s *crashSteps) before(number int, try func(context.Context) *observation) func(context.Context) *observation {
+	if s == nil || number%crashPeriod != 1 {
+		return try
+	}
+	previous, ended := s.previous, make(chan struct{})
+	s.previous = ended
+	return func(ctx context.Context) (o *observation) {
+		if previous != nil {
+			select {
+			case <-previous:
+			case <-ctx.Done():
+				return new(observation)
+			}
+		}
+		s.ran = func(run *observation) {
+			if run.failure != nil {
+				o = run
+			}
+		}
+		s.credit += crashBudget
+		covered, spent := s.step(ctx, s.credit)
+		s.credit -= spent
+		if close(ended); o == nil {
+			o = try(ctx)
+		}
+		o.crashPoints = covered
+		return o
+	}
+}
+
+// searchCrashPoints is search for a hunt of crash points alone. Its runs are those of the explorer.
+func (h *hunter) searchCrashPoints(ctx context.Context, numbers func() (int, bool)) {
+	s, began := h.newCrashSteps(h.Shard.Index*h.Block), time.Now()
+	c := newCorpus()
+	c.servers = true
+	defer h.finish(c)
+	bounded, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s.ran = func(o *observation) {
+		number, ok := numbers()
+		switch {
+		case o.unbuilt != nil && ctx.Err() == nil:
+			h.unbuilt = o.unbuilt
+		case ok && (ctx.Err() == nil || o.failure != nil && o.failure.Claim != ""):
+			h.count(number, o, c)
+			return
+		}
+		cancel()
+	}
+	for !s.explorer.Done() && bounded.Err() == nil && !h.report.over() && (h.For == 0 || time.Since(began) < h.For) {
+		covered, _ := s.step(bounded, 8*crashBudget)
+		if blocks := h.report.Blocks; len(blocks) > 0 {
+			blocks[len(blocks)-1].addCrashPoints(covered)
+		}
+	}
+}
+
+func (t *Tally) addCrashPoints(later *crashpoints.Coverage) {
+	if later == nil {
+		return
+	}
+	if t.CrashPoints == nil {
+		t.CrashPoints = new(crashpoints.Coverage)
+	}
+	t.CrashPoints.Add(later)
+}
+
+// crashPointText returns sentences on the coverage of crash points. It includes the gaps unless they are doubts.
+func (r *Report) crashPointText(t *Tally) []string {
+	if t.CrashPoints == nil {
+		return nil
+	}
+	sentences := t.CrashPoints.Text()
+	if named, _ := r.namesCrashPoints(); !named || t.Failures != nil {
+		for _, gap := range t.CrashPoints.Gaps() {
+			sentences = append(sentences, "Note: "+gap+".")
+		}
+	}
+	return sentences
+}
+
+// crashPointDoubts returns why a hunt that names crash points is not green.
+func (r *Report) crashPointDoubts(t *Tally) []string {
+	switch named, _ := r.namesCrashPoints(); {
+	case !named:
+		return nil
+	case t.CrashPoints == nil || t.CrashPoints.States == 0:
+		return []string{"no crash point was tested: no node changed a file under the load, or the hunt was too short"}
+	}
+	return t.CrashPoints.Gaps()
+}
