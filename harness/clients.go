@@ -22,6 +22,7 @@ type slot struct {
 	visited  int // operations invoked at this node; see visit
 	inFlight bool
 	open     openCall
+	options  OpOptions
 	txn      history.Txn // op's transaction as requested; after success, with the results of its reads
 	op       history.Op
 	sent     history.Op // op as it was passed to the client
@@ -55,7 +56,7 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 			return Definite(err) // nothing was sent
 		}
 	}
-	ctx = WithDataType(ctx, r.test.Workload.Type)
+	ctx = WithOpOptions(WithDataType(ctx, r.test.Workload.Type), s.options)
 	if op.F == history.Transact {
 		return r.transact(ctx, s, op)
 	}

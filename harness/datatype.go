@@ -40,11 +40,15 @@ func WithDataType(ctx context.Context, t DataType) context.Context {
 	if t == "" {
 		return ctx
 	}
+	return withValue(ctx, dataTypeKey{}, t)
+}
+
+func withValue(ctx context.Context, key, value any) context.Context {
 	// A simulator would have to poll a context of the standard library, which changes the schedule.
 	if simulated, ok := ctx.(interface {
 		WithValue(key, value any) context.Context
 	}); ok {
-		return simulated.WithValue(dataTypeKey{}, t)
+		return simulated.WithValue(key, value)
 	}
-	return context.WithValue(ctx, dataTypeKey{}, t)
+	return context.WithValue(ctx, key, value)
 }

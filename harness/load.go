@@ -201,7 +201,7 @@ func (r *run) invoke(op gen.Op, now int64) {
 	}
 	r.recovery.invoked(&s.op)
 	r.sampler.noteKeys(op.Key, s.txn)
-	s.sent = s.op
+	s.sent, s.options = s.op, r.drawOptions(&s.op)
 	s.route = op.Route
 	s.id = r.rec.Invoke(s.op)
 	r.observe(s, false)
@@ -250,6 +250,7 @@ func (r *run) complete(c *Completion) error {
 		s.broken = r.leaders.acknowledged(&s.op, s.txn) || s.broken
 	}
 	r.recovery.completed(&s.op, r.test.Recovery)
+	r.large.completed(s)
 	r.observe(s, true)
 
 	if c.Err != nil {

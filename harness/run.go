@@ -193,6 +193,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		err = e
 	}
 	r.sampler.stop()
+	r.checkLargeWrites()
 	stopped := r.now()
 	if e := r.rec.Close(stopped); err == nil {
 		err = e
@@ -282,6 +283,7 @@ type run struct {
 	outage   outage
 	recovery recovery
 	quiet    quiet
+	large    largeWrites
 	stalls   []Loss // of the harness itself
 	aborted  *Abort
 	stopping stopping

@@ -29,6 +29,7 @@ func (t *Test) validate(w World) error {
 	}
 	bad(t.Clients < 1 || t.Clients > 1<<20, "Test.Clients is %d: it must be 1 to %d", t.Clients, 1<<20)
 	bad(t.MoveEvery < 0, "Test.MoveEvery is %d: it must not be negative", t.MoveEvery)
+	bad(t.Large.Count > 0 && t.Large.Limit <= 0, "Test.Large.Limit is %d: it must be positive", t.Large.Limit)
 	bad(!(t.Burst >= 0), "Test.Burst is %v: it must not be negative", t.Burst)
 	bad(t.OpTimeout <= 0, "Test.OpTimeout is %v: it must be positive", t.OpTimeout)
 	bad(t.Before < 0 || t.During < 0 || t.Recovery < 0 || t.Settle < 0, "Test.Before, During, Recovery and Settle must not be negative")

@@ -16,7 +16,7 @@ type Option struct {
 	Name string // one word
 	Doc  string // one line of help
 	// Values are those that a hunt draws, besides the default. They must not weaken a promise.
-	// A run may give any other value.
+	// A run may give any other value. See also [PerOperation].
 	Values []string
 }
 
@@ -114,6 +114,9 @@ func (s *Subject) with(list string) (variations []string, options map[string]str
 		default:
 			options[name] = value
 		}
+	}
+	for name := range s.Modes(list) {
+		delete(options, name)
 	}
 	return variations, options, nil
 }

@@ -2,9 +2,10 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"math"
-	"strings"
+	"strconv"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -19,8 +20,12 @@ import (
 type client struct {
 	*clientv3.Client
 	serializable bool
-	valueSize    int    // to which values are padded
-	txnReads     string // latest, snapshot or repeated; "" means latest
+	options      map[string]string
+}
+
+// option returns the value of an option of the clients for the current operation, or "" for its default.
+func (c client) option(ctx context.Context, name string) string {
+	return cmp.Or(harness.OpOptionsOf(ctx).Modes[name], c.options[name])
 }
 
 // dial is [System.connect] as a kv.Dial.
@@ -34,7 +39,7 @@ func (s System) connect(addr string) (client, error) {
 		DialOptions:        []grpc.DialOption{grpc.WithChainUnaryInterceptor(connected)},
 		MaxCallSendMsgSize: math.MaxInt32, // the server's limit applies
 	})
-	return client{c, s.Serializable, s.number("value-size", 0), s.Options["txn-reads"]}, err
+	return client{c, s.Serializable, s.Options}, err
 }
 
 // ask calls f with a new client of a node.
@@ -72,7 +77,7 @@ func (c client) Get(ctx context.Context, key string) (string, error) {
 }
 
 func (c client) Put(ctx context.Context, key, value string) error {
-	_, err := c.KV.Put(ctx, key, c.pad(value))
+	_, err := c.KV.Put(ctx, key, c.pad(ctx, value))
 	return err
 }
 
@@ -82,15 +87,28 @@ func (c client) Delete(ctx context.Context, key string) error {
 }
 
 func (c client) Swap(ctx context.Context, key, old, value string) (done bool, seen string, err error) {
-	expected := clientv3.Compare(clientv3.Value(key), "=", c.pad(old))
-	if old == "" {
-		expected = clientv3.Compare(clientv3.Version(key), "=", 0)
-	}
-	r, err := c.Txn(ctx).If(expected).Then(clientv3.OpPut(key, c.pad(value))).Else(clientv3.OpGet(key)).Commit()
+	r, err := c.Txn(ctx).If(c.holds(ctx, key, old)...).Then(clientv3.OpPut(key, c.pad(ctx, value))).Else(clientv3.OpGet(key)).Commit()
 	if err != nil || r.Succeeded {
 		return err == nil, "", err
 	}
 	return false, text((*clientv3.GetResponse)(r.Responses[0].GetResponseRange())), nil
+}
+
+// holds returns the conditions under which a key has a value.
+func (c client) holds(ctx context.Context, key, value string) []clientv3.Cmp {
+	if value == "" {
+		return []clientv3.Cmp{clientv3.Compare(clientv3.Version(key), "=", 0)}
+	}
+	if _, varies := harness.OpOptionsOf(ctx).Modes["value-size"]; !varies {
+		return []clientv3.Cmp{clientv3.Compare(clientv3.Value(key), "=", c.pad(ctx, value))}
+	}
+	// The padding is unknown. Only the value itself, with or without spaces, sorts between these bounds.
+	below := []byte(value)
+	below[len(below)-1]--
+	return []clientv3.Cmp{
+		clientv3.Compare(clientv3.Value(key), ">", string(below)+"\xff"),
+		clientv3.Compare(clientv3.Value(key), "<", value+"!"),
+	}
 }
 
 func text(r *clientv3.GetResponse) string {
@@ -101,8 +119,9 @@ func text(r *clientv3.GetResponse) string {
 }
 
 // pad returns a value as it is stored: followed by spaces up to the option value-size.
-func (c client) pad(value string) string {
-	return value + strings.Repeat(" ", max(0, c.valueSize-len(value)))
+func (c client) pad(ctx context.Context, value string) string {
+	size, _ := strconv.Atoi(c.option(ctx, "value-size")) // 0 by default
+	return harness.OpOptions{Size: size}.Pad(value)
 }
 
 // unpad is the inverse of pad.

@@ -36,28 +36,35 @@ var options = []option{
 	{name: "snapshot-catchup-entries", doc: "entries kept after a snapshot; a member that lags further is sent the database (3.5.14 and later)", values: []string{"1", "10"}, check: atLeast(1), experimental: true, since: 14},
 	{name: "compaction-batch-limit", doc: "revisions that a compaction deletes in one batch", values: []string{"1", "10"}, check: atLeast(1), experimental: true},
 	{name: "compaction-sleep-interval", doc: "pause between the batches of a compaction (3.5.16 and later)", values: []string{"1ms", "100ms"}, check: duration, experimental: true, since: 16},
-	{name: "backend-batch-interval", doc: "longest time between two commits of the database", values: []string{"10ms", "5s"}, check: duration},
+	{name: "backend-batch-interval", doc: "longest time between two commits of the database", values: []string{"10ms", "5s", "1m"}, check: duration},
 	{name: "backend-batch-limit", doc: "changes after which the database is committed", values: []string{"1", "10"}, check: atLeast(1)},
-	{name: "watch-progress-notify-interval", doc: "time between the progress notifications of an idle watch", values: []string{"100ms"}, check: duration, experimental: true},
+	{name: "watch-progress-notify-interval", doc: "time between the progress notifications of an idle watch", values: []string{"10ms", "100ms"}, check: duration, experimental: true},
 	{name: "corrupt-check-time", doc: "time between the leader's comparisons of the members' hashes", values: []string{"1s"}, check: duration, experimental: true},
 	{name: "heartbeat-interval", doc: "milliseconds between heartbeats", values: []string{"20", "50"}, check: atLeast(1)},
 	{name: "election-timeout", doc: "milliseconds without a heartbeat before an election; at least five heartbeats", values: []string{"500", "2000"}, check: atLeast(1)},
 	{name: "pre-vote", doc: "whether a candidate polls the members before it starts an election", values: []string{"false"}, check: oneOf("true", "false")},
 	{name: "strict-reconfig-check", doc: "whether a membership change waits until the members have been connected for 5 s (default false)", check: oneOf("true", "false")},
-	{name: "max-request-bytes", doc: "size of the largest request", check: atLeast(1)},
-	{name: "quota-backend-bytes", doc: "size of the database at which writes are refused (default 64 MiB)", check: atLeast(1)},
+	{name: "max-request-bytes", doc: "size of the largest request (default 1.5 MiB)", values: []string{"16777216"}, check: atLeast(1)},
+	{name: "quota-backend-bytes", doc: "size of the database at which writes are refused (default 64 MiB, plus 16 times a given max-request-bytes)", check: atLeast(1)},
 	{name: "log-level", doc: "debug, info (the default), warn or error", check: oneOf("debug", "info", "warn", "error")},
 
-	{name: "value-size", doc: "bytes to which clients pad each value", values: []string{"600", "5000", "20000"}, check: atLeast(0), client: true},
-	{name: "txn-reads", doc: "what a transaction reads: latest (the default), snapshot, or repeated to read the snapshot again in the commit", values: []string{snapshot, repeated}, check: oneOf(latest, snapshot, repeated), client: true},
+	{name: "value-size", doc: "bytes to which clients pad each value", values: []string{"600", "5000", "20000", subjects.PerOperation}, check: atLeast(0), client: true},
+	{name: "txn-reads", doc: "what a transaction reads: latest (the default), snapshot, or repeated to read the snapshot again in the commit", values: []string{snapshot, repeated, subjects.PerOperation}, check: oneOf(latest, snapshot, repeated), client: true},
+	{name: "watch-prev-kv", doc: "whether a watch asks for the previous value with each event (default false)", values: []string{"true", subjects.PerOperation}, check: oneOf("true", "false"), client: true},
 	{name: "compact-keep", doc: "revisions before the current one that the action compact keeps (default 0)", values: []string{"20"}, check: atLeast(0), client: true},
 }
 
-// defaults are the options that differ from etcd's own defaults.
-var defaults = map[string]string{
-	"quota-backend-bytes":   strconv.Itoa(64 << 20), // otherwise 10 GB of memory are mapped
-	"strict-reconfig-check": "false",                // otherwise no membership change overlaps a fault
+// defaults returns the options that differ from etcd's own defaults.
+func (s System) defaults() map[string]string {
+	quota := 64<<20 + 16*int64(s.number("max-request-bytes", 0))
+	return map[string]string{
+		"quota-backend-bytes":   strconv.FormatInt(quota, 10), // otherwise 10 GB of memory are mapped
+		"strict-reconfig-check": "false",                      // otherwise no membership change overlaps a fault
+	}
 }
+
+// MaxValueSize implements harness.SizeLimited. The limit of a request includes its key and its header.
+func (s System) MaxValueSize() int { return s.number("max-request-bytes", 1536<<10) - 256 }
 
 // declared returns the options as a subject lists them.
 func declared() (all []subjects.Option) {
@@ -116,7 +123,7 @@ func (s System) numbers() (minor, patch int) {
 // flags returns the server's options as the release spells them.
 func (s System) flags() (flags []string) {
 	minor, _ := s.numbers()
-	values := merged(defaults, s.Options)
+	values := merged(s.defaults(), s.Options)
 	for _, o := range options {
 		value, set := values[o.name]
 		switch {

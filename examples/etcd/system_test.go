@@ -179,10 +179,25 @@ func TestPaddedValues(t *testing.T) {
 	require.Len(t, stored.Kvs[0].Value, 600)
 }
 
+func TestSwapIgnoresPaddingThatVaries(t *testing.T) {
+	c := serving(t, nil)
+	sized := func(size string) context.Context {
+		return harness.WithOpOptions(t.Context(), harness.OpOptions{Modes: map[string]string{"value-size": size}})
+	}
+	for _, size := range []string{"", "600"} {
+		require.NoError(t, c.Put(sized(size), "k", "10"))
+		for _, old := range []string{"1", "100", "11", "9", "10"} {
+			done, _, err := c.Swap(sized("50"), "k", old, "2")
+			require.NoError(t, err)
+			require.Equal(t, old == "10", done, old)
+		}
+	}
+}
+
 func TestTxnReads(t *testing.T) {
 	ctx, c := t.Context(), serving(t, nil)
 	for mode, want := range map[string]history.Value{latest: 2, snapshot: 1, repeated: 1} {
-		c.txnReads = mode
+		c.options = map[string]string{"txn-reads": mode}
 		require.NoError(t, c.Put(ctx, "y", "1"))
 		y := harness.Mop{F: history.Read, Key: "y"}
 		err := harness.Within(ctx, c, func(tx harness.Tx) error {

@@ -22,10 +22,13 @@ const (
 // Begin makes the client a harness.Beginner. etcd's Txn cannot append, nor compute what it
 // writes. So a transaction reads its keys, keeps its writes, and commits by one Txn on the
 // condition that none of the keys has changed.
-func (c client) Begin(context.Context) (harness.Tx, error) { return &tx{client: c}, nil }
+func (c client) Begin(ctx context.Context) (harness.Tx, error) {
+	return &tx{client: c, reads: c.option(ctx, "txn-reads")}, nil
+}
 
 type tx struct {
 	client client
+	reads  string // latest, snapshot or repeated; "" means latest
 	keys   []touched
 	at     int64 // the revision of its snapshot; 0 if it has none
 }
@@ -44,7 +47,7 @@ func (t *tx) Do(ctx context.Context, m *harness.Mop) error {
 		if err != nil {
 			return err
 		}
-		if mode := t.client.txnReads; t.at == 0 && (mode == snapshot || mode == repeated) {
+		if t.at == 0 && (t.reads == snapshot || t.reads == repeated) {
 			t.at = r.Get().Header.Revision
 		}
 		k := touched{key: m.Key, text: text(r.Get())}
@@ -64,14 +67,14 @@ func (t *tx) Commit(ctx context.Context) error {
 	for _, k := range t.keys {
 		unchanged = append(unchanged, clientv3.Compare(clientv3.ModRevision(k.key), "=", k.revision))
 		switch {
-		case t.client.txnReads == repeated:
+		case t.reads == repeated:
 			then = append(then, t.client.read(k.key, t.at))
 		case !k.written:
 			// A Txn of comparisons alone would be answered by any node from what it has.
 			then = append(then, t.client.read(k.key, 0))
 		}
 		if k.written {
-			then = append(then, clientv3.OpPut(k.key, t.client.pad(k.text)))
+			then = append(then, clientv3.OpPut(k.key, t.client.pad(ctx, k.text)))
 		}
 	}
 	r, err := t.client.Txn(ctx).If(unchanged...).Then(then...).Commit()

@@ -36,7 +36,7 @@ func (c client) Write(ctx context.Context, changes []watch.Change) (watch.Writte
 		if change.Delete {
 			ops = append(ops, clientv3.OpDelete(change.Key))
 		} else {
-			ops = append(ops, clientv3.OpPut(change.Key, c.pad(change.Value)))
+			ops = append(ops, clientv3.OpPut(change.Key, c.pad(ctx, change.Value)))
 		}
 	}
 	r, err := c.Txn(ctx).Then(ops...).Commit()
@@ -73,7 +73,7 @@ func (c client) Watch(ctx context.Context, r watch.Request) (watch.Stream, error
 	life, cancel := context.WithCancel(context.Background())
 	s := &stream{conn: conn, cancel: cancel, responses: make(chan *etcdserverpb.WatchResponse)}
 	stop := context.AfterFunc(ctx, cancel)
-	err = s.create(life, r)
+	err = s.create(life, r, c.option(ctx, "watch-prev-kv") == "true")
 	if !stop() {
 		err = ctx.Err()
 	}
@@ -95,11 +95,11 @@ type stream struct {
 }
 
 // create returns when the node has registered the watch.
-func (s *stream) create(ctx context.Context, r watch.Request) (err error) {
+func (s *stream) create(ctx context.Context, r watch.Request, prevKV bool) (err error) {
 	if s.rpc, err = etcdserverpb.NewWatchClient(s.conn).Watch(ctx); err != nil {
 		return err
 	}
-	create := &etcdserverpb.WatchCreateRequest{Key: []byte(r.Key), StartRevision: r.From, ProgressNotify: r.Progress}
+	create := &etcdserverpb.WatchCreateRequest{Key: []byte(r.Key), StartRevision: r.From, ProgressNotify: r.Progress, PrevKv: prevKV}
 	if r.Prefix {
 		create.RangeEnd = []byte(clientv3.GetPrefixRangeEnd(r.Key))
 	}

@@ -30,7 +30,7 @@ var options = []struct {
 	{"snapshot-interval", "how often the snapshot threshold is checked (default 2m)", durationFrom(5 * time.Millisecond), []string{"100ms", "1s"}},
 	{"snapshot-threshold", "entries between snapshots (default 8192)", numberIn(0, 1<<30), []string{"10", "100"}},
 	{"trailing-logs", "entries that remain in the log after a snapshot (default 10240)", numberIn(0, 1<<30), []string{"2", "50"}},
-	{"max-append-entries", "entries in one message (default 64)", numberIn(1, 1024), []string{"4"}},
+	{"max-append-entries", "entries in one message (default 64)", numberIn(1, 1024), []string{"1", "4", "1024"}},
 	{"pre-vote", "use pre-votes, from v1.7.0 on (default true)", boolean, []string{"false"}},
 	{"replica-reads", "a follower answers a read from its own replica, once that has caught up (default false)", boolean, []string{"true"}},
 }

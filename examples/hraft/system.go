@@ -59,6 +59,9 @@ func (s System) Container(node int, peers []docker.Peer) docker.Container {
 	return docker.Container{Ports: []int{8080}, DataDir: "/data", Cmd: append(args, s.flags...)}
 }
 
+// MaxValueSize implements harness.SizeLimited. The server limits a request, which may be a forwarded command, to 1 MiB.
+func (System) MaxValueSize() int { return 1<<20 - 256 }
+
 func (System) Ready(ctx context.Context, addr string) error { return api.Ready(ctx, addr) }
 
 func (System) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/nats-io/nats.go"
@@ -55,8 +56,12 @@ func (c *client) publish(ctx context.Context, key, value string, header nats.Hea
 	if c.conn.IsClosed() { // the library returns the same error if the connection closes later
 		return 0, harness.Definite(nats.ErrConnectionClosed)
 	}
-	if c.padding > 0 {
-		header.Set("Padding", strings.Repeat("x", c.padding))
+	padding := c.padding
+	if drawn, varies := harness.OpOptionsOf(ctx).Modes["padding"]; varies {
+		padding, _ = strconv.Atoi(drawn) // the default is "", and means none
+	}
+	if padding > 0 {
+		header.Set("Padding", strings.Repeat("x", padding))
 	}
 	ack, err := c.js.PublishMsg(ctx, &nats.Msg{Subject: c.subjectOf(key), Header: header, Data: []byte(value)}, jetstream.WithRetryAttempts(0))
 	if errors.Is(err, jetstream.ErrNoStreamResponse) { // the node knew of no leader to forward it to

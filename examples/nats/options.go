@@ -31,8 +31,8 @@ var options = []option{
 		func(s *System, v string) error { return setNumber(&s.history, v, 1, jetstream.KeyValueMaxHistory) },
 	},
 	{
-		subjects.Option{Name: "padding", Doc: "extra bytes in each message, which fill blocks and Raft logs sooner", Values: []string{"1000", "16000"}},
-		func(s *System, v string) error { return setNumber(&s.padding, v, 0, 60000) }, // headers are limited to 64 KiB
+		subjects.Option{Name: "padding", Doc: "extra bytes in each message, which fill blocks and Raft logs sooner", Values: []string{"1000", "16000", "60000", subjects.PerOperation}},
+		func(s *System, v string) error { return setNumber(&s.padding, v, 0, maxPadding) },
 	},
 	{
 		subjects.Option{Name: "compression", Doc: "compression of full blocks: none (default) or s2", Values: []string{"s2"}},

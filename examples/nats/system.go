@@ -19,6 +19,7 @@ const (
 	module         = "github.com/nats-io/nats-server/v2"
 	defaultRelease = "v2.15.3"
 
+	maxPadding  = 60000     // headers are limited to 64 KiB
 	maxReplicas = 5         // the limit of JetStream
 	replicaTag  = "replica" // marks the nodes on which the stream is placed
 	bucket      = "assay"
@@ -54,6 +55,10 @@ func (s System) Name() string {
 	}
 	return name
 }
+
+// MaxValueSize implements harness.SizeLimited. The default max_payload of 1 MiB includes the headers, and
+// a response of the leader, which has the value in base64, is exempt from it.
+func (System) MaxValueSize() int { return 1<<20 - maxPadding - 256 }
 
 // copies returns the number of replicas. They are on the first nodes.
 func (s System) copies() int { return cmp.Or(s.replicas, min(s.nodes, maxReplicas)) }

@@ -41,6 +41,8 @@ type Spec struct {
 	// its environment. The default is the running program; see [program.WithClients].
 	Clients    program.Program
 	ClientsEnv []string
+	// MaxValueSize is the size of the largest value that the system accepts, or 0; see [harness.SizeLimited].
+	MaxValueSize int
 }
 
 // A Role is a group of nodes that run the same software in the same way.
@@ -141,6 +143,9 @@ func New(spec Spec) (harness.System, error) {
 	}
 	return s, nil
 }
+
+// MaxValueSize implements [harness.SizeLimited].
+func (s *system) MaxValueSize() int { return s.spec.MaxValueSize }
 
 func (s *system) validate() error {
 	roles := s.spec.Roles

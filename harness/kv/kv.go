@@ -128,7 +128,7 @@ func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 		}
 		return harness.Definite(err)
 	case history.Write:
-		return c.Put(ctx, key, op.Arg.String())
+		return c.Put(ctx, key, harness.OpOptionsOf(ctx).Pad(op.Arg.String()))
 	case history.Delete:
 		return c.Delete(ctx, key)
 	case history.CAS:

@@ -94,7 +94,7 @@ func defaultCluster(of *subject.Subject, setting string) nemesis.Cluster {
 
 // tuningFlags are the flags of run that its own help omits.
 var tuningFlags = []string{"burst", "max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",
-	"freeze", "quiet-checks", "plain-delays", "tail-delay", "faster", "backlog", "preempt", "settle",
+	"large-values", "freeze", "quiet-checks", "plain-delays", "tail-delay", "faster", "backlog", "preempt", "settle",
 	"stop-on-violation", "stop-on", "brief"}
 
 func (p *Program) tuningHelp() string {

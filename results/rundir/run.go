@@ -92,6 +92,8 @@ type Plan struct {
 	// Speculate makes compare-and-sets expect values that are not acknowledged yet; see
 	// workloads.CASRegisterOptions.
 	Speculate bool `json:"speculate,omitempty"`
+	// LargeValues is how many writes approach the system's size limit; see harness.LargeValues.
+	LargeValues int `json:"large_values,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
 	MoveEvery int `json:"move_every,omitempty"`
 	// With is a list of the subject's variations and options, as on the command line.

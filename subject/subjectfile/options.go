@@ -25,6 +25,8 @@ func (l *loader) declareOptions(s *subject.Subject, settings []assemble.Result) 
 		switch {
 		case o.Name == releaseVar && l.doc.Releases != "":
 			err = errors.New("--release sets the variable release: remove that option")
+		case slices.Contains(o.Value.Values, subject.PerOperation):
+			err = fmt.Errorf("templates are expanded once per run: remove the value %s", subject.PerOperation)
 		case !slices.ContainsFunc(settings, func(r assemble.Result) bool { return slices.Contains(r.Used, o.Name) }):
 			err = fmt.Errorf("the option %s would have no effect: give it a default in vars, "+
 				"and use {{%[1]s}} in a template", o.Name)

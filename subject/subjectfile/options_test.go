@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/subject"
@@ -52,10 +53,21 @@ func TestOptionsAndReleaseSetVariables(t *testing.T) {
 	}
 }
 
+func TestTheSizeLimitFollowsAnOption(t *testing.T) {
+	s := Must(t, write(t, "assay.yaml", withOptions+"max-value-size: '{{hz}}00'\n"))
+	for with, want := range map[string]int{"": 1000, "hz=7": 700} {
+		d, err := s.Deployed(subject.Choice{Setting: "lazy", Nodes: 1, With: with})
+		require.NoError(t, err)
+		require.Equal(t, want, d.System.(harness.SizeLimited).MaxValueSize())
+	}
+}
+
 func TestMistakesInOptions(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{" --hz {{hz}}", "", ":6: the option hz would have no effect"},
 		{"options:", "options:\n  release: x", ":5: --release sets the variable release"},
+		{"options:", "max-value-size: 1MB\noptions:", "use a positive number of bytes"},
+		{"[1, 100]", "[per-operation]", "expanded once per run"},
 		{"[1, 100]", "[1, a b]", `has the value "a b"`},
 		{"settings:", "invariants: {a: {facts: 'GET {{hz}}'}}\nsettings:", "an invariant uses the option hz"},
 		{"releases: a tag of the image\n", "", `variable "release"`},

@@ -168,7 +168,7 @@ func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *a
 		ctx, cancel = context.WithTimeout(ctx, j.Timeout)
 		defer cancel()
 	}
-	ctx = harness.WithDataType(ctx, j.Type)
+	ctx = harness.WithOpOptions(harness.WithDataType(ctx, j.Type), j.Options)
 	var a answer
 	a.Err = failureOf(guard(&a, func() error { return f(ctx, j, &a) }))
 	g.answer(j, &a)

@@ -179,7 +179,7 @@ type client struct {
 }
 
 func (c *client) call(ctx context.Context, m *request) (*answer, error) {
-	m.Session = c.session
+	m.Session, m.Options = c.session, harness.OpOptionsOf(ctx)
 	if t := harness.DataTypeOf(ctx); t != harness.TypeRegister {
 		m.Type = t
 	}

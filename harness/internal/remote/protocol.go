@@ -109,6 +109,8 @@ type request struct {
 	Result  *result         `json:"result,omitempty"`
 
 	Type harness.DataType `json:"type,omitempty"` // of the operation; empty for a register
+
+	Options harness.OpOptions `json:"options,omitzero"`
 }
 
 // answer is the result of a request.

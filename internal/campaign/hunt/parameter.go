@@ -52,6 +52,8 @@ var parameters = []parameter{
 	// Preemption finds races in memory, but makes races between messages rarer.
 	fieldAt("preempt", func(s *experiment.Spec) *bool { return &s.Preempt }).
 		byWorld(nil, []bool{false, false, false, true}),
+	fieldAt("large-values", func(s *experiment.Spec) *int { return &s.LargeValues }).
+		byWorld(nil, []int{0, 0, 0, 0, 1, 3}),
 	fieldAt("quiet-checks", func(s *experiment.Spec) *bool { return &s.QuietChecks }).
 		byWorld(nil, []bool{false, true}),
 	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).from((*swarm).durations),

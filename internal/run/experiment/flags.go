@@ -45,6 +45,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 		"`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
 	f.BoolVar(&s.Speculate, "speculate", s.Speculate,
 		"compare-and-sets expect the latest value sent, which may never take effect")
+	number(f, &s.LargeValues, "large-values", 0, 100, "",
+		"writes whose values approach the size limit that the subject declares")
 	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: never",
 		"operations after which a client moves to the next node; 0: never")
 	f.StringVar(&s.With, "with", s.With, "`list` of variations, and of options as name=value; see help settings")

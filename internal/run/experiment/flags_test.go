@@ -53,6 +53,9 @@ func TestEveryFlagCounts(t *testing.T) {
 		if f.Name == "release" {
 			return // the reference store has one; see TestReleaseIsStored
 		}
+		if f.Name == "large-values" {
+			return // the reference store declares no limit; see TestLargeValuesAndModes in harness
+		}
 		if f.Name == "preempt" {
 			return // see TestPreemptionIsDeterministicAndStored in harness/program
 		}

@@ -263,6 +263,7 @@ var simplifications = []func(*Spec) bool{
 	func(s *Spec) bool { return reset(&s.Reread) },
 	func(s *Spec) bool { return reset(&s.Speculate) },
 	func(s *Spec) bool { return reset(&s.MoveEvery) },
+	func(s *Spec) bool { return reset(&s.LargeValues) },
 	func(s *Spec) bool { return reset(&s.Backlog) },
 	func(s *Spec) bool { return reset(&s.Faster) },
 	func(s *Spec) bool { return reset(&s.TailDelay) },

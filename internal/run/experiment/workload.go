@@ -119,6 +119,17 @@ func (s *Spec) KeyNumber(name string) int {
 	return slices.Index(w.Keys, name)
 }
 
+// largestValue bounds the memory that --large-values needs.
+const largestValue = 1 << 30
+
+// maxValueSize returns the size limit that the system declares, or 0.
+func (d *deployment) maxValueSize() int {
+	if s, ok := d.deployed.System.(harness.SizeLimited); ok {
+		return s.MaxValueSize()
+	}
+	return 0
+}
+
 // checkLoad rejects load parameters that the workload would ignore.
 func (d *deployment) checkLoad() error {
 	s, w := &d.given, &d.workload
@@ -136,6 +147,14 @@ func (d *deployment) checkLoad() error {
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
 		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, "+
 			"or use the workload cas-register", w.Name)
+	case s.LargeValues > 0 && d.maxValueSize() <= 0:
+		return errors.New("--large-values needs a size limit: declare max-value-size in the subject file, " +
+			"or give the System the method MaxValueSize")
+	case s.LargeValues > 0 && d.maxValueSize() > largestValue:
+		return fmt.Errorf("--large-values supports %d bytes, but the subject declares %d: lower that limit",
+			largestValue, d.maxValueSize())
+	case s.LargeValues > 0 && w.Name != "register":
+		return fmt.Errorf("workload %s cannot pad its values: omit --large-values, or use the workload register", w.Name)
 	case s.Burst > 1 && s.Rate == 0:
 		return errors.New("--burst multiplies the rate, which is unlimited: set --rate, or omit --burst")
 	case s.Reads+s.Deletes >= 1:

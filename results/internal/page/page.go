@@ -406,6 +406,9 @@ func testFacts(run *rundir.Run) []fact {
 	if t.MaxOps > 0 {
 		add("maximum operations", "%s", textfmt.Count(t.MaxOps))
 	}
+	if t.LargeValues > 0 {
+		add("values near the size limit", "%d", t.LargeValues)
+	}
 	if t.QuietChecks {
 		add("quiet checks", "after each heal")
 	}

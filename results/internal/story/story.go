@@ -217,6 +217,8 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, roles(run.Account)...)
 	if a := run.Account; a != nil && a.EndedEarly != "" {
 		lines = append(lines, "The run ended early, because "+textfmt.Printable(a.EndedEarly)+".")
+	} else if run.Account.MissedWait() != nil {
+		lines = append(lines, "The run ended because a quiet check reached its bound.")
 	} else if run.Verdicts != nil && run.Verdicts.Stopped {
 		lines = append(lines, "The load stopped at the first violation, as requested.")
 	}

@@ -14,4 +14,6 @@ evidence:
 reason: >-
   A kill loses no written data, so the log is intact. The fatal error is the decoder's fixed limit of 10 MiB, which the write path does not enforce.
 hunt:
-  unreachable: It needs values of 10 MiB and a higher request limit, which the subject does not declare for hunts.
+  setting: linearizable
+  claims: [no-crash]
+  log: 'wal: max entry size limit exceeded'

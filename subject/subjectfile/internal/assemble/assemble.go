@@ -209,8 +209,26 @@ func (a *assembler) spec() (spec cluster.Spec, err error) {
 			return spec, &Error{Line: given.Line, Err: err}
 		}
 	}
+	if spec.MaxValueSize, err = a.maxValueSize(); err != nil {
+		return spec, &Error{Text: a.system.MaxValueSize, Err: err}
+	}
 	spec.States, err = a.states()
 	return spec, err
+}
+
+func (a *assembler) maxValueSize() (int, error) {
+	if a.system.MaxValueSize == "" {
+		return 0, nil
+	}
+	text, err := a.expand(a.system.MaxValueSize, scope{nodes: a.samples})
+	if err != nil {
+		return 0, err
+	}
+	size, err := strconv.Atoi(text)
+	if err != nil || size <= 0 {
+		return 0, fmt.Errorf("max-value-size is %q: use a positive number of bytes", text)
+	}
+	return size, nil
 }
 
 // atRole gives an error about a role the line of that role, unless it has a more exact place.
