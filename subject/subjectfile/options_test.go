@@ -102,3 +102,18 @@ roles: {db: {go: "example.invalid/kv@{{release}}", ports: 80}}
 	require.NoError(t, d.Wrong)
 	require.NoError(t, d.Unfit)
 }
+
+func TestReleaseSelectsADependency(t *testing.T) {
+	s := Must(t, write(t, "assay.yaml", `driver: http
+releases: a version of the engine
+roles:
+  db:
+    go: {package: example.invalid/kv, versions: 'example.invalid/engine@{{or release "v1.0.0"}}'}
+    ports: 80
+`))
+	for release, want := range map[string]string{"": "v1.0.0", "v1.2.0": "v1.2.0"} {
+		d, err := s.Deployed(subject.Choice{Setting: "default", Nodes: 1, Release: release})
+		require.NoError(t, err)
+		require.Equal(t, []string{"example.invalid/engine@" + want}, d.System.(program.System).Program().Versions)
+	}
+}

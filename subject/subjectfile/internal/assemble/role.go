@@ -117,6 +117,7 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 	if code.Package != "" {
 		s.Program = program.Program{
 			Package: code.Package, Dir: cmp.Or(code.Dir, "."), Tags: code.Tags, Flags: code.Flags,
+			Versions: code.Versions,
 		}
 		// A directory is built in its own module, which need not be that of the subject file.
 		if filepath.IsAbs(code.Package) {

@@ -230,6 +230,8 @@ type Go struct {
 	Tags []string `yaml:"tags"`
 	// Further flags of go build.
 	Flags []string `yaml:"flags"`
+	// Versions of dependencies in place of those in go.mod, each as MODULE@VERSION.
+	Versions []string `yaml:"versions"`
 }
 
 // Content is a file to add to a node.
