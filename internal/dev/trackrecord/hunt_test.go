@@ -36,3 +36,17 @@ func TestHeadlineOfHuntsCountsEveryBugOnce(t *testing.T) {
 	})
 	require.Contains(t, b.String(), "on average **1.5 of the 4 simulator bugs**. The median find takes 20 CPU seconds.")
 }
+
+func TestHeldOutBugsAreReportedSeparately(t *testing.T) {
+	known := &Row{ID: "known", Hunt: &Hunt{}, Hunts: []HuntResult{{Found: true, CPU: 10 * time.Second}}}
+	heldOut := &Row{ID: "new", Tags: []string{tagHeldOut}, Hunt: &Hunt{}}
+	page := func() string {
+		var b markdown
+		b.hunts([]*Row{known, heldOut})
+		require.Contains(t, b.String(), "**1 of the 1 simulator bug**. The median find takes 10 CPU seconds.")
+		return b.String()
+	}
+	require.Contains(t, page(), "No hunt has been measured for the 1 held-out bug.")
+	heldOut.Hunts = []HuntResult{{Found: true, CPU: time.Minute}, {CPU: findLimit}}
+	require.Contains(t, page(), "**0.5 of the 1 held-out bug**. The median find takes 60 CPU seconds.")
+}

@@ -12,8 +12,7 @@ import (
 const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty " +
 	"corpus; bugs of one release share a hunt.\n" +
 	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time " +
-	"of the command, without builds.\n" +
-	"The scenarios were developed with these bugs in view, so expect less on an unknown server."
+	"of the command, without builds."
 
 // findLimit is the CPU time within which a find counts for the headline.
 const findLimit = 5 * time.Minute
@@ -21,26 +20,48 @@ const findLimit = 5 * time.Minute
 // hunts adds the section on default hunts, unless no row has been hunted.
 func (b *markdown) hunts(bugs []*Row) {
 	rows := where(bugs, func(r *Row) bool { return r.Hunt != nil })
-	var times []time.Duration
 	var measured []Origin
-	var expected float64 // bugs that one hunt of each finds
 	for _, r := range rows {
 		for _, h := range r.Hunts {
-			if measured = append(measured, h.Origin); h.Found && h.CPU <= findLimit {
-				times, expected = append(times, h.CPU), expected+1/float64(len(r.Hunts))
-			}
+			measured = append(measured, h.Origin)
 		}
 	}
 	if measured == nil {
 		return
 	}
+	heldOut := func(r *Row) bool { return slices.Contains(r.Tags, tagHeldOut) }
 	b.block("## Found by the default hunt")
-	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
-		expected, textfmt.Plural(len(rows), "simulator bug"))
-	if slices.Sort(times); times != nil {
-		summary += fmt.Sprintf(" The median find takes %.0f CPU seconds.", (times[(len(times)-1)/2]+times[len(times)/2]).Seconds()/2)
+	b.huntTable(where(rows, func(r *Row) bool { return !heldOut(r) }), "simulator bug",
+		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
+	b.huntTable(where(rows, heldOut), "held-out bug", "They were not in view when the search was developed.")
+	b.block("%s\n%s", huntMethod, origins(measured))
+}
+
+// huntTable adds the summary and the table of one group of bugs, unless it is empty.
+func (b *markdown) huntTable(rows []*Row, noun, note string) {
+	if len(rows) == 0 {
+		return
 	}
-	b.block("%s", summary)
+	if !slices.ContainsFunc(rows, func(r *Row) bool { return len(r.Hunts) > 0 }) {
+		b.block("No hunt has been measured for the %s.", textfmt.Plural(len(rows), noun))
+		return
+	}
+	var times []time.Duration
+	var expected float64 // bugs that one hunt of each finds
+	for _, r := range rows {
+		for _, h := range r.Hunts {
+			if h.Found && h.CPU <= findLimit {
+				times, expected = append(times, h.CPU), expected+1/float64(len(r.Hunts))
+			}
+		}
+	}
+	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
+		expected, textfmt.Plural(len(rows), noun))
+	if slices.Sort(times); times != nil {
+		median := (times[(len(times)-1)/2] + times[len(times)/2]) / 2
+		summary += fmt.Sprintf(" The median find takes %.0f CPU seconds.", median.Seconds())
+	}
+	b.block("%s\n%s", summary, note)
 	b.table([]string{"bug", "CPU time to the first find, per hunt"}, rows, func(r *Row) []string {
 		cells := []string{}
 		for _, h := range r.Hunts {
@@ -51,5 +72,4 @@ func (b *markdown) hunts(bugs []*Row) {
 		}
 		return []string{r.name(), strings.Join(cells, "; ")}
 	})
-	b.block("%s\n%s", huntMethod, origins(measured))
 }

@@ -34,6 +34,8 @@ const (
 const (
 	tagWatch = "watch"
 	tagDisk  = "disk"
+	// tagHeldOut marks a bug that was not in view when the search was developed.
+	tagHeldOut = "held-out"
 )
 
 // Row is the content of a bug.yaml.
@@ -115,7 +117,7 @@ func (r *Row) validate() error {
 		return textfmt.Unknown("kind", r.Kind, kinds)
 	}
 	for _, tag := range r.Tags {
-		if tags := []string{tagWatch, tagDisk}; !slices.Contains(tags, tag) {
+		if tags := []string{tagWatch, tagDisk, tagHeldOut}; !slices.Contains(tags, tag) {
 			return textfmt.Unknown("tag", tag, tags)
 		}
 	}
