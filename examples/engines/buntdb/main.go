@@ -27,6 +27,7 @@ func main() {
 	if err != nil {
 		log.Fatal("opening the database: ", err)
 	}
+	log.Print("serving ", *path)
 	log.Fatal(http.ListenAndServe(":"+kv.Port, kv.Handler(store{db})))
 }
 
