@@ -50,3 +50,18 @@ func TestHeldOutBugsAreReportedSeparately(t *testing.T) {
 	heldOut.Hunts = []HuntResult{{Found: true, CPU: time.Minute}, {CPU: findLimit}}
 	require.Contains(t, page(), "**0.5 of the 1 held-out bug**. The median find takes 60 CPU seconds.")
 }
+
+func TestHeldOutRowsAreHuntedOnlyByName(t *testing.T) {
+	root, err := findRoot()
+	require.NoError(t, err)
+	heldOut := func(args ...string) []*Row {
+		rows, err := (&tool{home: root}).parse(args)
+		require.NoError(t, err)
+		require.NotEmpty(t, rows)
+		return where(rows, (*Row).heldOut)
+	}
+	all := heldOut()
+	require.NotEmpty(t, all)
+	require.Empty(t, heldOut("--hunt", "1"))
+	require.Len(t, heldOut("--hunt", "1", all[0].ID), 1)
+}

@@ -29,11 +29,10 @@ func (b *markdown) hunts(bugs []*Row) {
 	if measured == nil {
 		return
 	}
-	heldOut := func(r *Row) bool { return slices.Contains(r.Tags, tagHeldOut) }
 	b.block("## Found by the default hunt")
-	b.huntTable(where(rows, func(r *Row) bool { return !heldOut(r) }), "simulator bug",
+	b.huntTable(where(rows, func(r *Row) bool { return !r.heldOut() }), "simulator bug",
 		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
-	b.huntTable(where(rows, heldOut), "held-out bug", "They were not in view when the search was developed.")
+	b.huntTable(where(rows, (*Row).heldOut), "held-out bug", "They were not in view when the search was developed.")
 	b.block("%s\n%s", huntMethod, origins(measured))
 }
 

@@ -106,6 +106,9 @@ func (t *tool) parse(args []string) (rows []*Row, err error) {
 	if rows, err = t.record.named(f.Args()); f.Changed("day") {
 		rows = shareOf(rows, t.day)
 	}
+	if t.hunt > 0 && f.NArg() == 0 { // work on the search must not see their results by accident
+		rows = where(rows, func(r *Row) bool { return !r.heldOut() })
+	}
 	return rows, err
 }
 

@@ -58,6 +58,8 @@ type Row struct {
 	Hunts []HuntResult `yaml:"-"`
 }
 
+func (r *Row) heldOut() bool { return slices.Contains(r.Tags, tagHeldOut) }
+
 // Recipe is the part of a row on which its result depends.
 type Recipe struct {
 	Dir       string         `yaml:"dir"`
