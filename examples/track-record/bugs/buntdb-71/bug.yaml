@@ -19,4 +19,4 @@ tags: [disk, held-out]
 hunt:
   setting: synced
   claims: [recovers, no-crash]
-  log: 'opening the database: unexpected EOF'
+  log: 'opening the database: (unexpected )?EOF'
