@@ -77,20 +77,35 @@ func (r *crashRecorder) pass(n *node, s *site, now int64) {
 		if c.Corrupt != "" { // the site matters little to a flipped bit
 			key = r.Context + c.kind + string(c.Corrupt)
 		}
-		if c.Corrupt != "" && at < (r.From+r.To)/2 || !r.Groups.Admit(key, c.effect) {
+		if c.Corrupt != "" && at < (r.From+r.To)/2 || !r.Groups.Admits(key, c.effect) {
 			continue
 		}
-		if saved == nil && r.bytes > maxImageBytes {
+		if c.Seed = r.seedOf(n, now, c.Loss, key+c.effect); c.Seed == 0 {
+			continue
+		}
+		if r.Groups.Add(key, c.effect); saved == nil && r.bytes > maxImageBytes {
 			r.Skipped++
 			continue
 		}
 		if saved == nil {
 			saved = r.save(n, now)
 		}
-		c.Node, c.Site, c.Pass, c.Seed = n.id, s.name, s.byNode[n.id].Count, 1|xxhash.Sum64String(key+c.effect)>>32
+		c.Node, c.Site, c.Pass = n.id, s.name, s.byNode[n.id].Count
 		r.add(&crashpoint.State{Crash: c.Crash, At: at, Effect: c.kind + " " + c.effect, Disk: saved,
 			Hash: saved.after(c.Crash).Hash(), Damaged: damaged || c.Corrupt != ""})
 	}
+}
+
+// seedOf returns the seed of a group's crash, or 0 if it finds none with which the loss is among the requested ones.
+func (r *crashRecorder) seedOf(n *node, now int64, loss harness.PowerLoss, group string) uint64 {
+	const tries = 8
+	first := 1 + xxhash.Sum64String(group)>>32
+	for seed := first; seed < first+tries; seed++ {
+		if _, reorders := loss.Reorders(); !reorders || r.AnyOrder || n.KeepsOrder(now, r.origin, loss, seed) {
+			return seed
+		}
+	}
+	return 0
 }
 
 // failedCalls returns the kinds of call that a disk has failed.

@@ -60,7 +60,8 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	n := &node{bench: s.bench, id: c.Node}
 	recovery := &crashpoint.Recording{Groups: &s.groups, Context: s.source.Context + " recovery", To: recoveryWindow}
 	if c.first == nil && !c.Damaged {
-		recovery.Faults = crashpoint.Faults{Kill: s.source.Faults.Kill, Losses: s.source.Faults.Losses}
+		recovery.Faults = s.source.Faults
+		recovery.Corrupt = false
 	}
 	err = n.world.Await(ctx, func(ctx context.Context) error {
 		defer n.disconnect()
@@ -72,7 +73,7 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	var exit *exited
 	switch {
 	case err == nil:
-		r.served = s.source.writes != nil
+		r.served = s.checksData(c.entries())
 		s.enqueue(recovery, c.State)
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
@@ -83,7 +84,7 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	}
 	if r.suspicion != nil {
 		r.suspicion.what = redact.New(s.source.Spec.Subject.Secrets).Text(r.suspicion.what)
-		r.suspicion.later = n.starts > 1 || n.written
+		r.suspicion.later = n.starts > 1
 	}
 	return r, nil
 }
@@ -112,7 +113,7 @@ func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *cra
 	if s.source.Spec.Nodes > 1 {
 		return n.idle(ctx, loneTime)
 	}
-	if err := n.awaitReady(ctx); err != nil || s.source.writes == nil {
+	if err := n.awaitReady(ctx); err != nil || !s.checksData(c.entries()) {
 		return cmp.Or(err, n.idle(ctx, time.Second))
 	}
 	expected := s.source.writes.at(c.origin().At)
@@ -121,16 +122,28 @@ func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *cra
 	}
 	n.Record(nil)
 	kind := fmt.Sprint(s.source.Context, c.Effect, slices.Sorted(maps.Keys(recovery.Sites)))
-	if s.recoveries[kind]++; s.recoveries[kind] > followUps || !slices.Contains(s.source.Faults.Losses, harness.LoseUnsynced) {
+	s.recoveries[kind]++
+	if s.recoveries[kind] > followUps || !slices.Contains(s.source.Faults.Losses, harness.LoseUnsynced) ||
+		!s.checksData(append(c.entries(), laterLoss)) {
 		return nil
 	}
-	// A recovery may leave files that only the next one cannot read.
-	for i := range newWrites {
-		e := expectation{key: fmt.Sprintf("%s-%d", s.source.writes.keys[0], i), allowed: []history.Value{history.Value(i + 1)}}
-		if err := n.invoke(ctx, e.key, &history.Op{F: history.Write, Arg: e.allowed[0]}); err != nil {
+	return n.followUp(ctx, expected)
+}
+
+// checksData reports whether the node must return what it had acknowledged, after some faults.
+func (s *step) checksData(entries []string) bool {
+	return s.source.writes != nil && s.source.KeepsData(strings.Join(entries, ","))
+}
+
+// followUp writes new keys, cuts the power, and reads all keys again. A recovery may leave files that only the
+// next one cannot read.
+func (n *node) followUp(ctx context.Context, expected []expectation) error {
+	for i := range history.Value(newWrites) {
+		e := expectation{key: fmt.Sprint(n.test.Workload.Keys[0], "-", i), allowed: []history.Value{i + 1}}
+		if err := n.invoke(ctx, e.key, &history.Op{F: history.Write, Arg: i + 1}); err != nil {
 			return err
 		}
-		n.written, expected = true, append(expected, e)
+		expected = append(expected, e)
 	}
 	if err := n.world.LosePower(ctx, []int{n.id}, harness.LoseUnsynced, time.Hour); err != nil {
 		return err
@@ -148,11 +161,10 @@ func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *cra
 // node is the node that is being checked.
 type node struct {
 	*bench
-	id      int
-	client  harness.Client // nil: there is no connection
-	starts  int
-	since   int64 // its latest start
-	written bool
+	id     int
+	client harness.Client // nil: there is no connection
+	starts int
+	since  int64 // its latest start
 }
 
 // exited is the error of a node whose process has ended.

@@ -18,6 +18,8 @@ const (
 	// confirmed is the count of attempts once one has succeeded.
 	confirmed = -1
 	downtime  = 100 * time.Millisecond
+	// laterLoss is the entry of the power loss that follows a recovery and more writes.
+	laterLoss = "power:" + string(harness.LoseUnsynced)
 )
 
 // confirm reports whether a whole run fails with the crash of a suspect state, or has done so for its symptom.
@@ -41,19 +43,15 @@ func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool,
 func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err error) {
 	spec, origin := s.Spec, c.origin()
 	at := origin.At - spec.Before
-	crash := faultOf(origin)
-	entries := entriesOf(origin)
-	if c.first != nil {
-		crash.Again, entries = faultOf(c.State), append(entries, entriesOf(c.State)...)
-	}
-	schedule := []harness.Episode{{For: at + downtime, Fault: crash, Eager: true}}
+	entries := c.entries()
+	schedule := []harness.Episode{{For: at + downtime, Fault: c.fault(), Eager: true}}
 	for _, e := range spec.Schedule {
 		if e.At <= at {
 			schedule = append(schedule, e)
 		}
 	}
 	if why.later {
-		entries = append(entries, "power:"+string(harness.LoseUnsynced))
+		entries = append(entries, laterLoss)
 		schedule = append(schedule, harness.Episode{At: min(at+afterCrash, spec.During-downtime), For: downtime,
 			Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: []int{c.Node}}, Loss: harness.LoseUnsynced}})
 	} else if why.lost { // later writes would replace what is lost
@@ -77,6 +75,15 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 	return spec, err
 }
 
+// fault returns the fault that leads to the state in a whole run.
+func (c *candidate) fault() *nemesis.SiteCrash {
+	crash := faultOf(c.origin())
+	if c.first != nil {
+		crash.Again = faultOf(c.State)
+	}
+	return crash
+}
+
 func faultOf(s *crashpoint.State) *nemesis.SiteCrash {
 	c := &nemesis.SiteCrash{Targets: []int{s.Node}, Power: s.Power, Loss: s.Loss, Site: harness.SitePattern(s.Site),
 		Pass: s.Pass, Seed: s.Seed, Corrupt: s.Corrupt, Down: downtime}
@@ -86,7 +93,6 @@ func faultOf(s *crashpoint.State) *nemesis.SiteCrash {
 	return c
 }
 
-// entriesOf returns the entries of a fault list that stand for a crash. They decide what the subject promises.
 func entriesOf(s *crashpoint.State) []string {
 	entries := []string{nemesis.SpecOf(faultOf(s)).String() + ":site=" + s.Site}
 	if s.Corrupt != "" {
@@ -97,10 +103,7 @@ func entriesOf(s *crashpoint.State) []string {
 
 // describe returns a text such as "power torn: n0 at after-write/data/log (pass 3)".
 func describe(c *candidate) string {
-	crash := faultOf(c.origin())
-	if c.first != nil {
-		crash.Again = faultOf(c.State)
-	}
+	crash := c.fault()
 	return crash.Kind() + " " + crash.String()
 }
 

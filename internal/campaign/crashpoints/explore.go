@@ -37,8 +37,9 @@ type Source struct {
 	Context string
 	// Late omits the first half of the fault phase, so that the disks have more data.
 	Late bool
-	// ChecksData means that the subject must keep acknowledged writes.
-	ChecksData bool
+	// KeepsData reports whether the subject must keep acknowledged writes if the run has further entries in its
+	// fault list.
+	KeepsData func(entries string) bool
 }
 
 // An Explorer works through the crash points of some sources. Its results depend only on its fields and on the
@@ -65,7 +66,7 @@ type Explorer struct {
 type source struct {
 	Source
 	run    *experiment.Run
-	writes *writes // nil: data is not checked
+	writes *writes // nil: the data cannot be checked
 	hashes map[uint64]bool
 }
 
@@ -81,6 +82,14 @@ func (c *candidate) origin() *crashpoint.State {
 		return c.first
 	}
 	return c.State
+}
+
+// entries returns the entries of a fault list that stand for the crashes. They decide what the subject promises.
+func (c *candidate) entries() []string {
+	if c.first != nil {
+		return append(entriesOf(c.first), entriesOf(c.State)...)
+	}
+	return entriesOf(c.State)
 }
 
 // Done reports whether all states of all sources have been checked.
@@ -148,7 +157,7 @@ func (s *step) record(ctx context.Context) error {
 	if s.covered.Unexplored--; out == nil || out.Run.History == nil {
 		return nil
 	}
-	if from.ChecksData && spec.Nodes == 1 {
+	if spec.Nodes == 1 {
 		from.writes = writesOf(out.Run.History)
 	}
 	s.source = from

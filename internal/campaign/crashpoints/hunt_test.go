@@ -105,6 +105,7 @@ func TestPlantedBugsAreConfirmedByRunsThatReplay(t *testing.T) {
 		"rejects-torn-tail":   `"Pass"`,
 		"keeps-torn-tail":     `"unsynced: n0"`, // a further power loss
 		"renames-before-sync": `"Pass"`,
+		"forgets-directory":   `"Pass"`,
 		"recovers-in-place":   `"Again"`,
 		"ignores-failed-sync": `"eio"`,
 	} {

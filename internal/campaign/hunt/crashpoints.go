@@ -141,7 +141,7 @@ func (h *hunter) searchCrashPoints(ctx context.Context, numbers func() (int, boo
 		cancel()
 	}
 	for !s.explorer.Done() && bounded.Err() == nil && !h.report.over() && (h.For == 0 || time.Since(began) < h.For) {
-		covered, _ := s.step(bounded, 8*crashBudget)
+		covered, _ := s.step(bounded, 2*crashBudget)
 		if blocks := h.report.Blocks; len(blocks) > 0 {
 			blocks[len(blocks)-1].addCrashPoints(covered)
 		}

@@ -82,8 +82,9 @@ func (w *swarm) crashSource(rng *rand.Rand, from crashSource, smallLimits bool) 
 	s = run.Spec()
 	s.Schedule = run.Schedule()
 	source := crashpoints.Source{Spec: s, Faults: w.crashFaults(s)}
-	source.ChecksData = w.countsUnder(s, "kill", checkers.NoLostWrites, checkers.Linearizable) ||
-		w.countsUnder(s, "power", checkers.NoLostWrites, checkers.Linearizable)
+	source.KeepsData = func(entries string) bool {
+		return w.countsUnder(s, entries, checkers.NoLostWrites, checkers.Linearizable)
+	}
 	return source, source.Faults.Kill || source.Faults.Losses != nil || source.Faults.Corrupt
 }
 
@@ -142,9 +143,10 @@ func (w *swarm) addFault(s *experiment.Spec, entry string) bool {
 	return true
 }
 
-// countsUnder reports whether a run with one more fault is valid, and one of some claims counts in it.
-func (w *swarm) countsUnder(s experiment.Spec, fault string, claims ...checkers.Claim) bool {
-	s.Nemesis = strings.TrimPrefix(s.Nemesis+","+fault, ",")
+// countsUnder reports whether a run with more faults is valid, and one of some claims counts in it.
+// No claims means any.
+func (w *swarm) countsUnder(s experiment.Spec, faults string, claims ...checkers.Claim) bool {
+	s.Nemesis, s.Schedule = strings.TrimPrefix(s.Nemesis+","+faults, ","), []harness.Episode{} // none is drawn
 	run, err := s.Resolve()
 	return err == nil && slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool {
 		return (claims == nil || slices.Contains(claims, c)) && w.counts(run, c)
@@ -168,6 +170,8 @@ func (w *swarm) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
 			f.Losses = append(f.Losses, loss)
 		}
 	}
+	// Common file systems keep the order within a directory, and careful engines rely on that.
+	f.AnyOrder = w.faults.named
 	// As in the scenarios, only a cluster that survives a faulty node must cope with damaged files.
 	survives := w.deployed.Survives
 	f.Corrupt = (w.faults.named || s.Nodes > 2 && survives != nil && *survives > 0) && may("disk", "bitflip")

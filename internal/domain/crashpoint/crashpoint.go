@@ -41,6 +41,8 @@ type Faults struct {
 	Kill bool
 	// Losses are kinds of power loss.
 	Losses []harness.PowerLoss
+	// AnyOrder lets [harness.LoseReordered] keep a change of a name after a lost one in the same directory.
+	AnyOrder bool
 	// Corrupt adds a flipped bit in each class of files.
 	Corrupt bool
 }
@@ -72,17 +74,18 @@ type Groups struct{ effects map[string][]string }
 // exponentially many combinations of them.
 const maxEffects = 3
 
-// Admit reports whether a state starts a new group, and adds the group if so.
-func (g *Groups) Admit(siteAndCrash, effect string) bool {
+// Admits reports whether a state would start a new group.
+func (g *Groups) Admits(siteAndCrash, effect string) bool {
 	known := g.effects[siteAndCrash]
-	if len(known) == maxEffects || slices.Contains(known, effect) {
-		return false
-	}
+	return len(known) < maxEffects && !slices.Contains(known, effect)
+}
+
+// Add adds the group of a state.
+func (g *Groups) Add(siteAndCrash, effect string) {
 	if g.effects == nil {
 		g.effects = map[string][]string{}
 	}
-	g.effects[siteAndCrash] = append(known, effect)
-	return true
+	g.effects[siteAndCrash] = append(g.effects[siteAndCrash], effect)
 }
 
 // A Bench has a world whose clients run, and whose nodes are down until they are started on a state.

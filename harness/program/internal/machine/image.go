@@ -3,6 +3,7 @@ package machine
 import (
 	"bytes"
 	"encoding/binary"
+	"math/rand/v2"
 	"path"
 	"slices"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -68,6 +70,31 @@ func (m *Machine) Risk(now, since int64) (r Risk) {
 	r.Reorderable = paths(m.disk.renames.Pending(), max(now-writeBack, since))
 	return r
 }
+
+// KeepsOrder reports whether a power loss with a seed would undo only the latest changes of each directory.
+// See [Image.After] for since.
+func (m *Machine) KeepsOrder(now, since int64, loss harness.PowerLoss, seed uint64) bool {
+	names, draws := m.disk.renames.Clone(func(r rename) rename { return r }), powerStream(seed)
+	names.CommitBefore(max(now-writeBack, since), nil)
+	pending := slices.Clone(names.Pending())
+	lost, _ := names.Lose(outage.New(loss, &draws), nil)
+	undone := map[*inode]bool{} // the directories that have lost a change so far
+	for _, e := range pending {
+		isLost := len(lost) > 0 && &lost[0].before[0] == &e.Change.before[0]
+		if isLost {
+			lost = lost[1:]
+		}
+		for _, p := range e.Change.before {
+			if undone[p.dir] && !isLost {
+				return false
+			}
+			undone[p.dir] = isLost
+		}
+	}
+	return true
+}
+
+func powerStream(seed uint64) rand.PCG { return random.Stream(seed, forPower, 0, 0) }
 
 // An Image is a copy of a disk, with the changes that are not durable. It is immutable.
 type Image struct {
@@ -127,7 +154,7 @@ func (i *Image) After(t harness.SiteTrap, since int64) *Image {
 
 // SeedCrash restarts the random streams that decide what a power loss takes and which bit flips.
 func (m *Machine) SeedCrash(seed uint64) {
-	m.disk.power, m.disk.rot = random.Stream(seed, forPower, 0, 0), random.Stream(seed, forRot, 0, 0)
+	m.disk.power, m.disk.rot = powerStream(seed), random.Stream(seed, forRot, 0, 0)
 }
 
 // FlipBit corrupts one durable byte of the files that match, if they have one.

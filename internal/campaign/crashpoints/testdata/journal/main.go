@@ -43,6 +43,9 @@ func record(key, value string) string {
 
 func open() {
 	file = must(os.OpenFile(logFile, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600))
+	if bug == "forgets-directory" {
+		return
+	}
 	dir := must(os.Open("/data"))
 	check(dir.Sync())
 	check(dir.Close())
