@@ -48,7 +48,7 @@ type SizeLimited interface {
 	MaxValueSize() int
 }
 
-// LargeValues makes a few writes approach a size limit. The first has exactly that size, and precedes the faults. The
+// LargeValues makes a few writes approach a size limit. The first write of the run has exactly that size. The
 // others have at least half of it, and are spread over the fault phase. Only [history.Write] is affected, and the
 // workload must not compare values, as a compare-and-set does.
 type LargeValues struct {
@@ -56,7 +56,7 @@ type LargeValues struct {
 	Limit int // in bytes
 }
 
-// largeAttempts bounds the attempts per large write, which is repeated if it definitely failed.
+// largeAttempts bounds the attempts per large write, which is repeated if it failed or none has succeeded.
 const largeAttempts = 3
 
 // largeWrites counts the writes of Test.Large by outcome.
@@ -90,7 +90,7 @@ func (r *run) drawSize(now int64, rand *gen.Rand) int {
 	if n >= t.Large.Count || r.large.invoked >= largeAttempts*t.Large.Count {
 		return 0
 	}
-	due, size := t.Before/2, t.Large.Limit
+	due, size := time.Duration(0), t.Large.Limit
 	if n > 0 {
 		due, size = t.Before+t.During*time.Duration(n)/time.Duration(t.Large.Count), size-rand.IntN(size/2+1)
 	}
@@ -106,7 +106,7 @@ func (l *largeWrites) completed(s *slot) {
 	case s.options.Size == 0:
 	case s.op.Outcome == history.OK:
 		l.ok++
-	case s.op.Outcome == history.Fail:
+	case s.op.Outcome == history.Fail, l.ok == 0:
 		l.failed++
 	}
 }
