@@ -72,8 +72,10 @@ type Setting struct {
 	Shows []string
 
 	// Nodes is the default size of the setting's cluster. Zero means the default of each command.
-	// A matrix, a hunt and a nightly run do not vary a size that is set here.
+	// A matrix, a hunt and a nightly run do not vary a size that is set here, unless MinNodes is set too.
 	Nodes int
+	// MinNodes, if not 0, lets a simulated hunt vary Nodes, down to this size.
+	MinNodes int
 
 	// System starts nodes and connects clients. It must implement sim.System, program.System or
 	// docker.System. One value serves many runs, including concurrent ones.
@@ -245,6 +247,10 @@ func (s *Subject) Validate() error {
 		if set.Nodes < 0 {
 			return fmt.Errorf("setting %s of subject %s has %d nodes: use 0 for the default",
 				set.Name, s.Name, set.Nodes)
+		}
+		if set.MinNodes < 0 || set.MinNodes > set.Nodes {
+			return fmt.Errorf("setting %s of subject %s has MinNodes %d: use 0, or at most its Nodes (%d)",
+				set.Name, s.Name, set.MinNodes, set.Nodes)
 		}
 		system := set.Default().System
 		if missing(system) {

@@ -20,9 +20,7 @@ type parameter struct {
 
 // parameters are drawn in this order, so any change to the list changes every seeded hunt.
 var parameters = []parameter{
-	// Five servers cost 2.5 times as much as three.
-	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).
-		byWorld([]int{3, 3, 3, 4, 5, 5}, []int{3, 3, 3, 3, 3, 5}),
+	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).from((*swarm).sizes),
 	fieldAt("n", func(s *experiment.Spec) *int { return &s.N }).among(0, 0, 3),
 	fieldAt("clients", func(s *experiment.Spec) *int { return &s.Clients }).
 		inRealTime(func(w *swarm) []int { return []int{w.base.Clients, w.base.Clients, 2 * w.base.Clients} }).
@@ -74,6 +72,17 @@ func parameterNamed(flag string) (parameter, error) {
 // minOpsBeforeFaults bounds the rate from below. With fewer operations before the faults, most runs
 // lack some kind of operation in that phase, and do not count.
 const minOpsBeforeFaults = 100
+
+func (w *swarm) sizes() []int {
+	n := 3
+	if w.minNodes > 0 {
+		n = w.base.Nodes
+	}
+	if w.servers { // five cost 2.5 times as much as three
+		return []int{n, n, n, n, n, n + 2}
+	}
+	return []int{n, n, n, n + 1, n + 2, n + 2}
+}
 
 func (w *swarm) rates() []float64 {
 	if w.servers {
@@ -132,7 +141,7 @@ func (w *swarm) accepts(change func(*experiment.Spec)) bool {
 	s := w.calm
 	change(&s)
 	_, err := w.fit(&s)
-	return err == nil
+	return err == nil && s.Nodes >= w.minNodes
 }
 
 // vary draws a value for each choice.

@@ -26,6 +26,7 @@ type swarm struct {
 	servers   bool // the nodes are whole programs in a simulator
 	real      bool // the nodes are real processes
 	grows     bool // nodes are added where a run needs them
+	minNodes  int  // see subject.Setting; 0 if it does not apply
 	lengthens bool // a targeted run may extend the fault phase
 	fixedRate bool // the user or the setting has chosen the rate
 	rereads   bool // a targeted run may make the clients read the exposed key
@@ -52,7 +53,9 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 		lengthens: !slices.Contains(pinned, "duration"), fixedRate: slices.Contains(pinned, "rate")}
 	if w.grows {
 		base.Adjust(experiment.DefaultNodes)
-		if set, err := base.Subject.Setting(base.Setting); err == nil && set.Nodes > 0 {
+		if set, err := base.Subject.Setting(base.Setting); err == nil && set.MinNodes > 0 && experiment.Simulated(base.World) {
+			w.minNodes = set.MinNodes
+		} else if err == nil && set.Nodes > 0 {
 			pinned = append(slices.Clone(pinned), "nodes")
 		}
 	}

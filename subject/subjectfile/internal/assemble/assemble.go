@@ -122,7 +122,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		}
 	}
 	set := subject.Setting{
-		Name: name, Says: system.Says, Source: system.Source, Nodes: spec.Nodes(),
+		Name: name, Says: system.Says, Source: system.Source, Nodes: spec.Nodes(), MinNodes: minNodes(&spec, system.Survives),
 		Workload: cmp.Or(system.Workload, info.Workloads[0]),
 		CAS:      info.CAS, SpuriousCAS: system.SpuriousCAS, Native: info.Native,
 		Unfelt:        strings.Join(system.NotApplicable, ","),
@@ -240,6 +240,19 @@ func (a *assembler) atRole(err error) error {
 	}
 	i := slices.IndexFunc(a.system.Roles, func(r format.Entry[format.Role]) bool { return r.Name == role.Role })
 	return &Error{Line: a.system.Roles[i].Line, Err: err}
+}
+
+// minNodes returns [subject.Setting.MinNodes]. Promises may rest on the size of a role beside others, or on a fixed
+// number of faulty nodes, so such a cluster only grows.
+func minNodes(spec *cluster.Spec, survives string) int {
+	faulty, _ := strconv.Atoi(survives) // 0 unless it is a number
+	switch {
+	case !slices.ContainsFunc(spec.Roles, func(r cluster.Role) bool { return r.Scales }):
+		return 0
+	case len(spec.Roles) > 1 || faulty > 0:
+		return spec.Nodes()
+	}
+	return 1
 }
 
 func survives(text string) (func(nodes int) int, error) {

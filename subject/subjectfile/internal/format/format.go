@@ -120,7 +120,7 @@ type System struct {
 type Role struct {
 	// The number of nodes. The default is 1.
 	Count *int `yaml:"count"`
-	// Whether the role grows or shrinks with --nodes. At most one role can scale.
+	// Whether the role grows or shrinks with --nodes and in hunts of the program world. At most one role can scale.
 	Scales bool `yaml:"scales"`
 	// Whether the nodes hold data and serve clients. The default is true.
 	Clients *bool `yaml:"clients"`
