@@ -67,6 +67,24 @@ func BuildFor(ctx context.Context, cfg Config) (Programs, error) {
 // compiler is machine.Load or machine.LoadCounted.
 type compiler func(ctx context.Context, file, cacheDir string) (*machine.Executable, error)
 
+// untilDone returns as soon as ctx is done. Rewriting a large program takes many seconds and cannot be interrupted,
+// so it ends in the background.
+func (compile compiler) untilDone(ctx context.Context, file, cacheDir string) (*machine.Executable, error) {
+	var x *machine.Executable
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		x, err = compile(ctx, file, cacheDir)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return x, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 // buildNamed builds the clients, and the nodes' programs of the given names, which are sorted.
 func buildNamed(ctx context.Context, s System, names []string, compile compiler, building func(string)) (p Programs, err error) {
 	if building == nil {
@@ -117,7 +135,8 @@ func programNamed(s System, name string) (Program, error) {
 	return p, nil
 }
 
-var loading sync.Mutex
+// loading admits one load at a time.
+var loading = make(chan struct{}, 1)
 
 // elsewhere maps a program without a directory, which did not build in the current one, to the
 // directory in which it did. Failed builds are not cached, so every run would repeat the attempt.
@@ -167,8 +186,12 @@ func loadFile(ctx context.Context, file, name string, source *Program, compile c
 	if err != nil {
 		return nil, err
 	}
-	loading.Lock() // report no progress while waiting for another load
-	defer loading.Unlock()
+	select { // report no progress while waiting for another load
+	case loading <- struct{}{}:
+		defer func() { <-loading }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 	// A cached compilation finishes at once.
 	slow := time.AfterFunc(2*time.Second, func() {
 		if building != nil {
@@ -176,7 +199,7 @@ func loadFile(ctx context.Context, file, name string, source *Program, compile c
 		}
 	})
 	defer slow.Stop()
-	x, err := compile(ctx, file, dir)
+	x, err := compile.untilDone(ctx, file, dir)
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,9 @@ type SaveOptions struct {
 	experiment.ShrinkOptions
 	// MustShrink makes a failed search an error. By default the original run is saved instead.
 	MustShrink bool
+	// Interruptible lets the end of the context also abandon the run that is saved. The result then has only the
+	// smallest spec so far, and the error is that of the context.
+	Interruptible bool
 	// Root is the parent of the run directory. If it is "", the run is only executed.
 	Root string
 	// Name names the run directory. The default is the name of the saved spec.
@@ -63,17 +66,24 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, e
 			saved.ShrinkErr = err
 		}
 	}
+	if o.Interruptible && ctx.Err() != nil {
+		return saved, ctx.Err()
+	}
 	run, err := o.runOptions(&saved.Spec)
 	if saved.Dir = run.Dir; err != nil {
 		return saved, err
 	}
-	if o.Claim != "" {
+	switch {
+	case o.Claim == "":
+		saved.Outcome, err = experiment.Execute(ctx, saved.Spec, run)
+	case o.Interruptible:
+		saved.Outcome, err = saved.Run(ctx, run)
+	default:
 		saved.Outcome, err = saved.Run(context.WithoutCancel(ctx), run)
 		return saved, err
 	}
-	saved.Outcome, err = experiment.Execute(ctx, saved.Spec, run)
 	if err != nil && ctx.Err() != nil && saved.Dir != nil { // an interrupted run is no evidence
-		return Saved{}, errors.Join(ctx.Err(), os.RemoveAll(saved.Dir.Path()))
+		return Saved{Shrunk: saved.Shrunk}, errors.Join(ctx.Err(), os.RemoveAll(saved.Dir.Path()))
 	}
 	return saved, err
 }

@@ -32,8 +32,10 @@ type findings struct {
 	asJSON, quiet bool
 }
 
+const defaultHuntOut = runsDir + "/hunt"
+
 func (k *findings) flags(f *pflag.FlagSet) {
-	f.StringVar(&k.out, "out", runsDir+"/hunt", "parent of the hunt's directory")
+	f.StringVar(&k.out, "out", defaultHuntOut, "parent of the hunt's directory")
 	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
 	f.StringVar(&k.corpus, "corpus", "", "directory of runs that earlier releases saved to guide hunts (default: OUT/corpus)")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
@@ -100,11 +102,22 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	var first *results.Dir
+	shrunk := false // the first
 	for i, f := range r.Violations() {
 		// Shards do not update the known failures, because all shards must see the same ones.
-		kept, failed := k.keep(ctx, &f, dir.Path(), r.Shard.Of == 1 && f.Case == "")
+		asCase, shrink := r.Shard.Of == 1 && f.Case == "", k.shrink
+		if !r.WorthShrinking(i) {
+			shrink = 0
+		}
+		kept, failed := k.keep(ctx, &f, dir.Path(), asCase, shrink)
+		if errors.Is(failed, context.Canceled) && !inRealTime {
+			var replay []string
+			if replay, failed = k.keepPlan(&f, dir.Path(), asCase); failed == nil {
+				hints = append(hints, hint{fmt.Sprint("Failure ", i+1), textfmt.Command(replay)})
+			}
+		}
 		if err = errors.Join(err, failed); first == nil {
-			first = kept
+			first, shrunk = kept, shrink > 0
 		} else if kept != nil && inRealTime {
 			hints = append(hints, hint{fmt.Sprint("Failure ", i+1), kept.Path()})
 		} else if kept != nil {
@@ -112,7 +125,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	if r.Regressions != nil {
-		hints = append(hints, hint{"Known", k.knownDir() + " (use another --known to hunt past them)"})
+		hints = append(hints, hint{"Known", k.knownDir()})
 	}
 	var again []string
 	for _, arg := range r.Args {
@@ -126,6 +139,9 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		hints = append(hints, hint{"With all shards", textfmt.Command(append(merge, k.out))})
 		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
 	}
+	if !r.KeepGoing && r.Total().Failures != nil {
+		hints = append(hints, hint{"Hunt past it", textfmt.Command(k.continued(again))})
+	}
 	switch {
 	case k.asJSON:
 		return err
@@ -133,20 +149,48 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", textfmt.Command(results.CommandWith(again...))})...))
 	}
 	lead := "\n"
-	if k.shrink > 0 {
+	if shrunk {
 		lead += "The first failure after shrinking; its seed, keys and values may differ:\n\n"
 	}
 	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, lead), report(os.Stdout, first, false))
 }
 
-func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool) (*results.Dir, error) {
-	if !experiment.Simulated(f.Test.World) && (k.shrink == 0 || ctx.Err() != nil) {
+// continued returns the command that does not end the hunt at its failures, and uses the same directories.
+func (k *findings) continued(args []string) []string {
+	words := append(results.CommandWith(args...), "--keep-going")
+	if k.out != defaultHuntOut {
+		words = append(words, "--out="+k.out)
+	}
+	if k.known != "" {
+		words = append(words, "--known="+k.known)
+	}
+	return words
+}
+
+// keepPlan saves a failure as a regression case without running it again, and returns the command that does.
+func (k *findings) keepPlan(f *hunt.Failure, root string, known bool) ([]string, error) {
+	of, err := subject.Named(k.subjects, f.Test.Subject)
+	if err != nil {
+		return nil, err
+	}
+	if root = filepath.Join(root, "interrupted"); known {
+		root = k.knownDir()
+	}
+	t := f.AsCase()
+	t.SubjectFile = of.File
+	file, err := campaign.WriteCase(root, t)
+	return append(append(results.CommandWith("replay"), of.FileFlag()...), file), err
+}
+
+func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool,
+	shrink time.Duration) (*results.Dir, error) {
+	if !experiment.Simulated(f.Test.World) && (shrink == 0 || ctx.Err() != nil) {
 		return k.keepOriginal(f, asCase)
 	}
 	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
 	defer say.end()
 	dir, out, err := f.Keep(ctx, k.subjects, root, experiment.ShrinkOptions{
-		Time: k.shrink, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Logf: say.line},
+		Time: shrink, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Logf: say.line},
 	})
 	if err != nil {
 		return nil, err

@@ -98,6 +98,13 @@ func (r *Report) Groups() (groups []Group) {
 	return groups
 }
 
+// WorthShrinking reports whether a hunt should spend time on the i-th of its [Report.Violations]. One that keeps
+// going does not for a known failure, or for a further symptom of one probable cause.
+func (r *Report) WorthShrinking(i int) bool {
+	first := slices.ContainsFunc(r.Groups(), func(g Group) bool { return g.Failures[0] == i })
+	return !r.KeepGoing || first && r.Violations()[i].Case == ""
+}
+
 // failureText returns sentences on the failures: first those of runs that could not be carried out,
 // and then the violations by group.
 func (r *Report) failureText() (sentences []string) {

@@ -40,21 +40,27 @@ func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error) {
 }
 
 // Keep shrinks a violation, and leaves the smallest run in a new directory under root. With no
-// o.Time, or once ctx is done, the run is kept as it is by then.
+// o.Time, or once ctx is done, the run is kept as it is by then. A run of programs is too slow for
+// that: Keep then returns the error of ctx, and leaves the smallest run in f.Test.
 func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, o experiment.ShrinkOptions) (*results.Dir, *trial.Outcome, error) {
 	s, err := f.Spec(of...)
 	if err != nil {
 		return nil, nil, err
 	}
-	o.Seeds = ShrinkSeeds
+	servers := experiment.WorldNamed(s.World).Compiled
+	o.Seeds, o.Run.Counted = ShrinkSeeds, servers
 	if f.Path != "" {
 		o.Original, _ = results.Load(f.Path) // a shard may have left it on another machine
 	}
 	saved, err := campaign.Save(ctx, s, campaign.SaveOptions{
-		Claim: f.Claim, ShrinkOptions: o, Root: cmp.Or(root, "."),
+		Claim: f.Claim, ShrinkOptions: o, Root: cmp.Or(root, "."), Interruptible: servers,
 		Name:   func(*experiment.Spec) string { return string(f.Claim) },
 		Replay: campaign.RepeatCommand,
 	})
+	if servers && err != nil && ctx.Err() != nil {
+		f.Test = Record(saved.Spec)
+		return nil, nil, ctx.Err()
+	}
 	if o.Time > 0 && !saved.Complete && ctx.Err() == nil && o.Run.Logf != nil {
 		o.Run.Logf("there may be a smaller run: %v", cmp.Or(saved.ShrinkErr, errors.New("the time to shrink it ran out")))
 	}

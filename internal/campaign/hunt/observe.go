@@ -84,6 +84,9 @@ func (h *hunter) observeWith(
 		options.Cover, options.LogLines = o.cover, logs.line
 	}
 	w := h.swarmOf(&o.test)
+	if h.Log != nil && !w.real && !s.Told() { // no command repeats it, only the plan in its entry
+		options.Replay = []string{}
+	}
 	run, err := s.Resolve()
 	var out *trial.Outcome
 	if err == nil && w.real {

@@ -45,6 +45,8 @@ type Options struct {
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
 	Cover *instrument.Cover
+	// Counted runs the variant of the programs that Cover needs, which saves compiling a second one.
+	Counted bool
 	// LogLines, if not nil, receives each line of the nodes' logs, with its time on the world's clock.
 	// Secrets are not removed. The line is valid only during the call.
 	LogLines func(node int, at int64, line []byte)
@@ -101,7 +103,7 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	if violation, _ := out.Shown(); (violation == nil || o.Dir == nil) && r.stallsOf(out) == nil {
 		return out, nil
 	}
-	second := Options{Known: out, Clients: o.Clients}
+	second := Options{Known: out, Clients: o.Clients, Counted: o.Counted}
 	if o.Again != nil {
 		second.Progress = func(s harness.Snapshot) { o.Again(min(1, s.Elapsed.Seconds()/s.Total.Seconds())) }
 	}
@@ -126,6 +128,9 @@ func (r *Run) sampleInterval(o *Options) time.Duration {
 }
 
 func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
+	if o.Counted && o.Cover == nil && r.world.Compiled {
+		o.Cover = new(instrument.Cover)
+	}
 	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
 		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: "+
 			"coverage and traces of calls need the %s world", r.world.Where, Program)
