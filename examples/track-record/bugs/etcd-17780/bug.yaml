@@ -6,7 +6,7 @@ dir: examples/etcd
 args: [--workload, watch, --nodes, "1", --nemesis, "action:compact@500ms,kill:quick@1s",
   --with, "compaction-batch-limit=1,backend-batch-interval=5s,heartbeat-interval=20,election-timeout=200",
   --duration, 16s, --rate, "10", --keys, "3", --claims, monotonic-revisions]
-runs: 8
+runs: 20
 affected: v3.5.8
 fixed: v3.5.16
 claim: monotonic-revisions
