@@ -69,6 +69,11 @@ func TestEveryFlagCounts(t *testing.T) {
 			s.Setting = "caspaxos"
 			before, _ = run(s)
 		}
+		if f.Name == "brief" { // it shortens a recovery of more than a second
+			s.Rate = 100
+			s.SetDuration(8 * time.Second)
+			before, _ = run(s)
+		}
 		if f.Name == "backlog" {
 			s.Nemesis = "pause"
 			before, _ = run(s)
