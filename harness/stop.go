@@ -86,7 +86,9 @@ func (v *invariantWatch) conflicts() bool {
 // failsAssertion ignores unreachable assertions, which a disk fault may excuse; see [Assertion.DiskError].
 func failsAssertion(ctx context.Context, w World) bool {
 	s := assertionsOf(ctx, w)
-	return s != nil && slices.ContainsFunc(s.All, func(a Assertion) bool { return a.Violated() && a.Kind != AssertUnreachable })
+	return s != nil && slices.ContainsFunc(s.All, func(a Assertion) bool {
+		return a.Violated() && a.Kind != AssertUnreachable
+	})
 }
 
 // abortIfStuck aborts the run if a fault has outlasted its plan by two steps that timed out. Its healing
