@@ -56,7 +56,8 @@ var options = []option{
 
 // defaults returns the options that differ from etcd's own defaults.
 func (s System) defaults() map[string]string {
-	quota := 64<<20 + 16*int64(s.number("max-request-bytes", 0))
+	// etcd maps the quota, rounded up to a power of two, and a defragmentation maps it twice more.
+	quota := 64<<20 + 3*int64(s.number("max-request-bytes", 0))
 	return map[string]string{
 		"quota-backend-bytes":   strconv.FormatInt(quota, 10), // otherwise 10 GB of memory are mapped
 		"strict-reconfig-check": "false",                      // otherwise no membership change overlaps a fault

@@ -86,10 +86,10 @@ func (w *swarm) optionLists() (lists []optionlist.List) {
 	return lists
 }
 
-// extremes returns most options at their lowest value, and the others at their highest. The other extreme of an option
-// with one value is its default. An option whose values have no order gets any of them, or its default.
+// extremes returns most options at their lowest value. The others are at their highest value, or at their default,
+// which is often higher still. An option whose values have no order gets any of them, or its default.
 func extremes(rng *rand.Rand, options [][]optionlist.Entry) (list optionlist.List) {
-	high := pick(rng, []float64{0.15, 0.35})
+	high := pick(rng, []float64{0.15, 0.5})
 	for _, entries := range options {
 		ordered := !slices.ContainsFunc(entries, func(e optionlist.Entry) bool { return math.IsNaN(magnitude(e)) })
 		byMagnitude := func(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) }
@@ -100,7 +100,7 @@ func extremes(rng *rand.Rand, options [][]optionlist.Entry) (list optionlist.Lis
 			}
 		case rng.Float64() >= high:
 			list = append(list, slices.MinFunc(entries, byMagnitude))
-		case len(entries) > 1:
+		case len(entries) > 1 && rng.IntN(3) > 0:
 			list = append(list, slices.MaxFunc(entries, byMagnitude))
 		}
 	}

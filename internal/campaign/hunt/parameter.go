@@ -51,7 +51,7 @@ var parameters = []parameter{
 	fieldAt("preempt", func(s *experiment.Spec) *bool { return &s.Preempt }).
 		byWorld(nil, []bool{false, false, false, true}),
 	fieldAt("large-values", func(s *experiment.Spec) *int { return &s.LargeValues }).
-		byWorld(nil, []int{0, 0, 0, 0, 1, 3}),
+		byWorld(nil, []int{0, 0, 0, 0, 0, 1}),
 	fieldAt("quiet-checks", func(s *experiment.Spec) *bool { return &s.QuietChecks }).
 		byWorld(nil, []bool{false, true}),
 	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).from((*swarm).durations),

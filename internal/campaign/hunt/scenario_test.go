@@ -180,7 +180,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
 	h, runs := serverHunt(t, func(*Config) {})
 	for _, s := range h.report.Opening {
-		require.True(t, s.Inapplicable == "" || s.Name == "maintenance" || s.Name == "membership" || strings.Contains(s.Name, "action"), "%+v", s)
+		require.True(t, s.Inapplicable == "" || s.Name == "maintenance" || s.Name == "large-value" || s.Name == "membership" || strings.Contains(s.Name, "action"), "%+v", s)
 	}
 	workloads, options, faults := map[string]bool{}, map[string]bool{}, ""
 	for _, s := range runs {

@@ -14,7 +14,7 @@ import (
 
 // asInBase are the parameters that keep the base's value unless a scenario sets them: its faults are
 // timed for that length and that pace.
-var asInBase = []string{"duration", "rate", "faster", "freeze", "quiet-checks"}
+var asInBase = []string{"duration", "rate", "faster", "freeze", "quiet-checks", "large-values"}
 
 // A fittedScenario is a scenario, as far as the subject, the world and the user allow it.
 type fittedScenario struct {

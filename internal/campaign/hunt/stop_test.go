@@ -34,8 +34,9 @@ func TestRunsOfServersStopEarly(t *testing.T) {
 	}
 
 	_, all = plans(func(c *Config) { c.KeepGoing = true })
-	require.Contains(t, all[0].StopOn, checkers.Linearizable)
-	require.Equal(t, []checkers.Claim{checkers.NoCrash}, all[1].StopOn)
+	for _, s := range all {
+		require.Equal(t, []checkers.Claim{checkers.NoCrash}, s.StopOn)
+	}
 
 	h, all := plans(func(c *Config) { c.Pinned = []string{briefFlag, stopOnFlag} })
 	require.False(t, all[0].Brief)

@@ -16,4 +16,6 @@ reason: >-
 hunt:
   setting: linearizable
   claims: [converges]
-  log: [Installed remote snapshot, previous log term mis-match]
+  # With few trailing logs, the follower has compacted its stale entry at the snapshot's index, and logs the second message.
+  log: previous log term mis-match|failed to get previous log
+  report: '`Installed remote snapshot`: [\d,]{3,} lines'

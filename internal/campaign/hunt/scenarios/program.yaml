@@ -112,6 +112,14 @@
     - [none, disk:slow:all:15ms@throughout]
   weight: 2
 
+- name: large-value
+  doc: A single node accepts a value near the declared limit, and then restarts.
+  faults:
+    - [kill:one@4s-4.5s, power:one@4s-4.5s]
+  load: {nodes: [1], duration: [8s], large-values: [1]}
+  needs: [nodes, large-values]
+  optional: true
+
 - name: rare-sites
   doc: Nodes crash at the file operations and failpoints that they pass least often.
   faults:
