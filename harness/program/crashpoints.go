@@ -17,7 +17,7 @@ import (
 )
 
 // maxImageBytes bounds the data that one recording copies.
-const maxImageBytes = 256 << 20
+const maxImageBytes = 128 << 20
 
 // crashRecorder fills a [crashpoint.Recording].
 type crashRecorder struct {
@@ -147,7 +147,7 @@ func (r *crashRecorder) save(n *node, now int64) *savedDisk {
 	for name, s := range n.w.sites.byName {
 		d.passes[name] = s.byNode[n.id].Count
 	}
-	r.bytes += d.image.Size()
+	r.bytes += d.image.Compact()
 	return d
 }
 

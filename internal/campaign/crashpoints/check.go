@@ -36,8 +36,9 @@ func (s *suspicion) Error() string { return s.what }
 // bench starts the nodes of one source.
 type bench struct {
 	crashpoint.Bench
-	world harness.World
-	test  harness.Test
+	source *source
+	world  harness.World
+	test   harness.Test
 }
 
 func (s *step) closeBench(ctx context.Context) {
@@ -49,18 +50,19 @@ func (s *step) closeBench(ctx context.Context) {
 
 // check starts the node of a state, and queues the states of its recovery.
 func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
-	if s.bench == nil {
-		b, test, err := s.source.run.Bench(ctx, s.Options)
+	if s.bench == nil || s.bench.source != c.source {
+		s.closeBench(ctx)
+		b, test, err := c.source.run.Bench(ctx, s.Options)
 		if err != nil {
 			return r, fmt.Errorf("starting the clients for crash points: %w", err)
 		}
-		s.bench = &bench{b, b.Cluster(), test}
+		s.bench = &bench{b, c.source, b.Cluster(), test}
 		s.spent++
 	}
 	n := &node{bench: s.bench, id: c.Node}
-	recovery := &crashpoint.Recording{Groups: &s.groups, Context: s.source.Context + " recovery", To: recoveryWindow}
+	recovery := &crashpoint.Recording{Groups: &s.groups, Context: c.source.Context + " recovery", To: recoveryWindow}
 	if c.first == nil && !c.Damaged {
-		recovery.Faults = s.source.Faults
+		recovery.Faults = c.source.Faults
 		recovery.Corrupt = false
 	}
 	err = n.world.Await(ctx, func(ctx context.Context) error {
@@ -73,8 +75,8 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	var exit *exited
 	switch {
 	case err == nil:
-		r.served = s.checksData(c.entries())
-		s.enqueue(recovery, c.State)
+		r.served = n.verified > 0
+		s.enqueue(c.source, recovery, c.State)
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
 	case exit != nil:
@@ -83,7 +85,7 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 		return r, fmt.Errorf("checking the crash point %s: %w", describe(c), err)
 	}
 	if r.suspicion != nil {
-		r.suspicion.what = redact.New(s.source.Spec.Subject.Secrets).Text(r.suspicion.what)
+		r.suspicion.what = redact.New(c.source.Spec.Subject.Secrets).Text(r.suspicion.what)
 		r.suspicion.later = n.starts > 1
 	}
 	return r, nil
@@ -110,29 +112,29 @@ func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *cra
 	if err := n.start(ctx); err != nil {
 		return err
 	}
-	if s.source.Spec.Nodes > 1 {
+	if c.source.Spec.Nodes > 1 {
 		return n.idle(ctx, loneTime)
 	}
-	if err := n.awaitReady(ctx); err != nil || !s.checksData(c.entries()) {
+	if err := n.awaitReady(ctx); err != nil || !c.source.checksData(c.entries()) {
 		return cmp.Or(err, n.idle(ctx, time.Second))
 	}
-	expected := s.source.writes.at(c.origin().At)
+	expected := c.source.writes.at(c.origin().At)
 	if err := n.verify(ctx, expected); err != nil {
 		return err
 	}
 	n.Record(nil)
-	kind := fmt.Sprint(s.source.Context, c.Effect, slices.Sorted(maps.Keys(recovery.Sites)))
+	kind := fmt.Sprint(c.source.Context, c.Effect, slices.Sorted(maps.Keys(recovery.Sites)))
 	s.recoveries[kind]++
-	if s.recoveries[kind] > followUps || !slices.Contains(s.source.Faults.Losses, harness.LoseUnsynced) ||
-		!s.checksData(append(c.entries(), laterLoss)) {
+	if s.recoveries[kind] > followUps || !slices.Contains(c.source.Faults.Losses, harness.LoseUnsynced) ||
+		!c.source.checksData(append(c.entries(), laterLoss)) {
 		return nil
 	}
 	return n.followUp(ctx, expected)
 }
 
 // checksData reports whether the node must return what it had acknowledged, after some faults.
-func (s *step) checksData(entries []string) bool {
-	return s.source.writes != nil && s.source.KeepsData(strings.Join(entries, ","))
+func (s *source) checksData(entries []string) bool {
+	return s.writes != nil && s.KeepsData(strings.Join(entries, ","))
 }
 
 // followUp writes new keys, cuts the power, and reads all keys again. A recovery may leave files that only the
@@ -161,10 +163,11 @@ func (n *node) followUp(ctx context.Context, expected []expectation) error {
 // node is the node that is being checked.
 type node struct {
 	*bench
-	id     int
-	client harness.Client // nil: there is no connection
-	starts int
-	since  int64 // its latest start
+	id       int
+	client   harness.Client // nil: there is no connection
+	starts   int
+	verified int   // keys
+	since    int64 // its latest start
 }
 
 // exited is the error of a node whose process has ended.
@@ -199,12 +202,12 @@ func (n *node) idle(ctx context.Context, d time.Duration) error {
 	return err
 }
 
-// retry calls attempt until it succeeds, the process ends, or a time has passed.
-func (n *node) retry(ctx context.Context, what string, within time.Duration, attempt func(context.Context) error) error {
+// retry calls try until it succeeds, the process ends, or a time has passed.
+func (n *node) retry(ctx context.Context, what string, within time.Duration, try func(context.Context) error) error {
 	end := n.world.Now() + int64(within)
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
 		limited, cancel := n.world.Timeout(ctx, max(n.test.OpTimeout, pause))
-		failure := attempt(limited)
+		failure := try(limited)
 		if cancel(); failure == nil {
 			return nil
 		}
@@ -264,6 +267,7 @@ func (n *node) verify(ctx context.Context, expected []expectation) error {
 				return err
 			}
 			if slices.Contains(e.allowed, op.Out) {
+				n.verified++
 				break
 			}
 			if pause > n.test.Settle {

@@ -29,7 +29,7 @@ func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool,
 		return n == confirmed, nil
 	}
 	s.attempts[symptom]++
-	spec, err := s.source.repeat(c, why)
+	spec, err := c.source.repeat(c, why)
 	if err != nil {
 		return false, fmt.Errorf("planning a run with the crash point %s: %w", describe(c), err)
 	}

@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
@@ -55,8 +56,8 @@ type Explorer struct {
 	Symptom func(message string) string
 
 	begun      int // sources
-	source     *source
 	queue      []*candidate
+	postponed  []*candidate // until all sources have run
 	groups     crashpoint.Groups
 	recoveries map[string]int // how often each kind of recovery was followed by writes
 	attempts   map[string]int // to confirm each symptom; confirmed if one has succeeded
@@ -68,12 +69,14 @@ type source struct {
 	run    *experiment.Run
 	writes *writes // nil: the data cannot be checked
 	hashes map[uint64]bool
+	kinds  map[string]bool // of its states; see candidate.kind
 }
 
 // A candidate is a state to check.
 type candidate struct {
 	*crashpoint.State
-	first *crashpoint.State // from which the node was recovering; nil: it was in the source run
+	source *source
+	first  *crashpoint.State // from which the node was recovering; nil: it was in the source run
 }
 
 // origin returns the state in the source run.
@@ -82,6 +85,13 @@ func (c *candidate) origin() *crashpoint.State {
 		return c.first
 	}
 	return c.State
+}
+
+// kind is a coarser group, which ignores the call stack and what else is lost. One state of each kind is checked
+// before the others, so that a short hunt gets to all sources.
+func (c *candidate) kind() string {
+	_, operation, _ := strings.Cut(c.Site, "-")
+	return fmt.Sprint(operation, c.Power, c.Loss, c.Corrupt, c.first != nil)
 }
 
 // entries returns the entries of a fault list that stand for the crashes. They decide what the subject promises.
@@ -93,7 +103,9 @@ func (c *candidate) entries() []string {
 }
 
 // Done reports whether all states of all sources have been checked.
-func (e *Explorer) Done() bool { return e.begun == len(e.Sources) && len(e.queue) == 0 }
+func (e *Explorer) Done() bool {
+	return e.begun == len(e.Sources) && len(e.queue)+len(e.postponed) == 0
+}
 
 // runCost is the cost of an ordinary run for each of its nodes, in starts of a node.
 const runCost = 6
@@ -108,11 +120,13 @@ func (e *Explorer) Step(ctx context.Context, budget int) (_ *Coverage, spent int
 		s.covered.Unexplored = len(e.Sources)
 	}
 	for err == nil && s.spent < budget && !s.failed && !e.Done() && ctx.Err() == nil {
-		if len(e.queue) == 0 {
-			s.closeBench(ctx)
-			err = s.record(ctx)
-		} else {
+		switch {
+		case len(e.queue) > 0:
 			err = s.checkNext(ctx)
+		case e.begun < len(e.Sources):
+			err = s.record(ctx)
+		default:
+			e.queue, e.postponed = e.postponed, nil
 		}
 	}
 	if ctx.Err() != nil {
@@ -135,7 +149,7 @@ const afterCrash = 1500 * time.Millisecond
 
 // record executes the next source, and queues its states.
 func (s *step) record(ctx context.Context) error {
-	from := &source{Source: s.Sources[s.begun], hashes: map[uint64]bool{}}
+	from := &source{Source: s.Sources[s.begun], hashes: map[uint64]bool{}, kinds: map[string]bool{}}
 	s.begun++
 	spec := from.Spec
 	r := &crashpoint.Recording{Faults: from.Faults, Groups: &s.groups, Context: from.Context,
@@ -160,8 +174,7 @@ func (s *step) record(ctx context.Context) error {
 	if spec.Nodes == 1 {
 		from.writes = writesOf(out.Run.History)
 	}
-	s.source = from
-	s.enqueue(r, nil)
+	s.enqueue(from, r, nil)
 	return nil
 }
 
@@ -173,16 +186,22 @@ func (s *step) execute(ctx context.Context, spec experiment.Spec, r *crashpoint.
 }
 
 // enqueue adds the new states of a recording. Those of a source run come in the order in which bugs are likely.
-func (s *step) enqueue(r *crashpoint.Recording, first *crashpoint.State) {
+func (s *step) enqueue(from *source, r *crashpoint.Recording, first *crashpoint.State) {
 	if first == nil {
 		slices.SortStableFunc(r.States, func(a, b *crashpoint.State) int { return harm(b) - harm(a) })
 	}
 	for _, state := range r.States {
-		if key := state.Hash + uint64(state.Node); !s.source.hashes[key] {
-			s.source.hashes[key] = true
-			s.queue = append(s.queue, &candidate{state, first})
-			s.covered.States++
+		key, c := state.Hash+uint64(state.Node), &candidate{state, from, first}
+		switch {
+		case from.hashes[key]:
+			continue
+		case from.kinds[c.kind()]:
+			s.postponed = append(s.postponed, c)
+		default:
+			s.queue = append(s.queue, c)
 		}
+		from.hashes[key], from.kinds[c.kind()] = true, true
+		s.covered.States++
 	}
 	s.covered.Add(&Coverage{Sites: slices.Sorted(maps.Keys(r.Sites)), States: r.Skipped})
 }

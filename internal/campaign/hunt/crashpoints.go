@@ -24,7 +24,7 @@ const (
 	// crashPeriod is the number of runs from one step to the next.
 	crashPeriod = 3
 	// crashBudget is the mean budget of a step, which gives crash points about a fifth of the time.
-	crashBudget = 12
+	crashBudget = 10
 )
 
 // namesCrashPoints reports whether the list of scenarios has crash points, and whether it has nothing else.
@@ -179,6 +179,8 @@ func (r *Report) crashPointDoubts(t *Tally) []string {
 		return nil
 	case t.CrashPoints == nil || t.CrashPoints.States == 0:
 		return []string{"no crash point was tested: no node changed a file under the load, or the hunt was too short"}
+	case t.Tested == 0:
+		return append(t.CrashPoints.Gaps(), "no run that provided crash points tested enough: "+t.Idle)
 	}
 	return t.CrashPoints.Gaps()
 }

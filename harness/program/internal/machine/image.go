@@ -96,7 +96,7 @@ func (m *Machine) KeepsOrder(now, since int64, loss harness.PowerLoss, seed uint
 
 func powerStream(seed uint64) rand.PCG { return random.Stream(seed, forPower, 0, 0) }
 
-// An Image is a copy of a disk, with the changes that are not durable. It is immutable.
+// An Image is a copy of a disk, with the changes that are not durable.
 type Image struct {
 	disk *storage
 	now  int64
@@ -117,14 +117,18 @@ func (m *Machine) Image(now int64) *Image {
 	return &Image{d, now}
 }
 
-// Size returns the bytes of data in the image.
-func (i *Image) Size() (n int) {
+// Compact replaces blocks of zeros by holes, and returns the bytes that remain. Call it before the image is shared.
+func (i *Image) Compact() (size int) {
+	zeros := make([]byte, blockSize)
 	i.disk.root.walk(func(f *inode) {
-		for _, block := range f.blocks {
-			n += len(block)
+		for n, block := range f.blocks {
+			if bytes.Equal(block, zeros) {
+				f.blocks[n] = nil
+			}
+			size += len(f.blocks[n])
 		}
 	})
-	return n
+	return size
 }
 
 // instant is a [Clock] that stands still.

@@ -24,7 +24,8 @@ func withNewFiles(t *testing.T, dirs ...string) *Machine {
 
 func TestImagePredictsCrashWithSeed(t *testing.T) {
 	hashes := map[uint64]bool{}
-	for _, loss := range []harness.PowerLoss{harness.LoseAny, harness.LoseTorn, harness.LosePadded, harness.LoseReordered} {
+	losses := []harness.PowerLoss{harness.LoseAny, harness.LoseTorn, harness.LosePadded, harness.LoseReordered}
+	for _, loss := range losses {
 		for seed := range uint64(4) {
 			m := withNewFiles(t, "/a", "/a", "/b")
 			before := m.Image(0).Hash()
