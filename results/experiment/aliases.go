@@ -200,12 +200,14 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 //		// command that needs only the run directory.
 //		InGoTest bool
-//		// StopOn is trial.Options.StopOn. A simulated run ignores it, because its plan alone must determine it.
+//		// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 //		StopOn []checkers.Claim
 //		// Reach requests trial.Outcome.Reached.
 //		Reach bool
 //		// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
 //		Cover *instrument.Cover
+//		// Counted runs the variant of the programs that Cover needs, which saves compiling a second one.
+//		Counted bool
 //		// LogLines, if not nil, receives each line of the nodes' logs, with its time on the world's clock.
 //		// Secrets are not removed. The line is valid only during the call.
 //		LogLines func(node int, at int64, line []byte)
@@ -213,6 +215,9 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		Calls *instrument.Calls
 //		// Snapshots receive the state of the nodes at their times. Only the program world supports them.
 //		Snapshots []*instrument.Snapshot
+//		// CrashPoints, if not nil, receives the disk states that crashes could leave. Other worlds than the
+//		// program world ignore it.
+//		CrashPoints *crashpoint.Recording
 //		// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 //		// gets the stacks of stuck nodes, which takes a second execution.
 //		Reported bool
@@ -239,6 +244,7 @@ type Options = experiment.Options
 //	type Run struct {
 //		// contains filtered or unexported fields
 //	}
+//	func (r *Run) Bench(ctx context.Context, o Options) (crashpoint.Bench, harness.Test, error)
 //	func (r *Run) Claims() []checkers.Claim
 //	func (r *Run) Deployed() subject.Deployed
 //	func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error)

@@ -86,8 +86,8 @@ func ThisBuild() Build { return hunt.ThisBuild() }
 //		Progress func(*Report)
 //		// Log, if not nil, is called for each run, in order and never concurrently.
 //		Log func(Entry)
-//		// Corpus is a directory with the rare runs of earlier hunts of servers, which guide this one;
-//		// see [Report.SaveCorpus]. "": none.
+//		// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
+//		// derives some of its runs from them. "": none.
 //		Corpus string
 //		// Out is where runs in real time are saved while they happen. Those that hold are removed. "": nowhere.
 //		Out string
@@ -262,6 +262,7 @@ type Question = hunt.Question
 //	func (r *Report) Total() *Tally
 //	func (r *Report) Violations() []Failure
 //	func (r *Report) Word() string
+//	func (r *Report) WorthShrinking(i int) bool
 type Report = hunt.Report
 
 // Load reads the report in a directory. An error names the file.
@@ -359,6 +360,8 @@ type Shard = hunt.Shard
 //		Episodes int     `json:"episodes,omitempty"`
 //		Timings  Timings `json:"timings,omitzero"`
 //		Leaders  Leaders `json:"leaders,omitzero"`
+//		// CrashPoints is nil unless a hunt of programs has tested some.
+//		CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
 //	}
 type Tally = hunt.Tally
 
