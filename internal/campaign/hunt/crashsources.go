@@ -109,7 +109,7 @@ func (w *swarm) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits boo
 // lowestOptions returns each option whose values are numbers, durations or sizes, at its lowest value.
 func (w *swarm) lowestOptions() (list optionlist.List) {
 	for _, entries := range w.acceptedOptions() {
-		lowest := slices.MinFunc(entries, func(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) })
+		lowest := slices.MinFunc(entries, byMagnitude)
 		if !math.IsNaN(magnitude(lowest)) {
 			list = append(list, lowest)
 		}

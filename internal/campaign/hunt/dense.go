@@ -66,8 +66,8 @@ func stretch(s *experiment.Spec, list []nemesis.Spec, factor int, thinLoad bool)
 // mostBurst is the largest value of --burst.
 const mostBurst = 1000
 
-// nameActions replaces each periodic action without a name by named ones, each on its own timeline. Half of the
-// runs have all actions. The others have one, because actions run one at a time and a race needs many repetitions.
+// nameActions replaces each periodic action without a name by named ones, each on its own timeline. Most runs
+// have all actions. The others have one, because actions run one at a time and a race needs many repetitions.
 func (p *pool) nameActions(rng *rand.Rand, list []nemesis.Spec) (named []nemesis.Spec) {
 	var names []string
 	for _, f := range slices.Concat(p.groups...) {
@@ -81,7 +81,7 @@ func (p *pool) nameActions(rng *rand.Rand, list []nemesis.Spec) (named []nemesis
 			continue
 		}
 		chosen := rng.Perm(len(names))
-		if rng.IntN(2) == 0 {
+		if rng.IntN(6) == 0 {
 			chosen = chosen[:1]
 		}
 		for _, i := range chosen {

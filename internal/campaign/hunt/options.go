@@ -58,7 +58,7 @@ func variationLists(base *experiment.Spec) (lists []optionlist.List) {
 	return lists
 }
 
-// optionLists returns combinations of the subject's variations and options. Half of them have all
+// optionLists returns combinations of the subject's variations and options. Most of them have all
 // options at an extreme, because rare paths often need several small limits at once.
 func (w *swarm) optionLists() (lists []optionlist.List) {
 	variations, options := variationLists(&w.base), w.acceptedOptions()
@@ -71,11 +71,11 @@ func (w *swarm) optionLists() (lists []optionlist.List) {
 		if variations != nil {
 			list = slices.Clone(pick(rng, variations))
 		}
-		if i%2 == 0 {
+		if i%4 > 0 {
 			lists = append(lists, append(list, extremes(rng, options)...))
 			continue
 		}
-		share := pick(rng, []float64{0, 0.5, 0.9, 1})
+		share := pick(rng, []float64{0, 0.5, 1})
 		for _, entries := range options {
 			if rng.Float64() < share {
 				list = append(list, pick(rng, entries))
@@ -86,26 +86,28 @@ func (w *swarm) optionLists() (lists []optionlist.List) {
 	return lists
 }
 
-// extremes returns most options at their lowest value. The others are at their highest value, or at their default,
-// which is often higher still. An option whose values have no order gets any of them, or its default.
+// extremes returns each option at its lowest value, its highest value or its default, which is often higher still.
+// In two lists of five nearly all are at their lowest. An option with one value, or whose values have no order, gets
+// any of them or its default.
 func extremes(rng *rand.Rand, options [][]optionlist.Entry) (list optionlist.List) {
-	high := pick(rng, []float64{0.15, 0.5})
+	lowest := pick(rng, []float64{0.9, 0.9, 0.25, 0.25, 0.25})
 	for _, entries := range options {
 		ordered := !slices.ContainsFunc(entries, func(e optionlist.Entry) bool { return math.IsNaN(magnitude(e)) })
-		byMagnitude := func(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) }
 		switch {
-		case !ordered:
+		case !ordered || len(entries) == 1:
 			if i := rng.IntN(len(entries) + 1); i < len(entries) {
 				list = append(list, entries[i])
 			}
-		case rng.Float64() >= high:
+		case rng.Float64() < lowest:
 			list = append(list, slices.MinFunc(entries, byMagnitude))
-		case len(entries) > 1 && rng.IntN(3) > 0:
+		case rng.IntN(2) == 0:
 			list = append(list, slices.MaxFunc(entries, byMagnitude))
 		}
 	}
 	return list
 }
+
+func byMagnitude(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) }
 
 // magnitude returns the value of an option that is a number, a duration or a size, and otherwise NaN.
 func magnitude(e optionlist.Entry) float64 {

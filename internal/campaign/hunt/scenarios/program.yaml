@@ -10,7 +10,7 @@
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
   repeat: 2
   needs: [nodes]
-  weight: 3
+  weight: 7
 
 - name: busy-node
   doc: A cluster of one node is under high load, and operator actions run.
@@ -25,10 +25,10 @@
   doc: Nodes crash during and just after operator actions, while one of them lags.
   faults:
     - [action@1s]
-    - [kill:same@after=action, kill:rare@1s, kill:rare@1s, power:rare@1s]
+    - [kill:same@after=action, kill:rare@1s, kill:rare@1s, kill:rare@1s, power:rare@1s]
     - [none, link:delay:100ms:state=follower@throughout, link:delay:100ms:state=follower@throughout]
   load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1, 0]}
-  weight: 5
+  weight: 7
 
 - name: action-on-faulty-node
   doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
@@ -103,7 +103,7 @@
     - [action@1s, action@500ms]
     - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay@throughout, link:delay@throughout, pause:failpoint]
   load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
-  weight: 4
+  weight: 3
 
 - name: power-under-load
   doc: Several nodes lose power at once, with writes in flight.
@@ -119,6 +119,7 @@
   load: {nodes: [1], duration: [8s], large-values: [1]}
   needs: [nodes, large-values]
   optional: true
+  weight: 3
 
 - name: rare-sites
   doc: Nodes crash at the file operations and failpoints that they pass least often.
