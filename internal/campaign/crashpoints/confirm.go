@@ -33,7 +33,15 @@ func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool,
 	if err != nil {
 		return false, fmt.Errorf("planning a run with the crash point %s: %w", describe(c), err)
 	}
-	if s.execute(ctx, spec, nil); s.failed {
+	if s.execute(ctx, spec, nil); !s.failed && why.later {
+		// The whole load may have repaired the files, as a compaction does. Leave few writes, as on the bench.
+		if spec, err = c.source.repeat(c, why); err != nil {
+			return false, err
+		}
+		spec.MaxOps = c.source.writes.invokedBy(c.origin().At) + 2*newWrites
+		s.execute(ctx, spec, nil)
+	}
+	if s.failed {
 		s.attempts[symptom] = confirmed
 	}
 	return s.failed, nil

@@ -90,7 +90,10 @@ func (c *Coverage) Text() (sentences []string) {
 }
 
 // Gaps returns sentences, without a full stop, on the states whose recovery is unknown.
-func (c *Coverage) Gaps() (sentences []string) {
+func (c *Coverage) Gaps() []string { return append(c.Omissions(), c.Suspicions()...) }
+
+// Omissions returns those of the gaps that a longer hunt would close.
+func (c *Coverage) Omissions() (sentences []string) {
 	var missing []string
 	if n := c.unchecked(); n > 0 {
 		missing = append(missing, textfmt.Counted(n, "state was", "states were")+" not checked")
@@ -101,6 +104,11 @@ func (c *Coverage) Gaps() (sentences []string) {
 	if missing != nil {
 		sentences = append(sentences, "the crash points were cut short: "+textfmt.List(missing))
 	}
+	return sentences
+}
+
+// Suspicions returns the other gaps: a node failed on its own, but in no whole run.
+func (c *Coverage) Suspicions() (sentences []string) {
 	if c.Unconfirmed > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s suspect, but no whole run confirmed that; the first: %s",
 			textfmt.Counted(c.Unconfirmed, "crash state was", "crash states were"), c.Suspect))

@@ -164,19 +164,22 @@ func (r *Report) crashPointText(t *Tally) []string {
 		return nil
 	}
 	sentences := t.CrashPoints.Text()
-	if named, _ := r.namesCrashPoints(); !named || t.Failures != nil {
-		for _, gap := range t.CrashPoints.Gaps() {
+	doubts := r.crashPointDoubts(t)
+	for _, gap := range t.CrashPoints.Gaps() {
+		if t.Failures != nil || !slices.Contains(doubts, gap) {
 			sentences = append(sentences, "Note: "+gap+".")
 		}
 	}
 	return sentences
 }
 
-// crashPointDoubts returns why a hunt that names crash points is not green.
+// crashPointDoubts returns why a hunt is not green. Unless it names crash points, it need not check them all.
 func (r *Report) crashPointDoubts(t *Tally) []string {
 	switch named, _ := r.namesCrashPoints(); {
-	case !named:
+	case !named && t.CrashPoints == nil:
 		return nil
+	case !named:
+		return t.CrashPoints.Suspicions()
 	case t.CrashPoints == nil || t.CrashPoints.States == 0:
 		return []string{"no crash point was tested: no node changed a file under the load, or the hunt was too short"}
 	case t.Tested == 0:

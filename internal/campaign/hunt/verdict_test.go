@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 )
 
@@ -111,4 +112,13 @@ func TestEverySettingIsInTheArguments(t *testing.T) {
 		change(&c)
 		require.Contains(t, c.question().Args, arg)
 	}
+}
+
+func TestUnconfirmedCrashStateIsNeverGreen(t *testing.T) {
+	r := newReport(Question{}, Shard{Of: 1})
+	tally := &Tally{CrashPoints: &crashpoints.Coverage{States: 9, Recovered: 5}}
+	require.Empty(t, r.crashPointDoubts(tally), "a default hunt need not check every state")
+	tally.CrashPoints.Unconfirmed, tally.CrashPoints.Suspect = 1, "the key a was lost"
+	require.Len(t, r.crashPointDoubts(tally), 1)
+	require.Contains(t, r.crashPointDoubts(tally)[0], "the key a was lost")
 }
