@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -111,7 +112,12 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
 			turn += uint64(earlier / max(len(able), len(first)))
 		}
+		// A fault on one class of files may meet no call, and the hunt needs a run that counts.
+		sure := slices.DeleteFunc(slices.Clone(first), func(f nemesis.Spec) bool { return f.Has(allFiles) })
 		from.first = first[turn%uint64(len(first))]
+		if (earlier == 0 || from.retry != "") && len(sure) > 0 && from.first.Has(allFiles) {
+			from.first = sure[turn%uint64(len(sure))]
+		}
 	}
 	return w
 }

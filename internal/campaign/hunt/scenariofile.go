@@ -88,7 +88,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 	if err := n.Decode(&given); err != nil {
 		return err
 	}
-	weight, repeat := "0", "0"
+	weight, repeat := "0", "1"
 	fields := map[string]struct {
 		into any
 		want string
@@ -185,7 +185,7 @@ func (s *scenario) parseFields(parse faultParser) error {
 		return errors.New("the first row of faults cannot have the entry none")
 	case s.Weight < 0 || s.Weight > maxWeight:
 		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, maxWeight)
-	case s.Repeat < 0 || s.Repeat > maxRepeat:
+	case s.Repeat < 1 || s.Repeat > maxRepeat:
 		return fmt.Errorf("repeat is %d: use 1 to %d", s.Repeat, maxRepeat)
 	case s.Repeat > 1 && s.Frozen:
 		return errors.New("frozen faults cannot be repeated: remove repeat or frozen")

@@ -195,8 +195,10 @@ func (r *Report) Text(width int) string {
 		if r.coverage.Files != nil {
 			b.WriteString("\n" + textfmt.Columns(width, r.coverageTable()) + "\n")
 		}
-		say("The probability that another random run shows new behaviour is at most %s.",
-			confidence.Percent(bounds.Novelty))
+		if bounds.Novelty < 1 {
+			say("The probability that another random run shows new behaviour is at most %s.",
+				confidence.Percent(bounds.Novelty))
+		}
 		how := "drawn at random"
 		if r.opening() != nil {
 			how += " or from the scenarios in turn; they apply to that mix"
