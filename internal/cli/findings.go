@@ -140,13 +140,13 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
 	}
 	if !r.KeepGoing && r.Total().Failures != nil {
-		hints = append(hints, hint{"Hunt past it", textfmt.Command(k.continued(again))})
+		hints = append(hints, hint{"Hunt past it", k.repeated(again, "--keep-going")})
 	}
 	switch {
 	case k.asJSON:
 		return err
 	case first == nil:
-		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", textfmt.Command(results.CommandWith(again...))})...))
+		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", k.repeated(again)})...))
 	}
 	lead := "\n"
 	if shrunk {
@@ -155,16 +155,16 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, lead), report(os.Stdout, first, false))
 }
 
-// continued returns the command that does not end the hunt at its failures, and uses the same directories.
-func (k *findings) continued(args []string) []string {
-	words := append(results.CommandWith(args...), "--keep-going")
+// repeated returns the command that repeats a hunt with further flags, and uses the same directories.
+func (k *findings) repeated(args []string, flags ...string) string {
+	words := append(results.CommandWith(args...), flags...)
 	if k.out != defaultHuntOut {
 		words = append(words, "--out="+k.out)
 	}
 	if k.known != "" {
 		words = append(words, "--known="+k.known)
 	}
-	return words
+	return textfmt.Command(words)
 }
 
 // keepPlan saves a failure as a regression case without running it again, and returns the command that does.

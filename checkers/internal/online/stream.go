@@ -394,7 +394,7 @@ func (s *streamed) tell() error {
 		s.res.Reason = fmt.Sprintf("key %d: ", t.f.key) + s.res.Reason
 	}
 	if s.broken > 1 {
-		s.res.Reason += fmt.Sprintf(" (and %s more keys are broken)", textfmt.Count(s.broken-1))
+		s.res.Reason += fmt.Sprintf(" (and %s broken)", textfmt.Counted(s.broken-1, "more key is", "more keys are"))
 	}
 	return nil
 }

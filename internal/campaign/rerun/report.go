@@ -246,6 +246,8 @@ func (r *Report) advice() string {
 	switch u := r.Unchanged; {
 	case u.Recurred == 0 && r.Baseline == EarlierRerun:
 		return "The stored rate has no recurrence either: measure it with more --runs on the code that failed."
+	case u.decided() == 0:
+		return "No run without the changes was decided: give the rerun more time with --for."
 	case u.Recurred == 0:
 		return "It did not recur without the changes either: use more --runs, or search with the command hunt."
 	default:
