@@ -19,8 +19,8 @@ type scene struct {
 	at    int64
 	// written is when the key that replicas lack was last written; Never if that is not the point.
 	written int64
-	// damage are the faults that changed files for good, if the scene may be a late effect of that.
-	damage []int
+	// damage has the harm that each fault did to files, if the scene may be a late effect of that.
+	damage map[int]harm
 }
 
 // sceneOf returns the scene of a broken result: its moment or, if it shows only in the final state,
@@ -28,10 +28,14 @@ type scene struct {
 func sceneOf(run *rundir.Run, r *checkers.Result) scene {
 	h, s := run.History, scene{at: history.Never, written: history.Never}
 	claim, _ := checkers.Define(r.Claim)
-	lost := r.Lost > 0 || claim.Replicas && claim.Ending
+	ops := violation.Ops(h, r)
+	// One write cannot contradict itself, so the final state completes such a counterexample.
+	alone := len(ops) == 1 && r.Claim == checkers.Linearizable && h.Ops[ops[0]].F == history.Write
+	lost := r.Lost > 0 || alone || claim.Replicas && claim.Ending
 	if lost || r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead {
 		s.nodes, s.written = lagging(run, r)
-		if ops := violation.Ops(h, r); lost && len(ops) > 0 { // The lost write need not be the newest.
+		s.damage = damagingFaults(run.Account)
+		if lost && len(ops) > 0 { // The lost write need not be the newest.
 			s.written = min(s.written, h.Ops[ops[0]].Call)
 		}
 		return s
@@ -40,10 +44,43 @@ func sceneOf(run *rundir.Run, r *checkers.Result) scene {
 	if m.Evidence != violation.None {
 		s.nodes, s.at = m.Nodes, m.At
 	}
-	if m.Evidence == violation.Watched {
+	if m.Evidence == violation.Watched || m.Evidence == violation.Crash || r.Claim == checkers.Recovers {
 		s.damage = damagingFaults(run.Account)
 	}
 	return s
+}
+
+// harm is what a fault did to files. The zero value is none.
+type harm int
+
+const (
+	lostUnsynced harm = iota + 1
+	failedCalls
+	lostDurable
+)
+
+// damagingFaults returns the harm of the faults by their IDs. A node often notices it only after a later restart.
+// The account may be nil.
+func damagingFaults(a *harness.Account) map[int]harm {
+	if a == nil {
+		return nil
+	}
+	failed := func(h harness.DiskHit) bool {
+		return h.Effect == harness.WriteFailed || h.Effect == harness.SyncFailed || h.Effect == harness.AllocationFailed
+	}
+	harms := map[int]harm{}
+	for _, p := range a.Planned {
+		switch {
+		case p.ID == nil:
+		case p.Traits.Any(harness.Corrupts | harness.Truncates | harness.RollsBack | harness.IgnoresSyncs):
+			harms[*p.ID] = lostDurable
+		case p.Hits != nil && slices.ContainsFunc(p.Hits.Hits, failed):
+			harms[*p.ID] = failedCalls
+		case p.Lost != nil:
+			harms[*p.ID] = lostUnsynced
+		}
+	}
+	return harms
 }
 
 // lagging returns the replicas that lack the newest value of a result's key, and when that value
@@ -123,9 +160,10 @@ func touches(f *history.Fault, node int) bool {
 
 // suspects returns the faults that precede a scene on one node: the last one, the last one that
 // was not on links, which touch most nodes, the first one that the missing write can have met, and
-// the last one among the scene's damage.
+// for each kind of harm the first one since that write, or else the last one.
 func (s scene) suspects(h *history.History, node int) []*history.Fault {
-	var last, lastOwn, atWrite, lastDamage *history.Fault
+	var last, lastOwn, atWrite *history.Fault
+	var harmful [lostDurable + 1]*history.Fault
 	for i := range h.Faults {
 		f := &h.Faults[i]
 		if f.Start > s.at || !touches(f, node) {
@@ -137,14 +175,14 @@ func (s scene) suspects(h *history.History, node int) []*history.Fault {
 		if f.Partition == nil && f.Impaired == nil && (lastOwn == nil || f.End >= lastOwn.End) {
 			lastOwn = f
 		}
-		if slices.Contains(s.damage, f.ID) {
-			lastDamage = f
+		if h := s.damage[f.ID]; h != 0 && (harmful[h] == nil || harmful[h].End < s.written || s.written == history.Never) {
+			harmful[h] = f
 		}
 		if atWrite == nil && s.written != history.Never && f.End >= s.written {
 			atWrite = f
 		}
 	}
-	return slices.DeleteFunc([]*history.Fault{last, lastOwn, atWrite, lastDamage}, func(f *history.Fault) bool { return f == nil })
+	return slices.DeleteFunc(append(harmful[:], last, lastOwn, atWrite), func(f *history.Fault) bool { return f == nil })
 }
 
 // earlier describes the faults that precede a violation on the nodes involved, in order of time and
@@ -158,6 +196,9 @@ func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, d
 		}
 	}
 	if len(involved) == 0 {
+		if s.nodes != nil {
+			s.damage = nil // it is on other nodes
+		}
 		for _, f := range s.suspects(run.History, -1) {
 			involved[f] = nil
 		}

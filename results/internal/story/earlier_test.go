@@ -81,3 +81,28 @@ func TestALostWriteIsFollowedByItsFault(t *testing.T) {
 	require.Equal(t, []string{"power #0, 0.010–0.020 s"}, telling.Later)
 	require.Equal(t, "At the end clients read nothing.", telling.Ending)
 }
+
+func TestFailedWriteIsNamedBeforeLaterFaults(t *testing.T) {
+	const s = int64(1e9)
+	hits := &harness.DiskHits{Hits: []harness.DiskHit{{Effect: harness.WriteFailed, File: "wal", Offset: 7, Calls: 1}}}
+	run := &rundir.Run{
+		History: &history.History{
+			Keys: []string{"k"},
+			Ops:  []history.Op{{F: history.Read, Call: 9 * s, Return: 10 * s, Outcome: history.Fail}},
+			Faults: []history.Fault{
+				{ID: 0, Kind: "disk", Nodes: []int{0}, Start: s, End: 2 * s},
+				{ID: 1, Kind: "pause", Nodes: []int{0}, Start: 3 * s, End: 4 * s},
+				{ID: 2, Kind: "memory", Nodes: []int{0}, Start: 5 * s, End: 6 * s},
+			},
+		},
+		Account: &harness.Account{Planned: []harness.PlannedFault{{ID: new(0), Hits: hits}},
+			Crashes: []harness.Crash{{At: 7 * s}}},
+	}
+	for _, r := range []checkers.Result{{Claim: checkers.Recovers, Key: -1, Ops: []int{0}}, {Claim: checkers.NoCrash, Key: -1}} {
+		r.Verdict = checkers.Broken
+		require.Equal(t, []string{
+			`disk #0, 1.000–2.000 s, on node 0; hit: 1 failed write of "wal" on node 0, first at offset 7`,
+			"memory #2, 5.000–6.000 s, on node 0",
+		}, Tell(run, &r, 8, 2).Earlier, r.Claim)
+	}
+}

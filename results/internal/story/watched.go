@@ -8,17 +8,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// damagingFaults returns the IDs of the faults that destroyed stored data. A node often notices that
-// only after a later restart.
-func damagingFaults(a *harness.Account) (ids []int) {
-	for _, p := range a.Planned {
-		if p.ID != nil && (p.Lost != nil || p.Traits.Any(harness.Corrupts|harness.Truncates|harness.RollsBack|harness.IgnoresSyncs)) {
-			ids = append(ids, *p.ID)
-		}
-	}
-	return ids
-}
-
 // expectedLogs returns a line for each log pattern that should appear in some run.
 func expectedLogs(a *harness.Account) (lines []string) {
 	if a == nil || a.Logs == nil {
