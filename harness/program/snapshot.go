@@ -29,6 +29,7 @@ func (w *World) take(s *Snapshot) {
 		n.Goroutines, n.Err = m.Goroutines()
 		if s.WithFiles {
 			n.Written, n.Durable = m.Files(int64(s.At))
+			n.Reordered = m.Reordered(int64(s.At))
 		}
 	}
 }

@@ -23,7 +23,8 @@ default is the moment of the violation, or the end of a run that has none.
 --disk writes node-N/written, the files as the server sees them, and
 node-N/durable, the files after a power loss that takes all that it can. A
 write or a change of a name is durable once a sync of it has succeeded, or
-after 5 s. Symbolic links are changed to point into the export.
+after 5 s. node-N/reordered also lacks the changes of names whose directory was
+not synced. Symbolic links are changed to point into the export.
 
 Exit status: 0, or 3 if the replay failed or differs from the stored history
 before that instant.`

@@ -35,6 +35,9 @@ type NodeState struct {
 	// Written are the files as the process sees them. Durable are the files after a power loss that
 	// takes every change which is not yet durable.
 	Written, Durable []File
+	// Reordered is like Durable, but also lacks each change of names whose directory was not synced. POSIX
+	// allows that loss, and power:reorder causes it.
+	Reordered []File
 }
 
 // State returns "up", "paused" or "down".

@@ -13,10 +13,11 @@ import (
 	"github.com/assay-chaos/assay/harness/program/instrument"
 )
 
-// The directories of the two views of a node's disk.
+// The directories of the views of a node's disk.
 const (
-	writtenDir = "written"
-	durableDir = "durable"
+	writtenDir   = "written"
+	durableDir   = "durable"
+	reorderedDir = "reordered"
 )
 
 func nodeDir(node int) string { return "node-" + strconv.Itoa(node) }
@@ -39,7 +40,8 @@ func (in *Inspection) export() error {
 		n, dir := &in.states[node], filepath.Join(in.Disk, nodeDir(node))
 		err := os.MkdirAll(dir, 0o755)
 		if err == nil {
-			err = cmp.Or(exportTree(filepath.Join(dir, writtenDir), n.Written), exportTree(filepath.Join(dir, durableDir), n.Durable))
+			err = cmp.Or(exportTree(filepath.Join(dir, writtenDir), n.Written),
+				exportTree(filepath.Join(dir, durableDir), n.Durable), exportTree(filepath.Join(dir, reorderedDir), n.Reordered))
 		}
 		if err != nil {
 			return in.secrets.Error(fmt.Errorf("exporting the files of node %d: %w", node, err))

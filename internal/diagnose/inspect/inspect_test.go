@@ -56,15 +56,20 @@ func TestExportStaysInside(t *testing.T) {
 
 func TestFileTable(t *testing.T) {
 	log, hosts := regular("/log", 1, "abcde"), regular("/hosts", 5, "x")
+	moved := regular("/new", 8, "x")
 	log.Unsynced, hosts.Provided = 2, true
 	require.Equal(t, `  /cut   0 bytes  size not synced
   /log   5 bytes  2 not synced
   /meta  3 bytes  name not synced
   /ok    1 byte
+  /new   1 byte   directory not synced
   /old   removed  removal not synced
+  /tmp   removed  directory not synced
 `, fileTable(&program.NodeState{
-		Written: []program.File{regular("/cut", 7, ""), hosts, log, regular("/meta", 2, "new"), regular("/ok", 6, "x")},
-		Durable: []program.File{regular("/cut", 7, "x"), hosts, regular("/log", 1, "abc"), regular("/meta", 3, "old"), regular("/ok", 6, "x"), regular("/old", 4, "")},
+		Written: []program.File{regular("/cut", 7, ""), hosts, log, regular("/meta", 2, "new"), regular("/ok", 6, "x"), moved},
+		Durable: []program.File{regular("/cut", 7, "x"), hosts, regular("/log", 1, "abc"), regular("/meta", 3, "old"), regular("/ok", 6, "x"), regular("/old", 4, ""), moved},
+		Reordered: []program.File{regular("/cut", 7, "x"), hosts, regular("/log", 1, "abc"), regular("/ok", 6, "x"),
+			regular("/old", 4, ""), regular("/tmp", 8, "x")},
 	}))
 }
 

@@ -41,6 +41,7 @@ func (in *Inspection) Text(width int) string {
 	}
 	if in.Disk != "" {
 		fmt.Fprintf(&b, "\nFiles as written:    %s\nAfter a power loss:  %s\n", in.exportPattern(writtenDir), in.exportPattern(durableDir))
+		fmt.Fprintf(&b, "After power:reorder: %s\n", in.exportPattern(reorderedDir))
 	}
 	return textfmt.Terminal(in.secrets.Text(b.String()))
 }
@@ -92,11 +93,11 @@ func stateText(n *instrument.NodeState) string {
 
 // fileTable lists the files that the node has written, and what a power loss could change.
 func fileTable(n *instrument.NodeState) string {
-	durable, written := byPath(n.Durable), byPath(n.Written)
+	durable, reordered, written := byPath(n.Durable), byPath(n.Reordered), byPath(n.Written)
 	var rows [][]string
 	omitted := 0
 	for _, f := range n.Written {
-		risks := risksOf(f, durable)
+		risks := risksOf(f, durable, reordered)
 		switch {
 		case risks == nil && (f.Provided || f.Type == fs.ModeDir):
 		case risks == nil && len(rows) >= mostFiles:
@@ -108,6 +109,12 @@ func fileTable(n *instrument.NodeState) string {
 	for _, f := range n.Durable {
 		if _, ok := written[f.Path]; !ok {
 			rows = append(rows, []string{f.Path, "removed", "removal not synced"})
+		}
+	}
+	for _, f := range n.Reordered {
+		_, listed := durable[f.Path]
+		if _, ok := written[f.Path]; !ok && !listed {
+			rows = append(rows, []string{f.Path, "removed", directoryRisk})
 		}
 	}
 	if rows == nil {
@@ -142,17 +149,23 @@ func sizeText(f instrument.File) string {
 	return textfmt.Plural(int(f.Size), "byte")
 }
 
+// directoryRisk is that of a name that only power:reorder can undo.
+const directoryRisk = "directory not synced"
+
 // risksOf names the changes to a file that are not durable.
-func risksOf(f instrument.File, durable map[string]instrument.File) (risks []string) {
+func risksOf(f instrument.File, durable, reordered map[string]instrument.File) (risks []string) {
 	d, ok := durable[f.Path]
 	if f.Unsynced > 0 {
 		risks = append(risks, textfmt.Count(int(f.Unsynced))+" not synced")
 	}
 	switch {
 	case !ok || d.Inode != f.Inode:
-		risks = append(risks, "name not synced")
+		return append(risks, "name not synced")
 	case f.Unsynced == 0 && d.Size != f.Size:
 		risks = append(risks, "size not synced")
+	}
+	if r, ok := reordered[f.Path]; !ok || r.Inode != f.Inode {
+		risks = append(risks, directoryRisk)
 	}
 	return risks
 }

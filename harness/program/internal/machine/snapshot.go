@@ -25,6 +25,21 @@ func (m *Machine) Files(now int64) (written, durable []File) {
 	return written, list(nil, "/", d.root, now)
 }
 
+// Reordered is like the durable files of [Machine.Files] on a file system that keeps a change of names only
+// after a sync of its directory.
+func (m *Machine) Reordered(now int64) []File {
+	d := m.Image(now).disk
+	d.age(now)
+	for _, e := range slices.Backward(d.renames.Pending()) {
+		for _, p := range e.Change.before {
+			bind(p)
+		}
+	}
+	d.renames.Clear()
+	d.losePower(now, harness.LoseUnsynced, nil, new(harness.Felt))
+	return list(nil, "/", d.root, now)
+}
+
 // list appends the files below a directory. It ages them.
 func list(files []File, dirName string, dir *inode, now int64) []File {
 	for _, name := range dir.names() {

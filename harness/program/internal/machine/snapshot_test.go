@@ -58,3 +58,25 @@ func TestUnsyncedBytesCountOnce(t *testing.T) {
 	w.write("g", 20)
 	require.EqualValues(t, 6, w.f.inode.unsyncedBytes())
 }
+
+func TestSyncOfAFileLeavesItsNameToReordering(t *testing.T) {
+	m, clock, open := newDisk(t, 1)
+	p := &process{m: m, c: m.c, now: clock.now}
+	f := open("/tmp/old")
+	m.SyncDisk()
+	at, _ := m.disk.root.find("/tmp/old", true)
+	m.disk.change(clock.now, f, place{at.dir, "old", nil}, place{at.dir, "new", f})
+	names := func(synced *inode) (paths []string) {
+		_, done, _ := p.sync(&openFile{inode: synced})
+		done()
+		_, durable := m.Files(clock.now)
+		for _, file := range append(durable, m.Reordered(clock.now)...) {
+			if file.Inode == f.number {
+				paths = append(paths, file.Path)
+			}
+		}
+		return paths
+	}
+	require.Equal(t, []string{"/tmp/new", "/tmp/old"}, names(f))
+	require.Equal(t, []string{"/tmp/new", "/tmp/new"}, names(at.dir))
+}
