@@ -150,6 +150,12 @@ func Moment(run *Run, r *checkers.Result) int64 {
 	return at
 }
 
+// NodesOf returns the nodes at which a violation shows, or nil if it singles out none. The run must have a history.
+func NodesOf(run *Run, r *checkers.Result) []int {
+	_, nodes := story.Moment(run, r)
+	return nodes
+}
+
 // GoTestInspection returns the go test command that inspects a saved run of programs, or nil unless go
 // test made the run.
 func GoTestInspection(run *Run) []string { return story.GoTestInspection(run) }

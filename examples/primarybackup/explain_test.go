@@ -42,7 +42,5 @@ func TestExplainFindsThePartitionAndTheTakeover(t *testing.T) {
 	i := slices.IndexFunc(e.Ranking.Functions, func(f rundir.Suspect) bool { return f.Function == "main.(*server).primary" })
 	require.GreaterOrEqual(t, i, 0, text)
 	require.True(t, e.Ranking.Functions[i].Significant, text)
-	require.NotEmpty(t, e.Ranking.Served, text)
-	require.Equal(t, rundir.RanServing, e.Ranking.Functions[i].Evidence, text)
 	t.Log("\n" + text)
 }

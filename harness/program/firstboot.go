@@ -19,6 +19,7 @@ func planBoot(ctx context.Context, cfg Config, nodes map[string]*machine.Executa
 		return trial, fmt.Errorf("program: %w", err)
 	}
 	cfg.Record, cfg.Trace, cfg.Logs, cfg.Cover, cfg.Calls, cfg.Snapshots = nil, nil, nil, nil, nil, nil
+	cfg.files = nil
 	w, err := startWorld(ctx, cfg, nodes, clients, trial)
 	if err != nil {
 		return trial, err

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // Program describes what to build. Its fields are:
@@ -109,6 +110,7 @@ type Config struct {
 
 	fuel        uint64                // see machine.Config
 	crashPoints *crashpoint.Recording // receives disk states from the start of the history; may be nil
+	files       *filelog.Log          // receives the nodes' file operations; may be nil
 	clientsOnly bool                  // no node is started
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // World is a cluster of programs on simulated machines.
@@ -81,7 +82,10 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.nodes = make([]node, len(names))
 	on := machine.Config{
 		Clock: clock{&w.loop}, Names: append(names, "clients"), Seed: cfg.Seed, Epoch: virtual.Epoch, Fail: w.loop.Fail,
-		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record,
+		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record, Files: cfg.files,
+	}
+	if cfg.files != nil {
+		cfg.files.Nodes = make([][]*filelog.Event, len(w.nodes))
 	}
 	if cfg.Trace != nil {
 		w.tracer = newTracer(w, cfg.Trace)

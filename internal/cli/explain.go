@@ -22,16 +22,20 @@ import (
 
 const explainHelp = `Find when the failure of a simulated run was decided, and the code involved.
 
+In the program world it first follows the bytes behind a lost write, a stale
+value after a restart, or a node that does not start again: the writes, syncs,
+renames and truncations, the fault, and the reads of recovery, each with its
+call site. With --runs 1 it does little else.
+
 A continuation repeats the run up to a fork, and goes on with another seed.
 Active faults end as planned, and no new fault begins. The share of
 continuations that break the same claim with the same code rises with the time
 of the fork. The command searches for the window of that rise, and lists the
 faults, log lines and messages in it.
 
-In the program world it also ranks the server's functions. Those that served
-the counterexample, or made an unsynced write for it, come first. Each has a
-score for how much more failing continuations ran it than passing ones. The
-ranking is a hint: code near the bug can rank higher than the bug.
+Unless a fault damaged the bytes, it also lists the functions that failing
+continuations ran significantly more than passing ones. That is a hint: code
+that reacts to the bug can rank higher than the bug.
 
 The result is saved as explanation.json and added to the run's page. The search
 ends early when more continuations would add little; Ctrl-C prints the result

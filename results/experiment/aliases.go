@@ -218,6 +218,8 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		// CrashPoints, if not nil, receives the disk states that crashes could leave. Other worlds than the
 //		// program world ignore it.
 //		CrashPoints *crashpoint.Recording
+//		// Files, if not nil, receives the nodes' file operations. Other worlds than the program world ignore it.
+//		Files *filelog.Log
 //		// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 //		// gets the stacks of stuck nodes, which takes a second execution.
 //		Reported bool

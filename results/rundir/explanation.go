@@ -23,6 +23,9 @@ type Explanation struct {
 	Schema int            `json:"schema"`
 	Claim  checkers.Claim `json:"claim"`
 	Code   checkers.Code  `json:"code,omitempty"`
+	// Life follows the bytes behind the failure. It is nil outside the program world, and if no file bears on it.
+	Life *Life `json:"life,omitempty"`
+
 	// Runs is the number of continuations. OtherCode of them broke the claim with a different code,
 	// and count as not failing. Errors could not be completed and are ignored; Error is the first reason.
 	Runs      int    `json:"runs"`
@@ -41,7 +44,7 @@ type Explanation struct {
 	Window *Rise `json:"window,omitempty"`
 	// FromStart reports that there is no window because most continuations fail even from time 0.
 	FromStart bool `json:"from_start,omitempty"`
-	// Ranking is nil outside the program world.
+	// Ranking is nil outside the program world, and if Life names a fault.
 	Ranking *Ranking `json:"ranking,omitempty"`
 }
 
@@ -94,13 +97,12 @@ type Ranking struct {
 	Failing int      `json:"failing"`
 	Passing int      `json:"passing"`
 	Sources []Source `json:"sources"`
-	// Executed is the number of functions that any of them executed. It is 0 if they are too few to
-	// compare, and every score is then 0 with the interval from -1 to 1.
+	// Executed is the number of functions that any of them executed. It is 0 if they are too few to compare.
 	Executed int `json:"executed"`
-	// Served are the operations of the counterexample whose code was recorded in the original run.
+	// Served is set only in files of earlier versions.
 	Served []Served `json:"served,omitempty"`
-	// Functions are those that have [Evidence] or that failing continuations executed more, the most
-	// suspicious first.
+	// Functions are those that failing continuations executed significantly more, the most suspicious
+	// first. Files of earlier versions also list others.
 	Functions []Suspect `json:"functions"`
 }
 
@@ -147,14 +149,14 @@ const (
 )
 
 // Suspect is a function with the block of its code that best separates failing from passing
-// continuations, among the blocks with its Evidence.
+// continuations.
 type Suspect struct {
 	// Rank counts from 1. Functions that the ranking cannot separate share it.
 	Rank     int    `json:"rank"`
 	Function string `json:"function"`
 	File     string `json:"file"`
 	Line     int    `json:"line"`
-	// Evidence comes from the original run, and the following fields from the continuations.
+	// Evidence is set only in files of earlier versions.
 	Evidence Evidence `json:"evidence,omitempty"`
 	// Score is the mean of (f-p)/(f+p) over all pairs of a failing and a passing continuation, where f
 	// and p count the executions of the block. It is 1 if only, and all, failing continuations ran it.

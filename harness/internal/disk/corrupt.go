@@ -34,8 +34,9 @@ func (m *Model[T]) Corrupt(b Byte, page []byte, bit func() int) []byte {
 	return corrupt
 }
 
-// Corrupted records a corruption, given the page of b before and after it. Only bytes that differ count as damage.
-func (m *Model[T]) Corrupted(b Byte, path string, before, after []byte) {
+// Corrupted records and returns a corruption, given the page of b before and after it. Only bytes that differ count
+// as damage.
+func (m *Model[T]) Corrupted(b Byte, path string, before, after []byte) harness.DiskHit {
 	m.corruptions++
 	if m.Limited() {
 		m.taken[b] = true
@@ -48,6 +49,7 @@ func (m *Model[T]) Corrupted(b Byte, path string, before, after []byte) {
 	if n := damage.Differing(before, after); n > 0 {
 		m.felt.AddDamage(1, n)
 	}
+	return hit
 }
 
 // Alter takes a snapshot of a volume, truncates one of its files or rolls it back, and counts the damage.

@@ -1,79 +1,21 @@
 package crashpoints_test
 
 import (
-	"bufio"
-	"context"
-	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/node"
-	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/dev/testutil/journal"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/subject"
 )
-
-// journal is the server in testdata, with a planted bug.
-type journal struct{ bug string }
-
-func (journal) Name() string                        { return "journal" }
-func (journal) Program() program.Program            { return program.Program{Package: "./testdata/journal"} }
-func (journal) Ready(context.Context, string) error { return errors.ErrUnsupported }
-
-func (j journal) Container(int, []node.Peer) node.Container {
-	return node.Container{Cmd: []string{j.bug}, Ports: []int{80}, DataDir: "/data"}
-}
-
-func (journal) Serves(ctx context.Context, w *program.World, node int) error {
-	return client{w, node}.Invoke(ctx, "ready", &history.Op{F: history.Read})
-}
-
-func (journal) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return client{w.(*program.World), node}, nil
-}
-
-func (journal) Inspect(context.Context, harness.World, int, []string) ([]harness.Replica, error) {
-	return nil, errors.ErrUnsupported
-}
-
-type client struct {
-	w    *program.World
-	node int
-}
-
-func (client) Close() error { return nil }
-
-func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
-	conn, err := c.w.Dial(ctx, c.w.Addr(c.node))
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	if op.F == history.Write {
-		key += " " + op.Arg.String()
-	}
-	if _, err := fmt.Fprintln(conn, key); err != nil {
-		return err
-	}
-	line, err := bufio.NewReader(conn).ReadString('\n')
-	if value, absent := strconv.ParseInt(strings.TrimSpace(line), 10, 64); absent == nil && op.F == history.Read {
-		op.Out = history.Value(value)
-	}
-	return err
-}
 
 // crashPoints returns a hunt of the crash points of a server.
 func crashPoints(bug string) hunt.Config {
-	of := &subject.Subject{Name: "journal", Settings: []subject.Setting{{Name: "default", System: journal{bug}, Nodes: 1}}}
-	c := hunt.Usual(of, experiment.Program)
+	c := hunt.Usual(journal.Subject(bug), experiment.Program)
 	c.Base.Setting, c.Scenarios, c.Jobs = "default", "crash-points", 1
 	return c
 }

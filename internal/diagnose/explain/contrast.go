@@ -79,7 +79,6 @@ func (x *explainer) compare(ctx context.Context) *rundir.Ranking {
 		c.forPassing = append(c.forPassing, other, none)
 	}
 
-	seen := x.witness(ctx, from)
 	var counts tally
 	first := x.started
 	x.pool.Run(ctx, func() campaign.Job {
@@ -112,8 +111,7 @@ func (x *explainer) compare(ctx context.Context) *rundir.Ranking {
 		}
 	}
 	r.Failing, r.Passing = c.failing, c.passing
-	r.Served = seen.operations
-	r.Functions, r.Executed = rank(&counts, seen)
+	r.Functions, r.Executed = rank(&counts)
 	return r
 }
 

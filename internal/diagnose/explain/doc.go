@@ -8,13 +8,13 @@
 // that its schedule always triggers would have a chance near 1 from the start. If they were redrawn,
 // they would cause unrelated failures of the same kind, and the chance would fall as well as rise.
 //
-// The work has three parts:
+// The work has four parts:
 //
-//  1. A replay checks that the failure still occurs, and whether the load can end soon after it.
-//  2. A search chooses the time of each fork from a monotone model of the curve; see [curve].
-//  3. In the program world, further continuations from the window count the blocks of code that
-//     they execute; see [contrast]. Replays show the code that served the counterexample; see [witness].
-//     Both order the functions; see [rank].
+//  1. In the program world, a replay records the file operations, from which package life follows the bytes.
+//  2. A replay checks that the failure still occurs, and whether the load can end soon after it.
+//  3. A search chooses the time of each fork from a monotone model of the curve; see [curve].
+//  4. In the program world, unless a fault damaged the bytes, further continuations from the window count the
+//     blocks of code that they execute; see [contrast] and [rank].
 //
 // # Limits
 //
@@ -23,6 +23,5 @@
 // chooses its forks from earlier results, so the intervals are approximate.
 //
 // The score shows correlation. Code that reacts to the failure or to its fault scores as high as
-// code that causes it, and a missing statement has no block that could be counted. The witness makes up
-// for that, but a bug that acts between operations, as in an election, ranks below all code that serves them.
+// code that causes it, and a missing statement has no block that could be counted.
 package explain

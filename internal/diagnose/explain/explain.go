@@ -60,12 +60,13 @@ const (
 	maxErrors = 10
 )
 
-// Run explains the failure of a stored run, whose spec is given. If ctx ends after the first
-// continuation, Run returns the result so far.
+// Run explains the failure of a stored run, whose spec is given. If ctx ends after the bytes
+// were followed or the first continuation, Run returns the result so far.
 func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o Options) (*rundir.Explanation, error) {
 	broken := checkers.ResultOf(run.Verdicts.Results, o.Claim)
 	x := &explainer{Options: o, run: run, spec: spec, broken: &broken, kind: failure.Of(&broken),
-		pool: campaign.PoolFor(spec.World, o.Jobs), ranks: experiment.WorldNamed(spec.World).Compiled}
+		pool: campaign.PoolFor(spec.World, o.Jobs), programs: experiment.WorldNamed(spec.World).Compiled}
+	x.ranks = x.programs
 	x.pool.Window = 2*x.pool.Workers() - 1
 	if o.Runs > 0 {
 		x.pool.Window = lag
@@ -80,14 +81,20 @@ func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o Options)
 	x.expire = func() { stop(errExpired) }
 	defer x.stopClock()
 
-	if err := x.replay(work); err != nil {
-		if work.Err() != nil {
-			err = context.Cause(work)
-		}
+	var err error
+	if x.programs {
+		err = x.follow(work)
+	}
+	if err == nil {
+		err = x.replay(work)
+	}
+	if err != nil && work.Err() == nil {
 		return nil, err
 	}
-	x.search(work)
-	if x.result.Runs == 0 {
+	if err == nil {
+		x.search(work)
+	}
+	if x.result.Runs == 0 && x.result.Life == nil {
 		if x.result.Errors > 0 {
 			return nil, fmt.Errorf("no continuation could be completed: %s", x.result.Error)
 		}
@@ -96,7 +103,7 @@ func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o Options)
 	if w := x.result.Window; w != nil {
 		x.describeWindow(work, w)
 	}
-	if x.ranks {
+	if x.ranks && x.result.Runs > 0 {
 		x.result.Ranking = x.compare(work)
 	}
 	x.result.Interrupted = ctx.Err() != nil
@@ -121,14 +128,16 @@ var errExpired = errors.New("the time ran out before the first continuation ende
 // explainer is the state of one call of Run. Jobs only read the fields that precede result.
 type explainer struct {
 	Options
-	run    *results.Run
-	spec   experiment.Spec // with the cutoff of the load
-	broken *checkers.Result
-	kind   failure.Kind
-	pool   campaign.Pool
-	ranks  bool  // the world has coverage
-	origin int64 // the world's time at the history's time 0
-	began  time.Time
+	run      *results.Run
+	spec     experiment.Spec // with the cutoff of the load
+	broken   *checkers.Result
+	kind     failure.Kind
+	pool     campaign.Pool
+	programs bool  // the run is in the program world
+	ranks    bool  // the functions are ranked
+	verified bool  // a whole replay has had the stored history
+	origin   int64 // the world's time at the history's time 0
+	began    time.Time
 
 	result  rundir.Explanation
 	curve   *curve
@@ -191,8 +200,11 @@ func (x *explainer) search(ctx context.Context) {
 	c := newCurve(end, x.run.History.Faults)
 	x.curve = c
 	share, perSide := 1.0, 50
-	if x.ranks { // the runs are costly, and the ranking needs the rest
-		share, perSide = searchShare, 10
+	if x.programs { // the runs are costly
+		perSide = 10
+	}
+	if x.ranks { // the ranking needs the rest
+		share = searchShare
 	}
 	x.probe(ctx, func() bool { return x.spent(x.started) >= share || c.settled(perSide) })
 	if x.ranks && ctx.Err() == nil { // a ranking without a window is worth little

@@ -23,11 +23,11 @@ func TestRank(t *testing.T) {
 	for i := range uint64(20) {
 		counts.add(&program.Cover{Blocks: blocks, Counts: []uint64{1 + i, 50, 1 + i, 300, 1, 7, 0}}, true)
 		counts.add(&program.Cover{Blocks: blocks, Counts: []uint64{0, 50, 0, 100, 9, 7, 0}}, false)
-		if suspects, _ := rank(&counts, &witness{}); i+1 < minCompared {
+		if suspects, _ := rank(&counts); i+1 < minCompared {
 			require.Empty(t, suspects)
 		}
 	}
-	suspects, executed := rank(&counts, &witness{})
+	suspects, executed := rank(&counts)
 	require.Equal(t, 5, executed)
 	var got [][]any
 	for _, s := range suspects {
@@ -49,9 +49,9 @@ func TestNoiseIsNotSignificant(t *testing.T) {
 		}
 		counts.add(c, run%2 == 0)
 	}
-	suspects, _ := rank(&counts, &witness{})
-	require.Positive(t, suspects[0].Low, "the best of many blocks looks real")
-	require.False(t, suspects[0].Significant)
+	suspects, executed := rank(&counts)
+	require.Equal(t, len(blocks), executed)
+	require.Empty(t, suspects)
 }
 
 func TestContrastUsesTheClosestSourcesThatYieldBothOutcomes(t *testing.T) {

@@ -33,6 +33,10 @@ func (x *explainer) replay(ctx context.Context) error {
 			return nil
 		}
 	}
+	if x.verified && !x.ranks {
+		x.startClock()
+		return nil
+	}
 	out, err := x.repeat(ctx, x.spec)
 	if err == nil && !(x.run.Verdicts.Judged(out.Run.History) && x.kind.In(out.Results)) {
 		return ErrChanged

@@ -6,6 +6,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // ProgramWorld is the program world. Package program documents the functions of the same names.
@@ -40,6 +41,8 @@ type ProgramConfig struct {
 	Snapshots  []*instrument.Snapshot
 	// CrashPoints, if not nil, receives the states that crashes could leave.
 	CrashPoints *crashpoint.Recording
+	// Files, if not nil, receives the nodes' file operations.
+	Files *filelog.Log
 }
 
 // Programs has the hashes of the nodes' programs and of the client program.

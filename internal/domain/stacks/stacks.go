@@ -68,6 +68,31 @@ func (s Stack) Main(n int) Stack {
 	return main[:min(n, len(main))]
 }
 
+var (
+	// forwarding matches the functions that are named after a file operation, and usually just pass it on.
+	forwarding = regexp.MustCompile(
+		`(?i)\.(f?(data)?sync|flush|(read|write|open)(at|file|full|string)?|truncate|rename|remove)$`)
+	// givingUp matches the functions of loggers that end the process.
+	givingUp = regexp.MustCompile(`\.(Fatal|Panic)(f|ln|w)?$`)
+)
+
+// CallSite returns up to three frames that identify a file operation or an exit. It omits the standard library and
+// loggers, and on a longer stack the innermost functions that only forward the operation.
+func (s Stack) CallSite() Stack {
+	const frames = 3
+	for i, f := range slices.Backward(s) {
+		if givingUp.MatchString(f.Function) {
+			s = s[i+1:]
+			break
+		}
+	}
+	s = s.Main(len(s))
+	for len(s) > frames && forwarding.MatchString(s[0].Function) {
+		s = s[1:]
+	}
+	return s.Main(frames)
+}
+
 // Redact replaces the texts of the frames with what clean returns.
 func (s Stack) Redact(clean func(string) string) {
 	for i := range s {

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -57,6 +58,8 @@ type Options struct {
 	// CrashPoints, if not nil, receives the disk states that crashes could leave. Other worlds than the
 	// program world ignore it.
 	CrashPoints *crashpoint.Recording
+	// Files, if not nil, receives the nodes' file operations. Other worlds than the program world ignore it.
+	Files *filelog.Log
 	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 	// gets the stacks of stuck nodes, which takes a second execution.
 	Reported bool

@@ -81,7 +81,7 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 		Cluster: r.cluster(), Cached: r.cachedPrograms(), Args: o.Clients, Env: []string{r.clientsChoice().Env()},
 		Logs: o.logs, BootFaults: harness.BootInterruptions(r.schedule), Preempt: r.spec.Preempt,
 		Record: o.record, Trace: o.programTrace(), Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
-		CrashPoints: o.CrashPoints,
+		CrashPoints: o.CrashPoints, Files: o.Files,
 	})
 	if err == nil && o.started != nil {
 		o.started(w)

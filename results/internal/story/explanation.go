@@ -15,16 +15,16 @@ import (
 
 // Explained is an explanation in words, for the terminal and the page.
 type Explained struct {
-	Finding string // when the failure was decided, or why that is not known
+	Life    *LifeText // may be nil
+	Finding string    // when the failure was decided, or why that is not known
 	Method  string
 	Curve   []CurveRow
 	Active  []string
 	Lists   []OccurrenceList
 	Notes   []string
-	// Compared describes the ranking, or says why there is none. It is empty outside the program world.
+	// Compared describes the ranking, or says why there is none. It is empty if none was tried.
 	Compared string
 	Suspects []SuspectRow
-	Basis    string // of the order of the suspects
 	Caveat   string // on their scores
 }
 
@@ -48,6 +48,9 @@ type OccurrenceRow struct{ When, Text, Times string }
 // Explain puts an explanation into words, with at most so many rows of each list and of the ranking.
 func Explain(e *rundir.Explanation, occurrences, suspects int) Explained {
 	x := Explained{Finding: finding(e), Method: method(e)}
+	if e.Life != nil {
+		x.Life = lifeText(e.Life)
+	}
 	w := e.Window
 	for _, c := range e.Curve {
 		when := Between(int64(c.From), int64(c.To), 3)
@@ -155,6 +158,9 @@ const (
 // ExplanationStory returns an explanation as plain text of at most 80 columns.
 func ExplanationStory(e *rundir.Explanation) string {
 	x, b := Explain(e, 5, 10), text{width: explanationWidth}
+	if x.Life != nil {
+		b.life(x.Life)
+	}
 	b.wrap("", "", x.Finding)
 	b.WriteString("\n")
 	rows := [][]string{{"  fork at", "failed", "95 %", "0" + textfmt.Spaces(barWidth-6) + "100 %"}}
@@ -183,18 +189,15 @@ func ExplanationStory(e *rundir.Explanation) string {
 		}
 	}
 	if len(x.Suspects) > 0 {
-		b.WriteString("\nSuspect functions, with evidence, score and 95 % interval\n")
+		b.WriteString("\nSuspect functions, with score and 95 % interval\n")
 	}
 	widest := 0
 	for _, s := range x.Suspects {
 		widest = max(widest, len(s.Estimate))
 	}
 	for _, s := range x.Suspects {
-		b.clipped(fmt.Sprintf("  %-4s%-7s%-*s %s", s.Position, s.Seen, widest, s.Estimate, textfmt.Printable(s.Name)),
+		b.clipped(fmt.Sprintf("  %-4s%-*s  %s", s.Position, widest, s.Estimate, textfmt.Printable(s.Name)),
 			textfmt.Clip(textfmt.Printable(s.Place), 26))
-	}
-	if x.Basis != "" {
-		b.wrap("", "", x.Basis)
 	}
 	if x.Compared != "" {
 		if len(x.Suspects) == 0 {

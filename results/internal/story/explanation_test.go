@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/domain/filelog"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -21,9 +23,11 @@ func TestExplanationFitsATerminal(t *testing.T) {
 	}
 	suspects := make([]rundir.Suspect, 12)
 	for i := range suspects {
-		suspects[i] = rundir.Suspect{Rank: 1, Function: foreign, File: foreign, Score: 0.1, Low: -0.25, High: 0.45}
+		suspects[i] = rundir.Suspect{Rank: 1, Function: foreign, File: foreign, Score: 0.3, Low: 0.25, High: 0.45, Significant: true}
 	}
 	text := ExplanationStory(&rundir.Explanation{
+		Life: &rundir.Life{Fate: rundir.Survived, Path: "\x1b[2J", Steps: []rundir.LifeStep{
+			{Kind: filelog.Write, Path: "\x1b[2J", Value: true, Stack: stacks.Stack{{Function: foreign, File: foreign}}}}},
 		Claim: "linearizable", Curve: []rundir.Chance{before, after},
 		Window:  &rundir.Rise{From: before.To, To: after.From, Before: before, After: after, Logs: many},
 		Ranking: &rundir.Ranking{Executed: 40, Functions: suspects, Sources: []rundir.Source{{Kind: rundir.AfterWindow}}},
@@ -33,22 +37,18 @@ func TestExplanationFitsATerminal(t *testing.T) {
 		require.False(t, strings.HasPrefix(line, "::") || strings.Contains(line, "\x1b"), line)
 	}
 	words := strings.Join(strings.Fields(text), " ")
-	for _, want := range []string{"and 4 more", "Rank 1 has 2 more.", "may be chance", "intervals are too narrow"} {
+	for _, want := range []string{"and 4 more", "Rank 1 has 2 more.", "n0 wrote the value to", "intervals are too narrow"} {
 		require.Contains(t, words, want)
 	}
 }
 
-func TestRankingNamesItsBasis(t *testing.T) {
-	for want, r := range map[string]rundir.Ranking{
-		"by the lower bound of the score alone":      {Executed: 1},
-		"served the counterexample (1.000 s on n2)":  {Executed: 1, Served: []rundir.Served{{Since: time.Second, Nodes: []int{2}}}},
-		"by lines run, not by score":                 {Executed: 1, Served: []rundir.Served{{Unsynced: true}}},
-		"no score main.put":                          {Served: []rundir.Served{{}}},
-		"served 0.50 (0.25 to 0.75)? main.put a.go:": {Executed: 1, Served: []rundir.Served{{}}},
-	} {
-		r.Functions = []rundir.Suspect{{Rank: 1, Function: "main.put", File: "a.go", Evidence: rundir.RanServing, Score: 0.5, Low: 0.25, High: 0.75}}
-		require.Contains(t, strings.Join(strings.Fields(ExplanationStory(&rundir.Explanation{Ranking: &r})), " "), want)
-	}
+func TestOnlySignificantFunctionsAreShown(t *testing.T) {
+	r := &rundir.Ranking{Executed: 2, Functions: []rundir.Suspect{{Rank: 1, Function: "main.get"}, {Rank: 2, Function: "main.put"}}}
+	require.NotContains(t, ExplanationStory(&rundir.Explanation{Ranking: r}), "main.")
+	r.Functions[1].Significant = true
+	text := ExplanationStory(&rundir.Explanation{Ranking: r})
+	require.Contains(t, text, "main.put")
+	require.NotContains(t, text, "main.get")
 }
 
 func TestWithoutPath(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 // SuspectRow is a ranked function. Name and Place omit the directories of Function and File.
 type SuspectRow struct {
 	rundir.Suspect
-	Position, Seen, Name, Place, Estimate, Counts string
+	Position, Name, Place, Estimate, Counts string
 }
 
 var sourceWords = map[rundir.SourceKind]string{
@@ -24,57 +24,24 @@ var sourceWords = map[rundir.SourceKind]string{
 	rundir.AfterWindow: "forked after the window",
 }
 
-var evidenceWords = map[rundir.Evidence]string{rundir.WroteUnsynced: "wrote", rundir.RanServing: "served", "": "–"}
-
-func (x *Explained) addRanking(r *rundir.Ranking, most int) {
-	x.Compared = compared(r)
-	if len(r.Functions) == 0 {
+// addRanking adds the functions whose score is significant.
+func (x *Explained) addRanking(all *rundir.Ranking, most int) {
+	r := *all
+	r.Functions = slices.DeleteFunc(slices.Clone(r.Functions), func(s rundir.Suspect) bool { return !s.Significant })
+	if x.Compared = compared(&r); len(r.Functions) == 0 {
 		return
 	}
 	for i, s := range r.Functions[:min(len(r.Functions), most)] {
-		row := SuspectRow{Suspect: s, Position: fmt.Sprint(s.Rank), Seen: evidenceWords[s.Evidence], Name: withoutPath(s.Function),
-			Place: fmt.Sprintf("%s:%d", path.Base(s.File), s.Line), Estimate: "no score"}
+		row := SuspectRow{Suspect: s, Position: fmt.Sprint(s.Rank), Name: withoutPath(s.Function),
+			Place:    fmt.Sprintf("%s:%d", path.Base(s.File), s.Line),
+			Estimate: fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High),
+			Counts:   meanCount(s.Failing) + " vs " + meanCount(s.Passing)}
 		if s.Rank <= i || i+1 < len(r.Functions) && r.Functions[i+1].Rank == s.Rank {
 			row.Position += "="
 		}
-		if r.Executed > 0 {
-			row.Estimate, row.Counts = fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High),
-				meanCount(s.Failing)+" vs "+meanCount(s.Passing)
-			if !s.Significant {
-				row.Estimate += "?"
-			}
-		}
 		x.Suspects = append(x.Suspects, row)
 	}
-	x.Basis = basis(r) + furtherTies(r, len(x.Suspects))
-	if r.Executed > 0 {
-		x.Caveat = caveat(r, x.Suspects)
-	}
-}
-
-// basis says what the order of the functions rests on.
-func basis(r *rundir.Ranking) string {
-	if len(r.Served) == 0 {
-		return "The order is by the lower bound of the score alone."
-	}
-	var periods []string
-	for _, s := range r.Served {
-		var nodes []string
-		for _, n := range s.Nodes {
-			nodes = append(nodes, fmt.Sprintf("n%d", n))
-		}
-		periods = append(periods, fmt.Sprintf("%s on %s", instant(s.Since), strings.Join(nodes, " ")))
-	}
-	when := strings.Join(periods, ", ")
-	if r.Served[0].Unsynced {
-		return fmt.Sprintf("The original run answered an operation of the counterexample (%s) without syncing a "+
-			"write, and the node then lost power. "+
-			"Functions on the stack of that write come first (wrote), then those that ran before the reply (served). "+
-			"They are ordered by main module first and by lines run, not by score.", when)
-	}
-	return fmt.Sprintf("Functions that ran while the original run served the counterexample (%s) come first. "+
-		"They are ordered by the lower bound of the score if it is above 0; "+
-		"then by running only for the last operation, main module first, and lines run.", when)
+	x.Caveat = caveat(&r) + furtherTies(&r, len(x.Suspects))
 }
 
 // furtherTies counts the functions that are not shown and share the last rank that is.
@@ -108,13 +75,13 @@ func compared(r *rundir.Ranking) string {
 	}
 	text := fmt.Sprintf("From %s to %s, %s ran %s.", instant(r.Since), instant(r.Until), groups, textfmt.Plural(r.Executed, "function"))
 	if len(r.Functions) == 0 {
-		text += " The failing ones ran none of them more."
+		text += " The failing ones ran none of them significantly more."
 	}
 	return text
 }
 
 // caveat says how to read the scores.
-func caveat(r *rundir.Ranking, shown []SuspectRow) string {
+func caveat(r *rundir.Ranking) string {
 	text := "A score of 1 means that only failing continuations ran the line, and 0 that both ran it equally often."
 	for _, s := range r.Sources {
 		if s.Kind == rundir.NoFaults && 2*s.Passing > r.Passing {
@@ -123,9 +90,6 @@ func caveat(r *rundir.Ranking, shown []SuspectRow) string {
 		if s.Kind == rundir.AfterWindow {
 			text += " Continuations that forked after the window share its events, so the intervals are too narrow."
 		}
-	}
-	if slices.ContainsFunc(shown, func(s SuspectRow) bool { return !s.Significant }) {
-		text += " Among this many lines, a score marked ? may be chance."
 	}
 	return text
 }

@@ -15,7 +15,12 @@ func (m *Machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
 		return harness.Damage{}, fmt.Errorf("%s: %w", m.Name(), damage.ErrRunning)
 	}
 	m.process.collectAll()
-	return m.disk.model.Alter(volume{m}, a)
+	done, err := m.disk.model.Alter(volume{m}, a)
+	for _, hit := range done.Hits {
+		at, _ := m.disk.root.find(hit.File, false) // a rollback may have removed the file
+		m.logDamage(at.file, hit)
+	}
+	return done, err
 }
 
 // volume is the disk of a machine as a [damage.Volume].

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // Host calls on paths. Each begins at a directory that is open.
@@ -26,6 +27,7 @@ func (p *process) find(m memory, dir, ptr, n uint64, follow bool) (place, errno)
 func (p *process) findFile(m memory, dir, ptr, n uint64, follow bool) (place, errno) {
 	to, e := p.find(m, dir, ptr, n, follow)
 	if e == success && to.file == nil {
+		p.logMiss(to)
 		e = eNOENT
 	}
 	return to, e
@@ -43,6 +45,7 @@ func (p *process) findFree(m memory, dir, ptr, n uint64) (place, errno) {
 // change is that of the disk, and notes the time in the directories.
 func (p *process) change(file *inode, places ...place) {
 	p.beforeChange(places)
+	p.logChange(file, places)
 	p.m.disk.change(p.now, file, places...)
 	for _, at := range places {
 		at.dir.modified = p.m.wall(p.now)
@@ -87,6 +90,7 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 	case e != success:
 		return e
 	case f == nil && flags&openCreate == 0:
+		p.logMiss(to)
 		return eNOENT
 	case f == nil:
 		if f, e = p.create(to, regularFile); e != success {
@@ -103,6 +107,9 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 	case f.kind == characterDevice:
 		m.putUint32(a[8], p.open(f.device))
 		return success
+	}
+	if to.file != nil && f.kind == regularFile {
+		p.logCall(f, filelog.Event{Kind: filelog.Open, Length: f.size})
 	}
 	if flags&openTruncate != 0 && f.kind == regularFile && f.size > 0 {
 		if e := p.truncate(f, 0); e != success {

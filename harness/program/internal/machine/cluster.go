@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/internal/latency"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // Clock is virtual time.
@@ -53,6 +54,8 @@ type Config struct {
 	Record *Record
 	// Observer, when not nil, is told what goes on.
 	Observer Observer
+	// Files, when not nil, receives the file operations of as many machines as it has nodes.
+	Files *filelog.Log
 }
 
 // Cluster is a set of machines and the network between them.

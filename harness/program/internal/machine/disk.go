@@ -23,6 +23,7 @@ type storage struct {
 
 	lastSync int64 // when the last sync will be complete
 	hung     []hungCall
+	undone   func(rename) // if not nil, it is called before a power loss undoes a change
 
 	// These outlast a wipe.
 	model  *disk.Model[*inode]
@@ -114,6 +115,9 @@ func (d *storage) losePower(now int64, loss harness.PowerLoss, trials []*inode, 
 	for _, r := range slices.Backward(lost) {
 		felt.LostNames++
 		d.ledger.Undo(r.file.Path())
+		if d.undone != nil {
+			d.undone(r)
+		}
 		for _, p := range r.before {
 			bind(p)
 		}
@@ -312,7 +316,7 @@ func (m *Machine) corrupt(f *inode, off int64) {
 	before = before[:f.readAt(before, b.Page())]
 	after := d.model.Corrupt(b, before, func() int { return random.UpTo(&d.rot, 7) })
 	f.writeAt(after, b.Page())
-	d.model.Corrupted(b, f.Path(), before, after)
+	m.logDamage(f, d.model.Corrupted(b, f.Path(), before, after))
 	if m.process != nil {
 		m.process.show(f, after, b.Page())
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/filelog"
 )
 
 // file is the object behind a descriptor.
@@ -88,12 +89,15 @@ func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 	p.awaitDisk(harness.DiskRead, f.inode, off)
 	if !f.inode.given { // /etc/hosts and the like are not on the disk for data
 		if e := p.admit(harness.DiskRead, f.inode, off); e != success {
+			p.logCall(f.inode, filelog.Event{Kind: filelog.Read, Offset: off, Failed: true})
 			return 0, e
 		}
 	}
 	p.m.disk.ledger.Read(&f.inode.use)
 	p.collect(f.inode, off, off+int64(len(b)))
-	return f.inode.readAt(b, off), success
+	n := f.inode.readAt(b, off)
+	p.logCall(f.inode, filelog.Event{Kind: filelog.Read, Offset: off, Length: int64(n)})
+	return n, success
 }
 
 func (f *openFile) write(p *process, b []byte) (int, errno) {
@@ -124,15 +128,18 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 		return 0, success // an empty write does not reach the disk
 	}
 	if e := p.admit(harness.DiskWrite, f.inode, off); e != success {
+		p.logWrite(f.inode, nil, off, true)
 		return 0, e
 	}
 	fit, err := p.m.disk.model.Allocate(f.inode, f.inode.written(), off, int64(len(b)))
 	if e := p.refuse(err); e != success && fit == 0 {
+		p.logWrite(f.inode, nil, off, true)
 		return 0, e
 	}
 	b = b[:fit] // After a short write, the next one gets the error.
 	p.passFile(harness.BeforeWrite, f.inode)
 	p.collect(f.inode, off, off+int64(len(b)))
+	p.logWrite(f.inode, b, off, err != nil)
 	p.modify(p.now, f.inode, b, off)
 	p.c.cfg.Observer.Wrote(p.now, p.m.index, Named{f.inode}, off, b)
 	p.step("writing", f.inode)
@@ -159,6 +166,7 @@ func (p *process) truncate(f *inode, size int64) errno {
 				p.show(f, b, off)
 			}
 		}
+		p.logCall(f, filelog.Event{Kind: filelog.Truncate, Offset: size, Size: f.size})
 		f.truncate(p.now, size)
 		f.modified = p.m.wall(p.now)
 		p.step("resizing", f)
@@ -205,7 +213,8 @@ func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
 	p.m.disk.model.CountSync(f.inode, time.Duration(at-p.now))
 	p.c.cfg.Observer.Syncing(p.m.index, p.m.felt.Syncs, Named{f.inode})
-	if p.m.disk.model.IgnoreSync(f.inode) {
+	ignored := p.m.disk.model.IgnoreSync(f.inode)
+	if ignored {
 		done = func() {}
 	}
 	if !p.m.disk.hangs(harness.DiskSync, f.inode) && p.admit(harness.DiskSync, f.inode, harness.NoOffset) != success {
@@ -217,5 +226,5 @@ func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	if f.told != f.inode.failedSyncs {
 		f.told, result = f.inode.failedSyncs, eIO
 	}
-	return at, done, result
+	return at, p.logSync(f.inode, result != success, ignored, done), result
 }

@@ -28,7 +28,10 @@ var hostCalls = []hostCall{
 	{wasi, "clock_time_get", "ili", clockTime},
 	{wasi, "random_get", "ii", randomGet},
 	{wasi, "sched_yield", "", func(*process, memory, []uint64) errno { return success }},
-	{wasi, "proc_exit", "i", func(_ *process, _ memory, a []uint64) errno { panic(sys.NewExitError(uint32(a[0]))) }},
+	{wasi, "proc_exit", "i", func(p *process, _ memory, a []uint64) errno {
+		p.logExit()
+		panic(sys.NewExitError(uint32(a[0])))
+	}},
 	{wasi, "poll_oneoff", "iiii", poll},
 	{"sim", "signals", "i", openSignals},
 	{"sim", "signal", "ii", nextSignal},

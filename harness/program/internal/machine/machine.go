@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 )
 
 // Machine has an address, a clock, a disk, and one process at most. Its methods are
@@ -38,6 +39,8 @@ type Machine struct {
 	log     nodelog.Log
 	ops     ops
 	felt    harness.Felt
+
+	exitStack stacks.Stack // of the latest process, for Config.Files
 
 	clocks skew.Clocks
 
@@ -117,7 +120,10 @@ func (m *Machine) Start(x *Executable, p Program) error {
 }
 
 // fault tells the observer what happens to the machine.
-func (m *Machine) fault(kind simevent.Kind, note string) { m.c.cfg.Observer.Fault(m.index, kind, note) }
+func (m *Machine) fault(kind simevent.Kind, note string) {
+	m.c.cfg.Observer.Fault(m.index, kind, note)
+	m.logFault(kind, note)
+}
 
 // vacate says that there is no process any more.
 func (m *Machine) vacate() {
@@ -155,7 +161,7 @@ func (m *Machine) PowerOff(loss harness.PowerLoss) {
 		p.end()
 		p.abandon()
 	}
-	m.disk.crash(m.c.clock.Now(), loss, &m.felt)
+	m.logLosses(func() { m.disk.crash(m.c.clock.Now(), loss, &m.felt) })
 }
 
 // Syncing reports whether the disk is making something durable.

@@ -139,6 +139,7 @@ func (p *process) mapView(m memory, v view, kept uint64) {
 		p.c.trail.addBytes(b[:f.readAt(b, v.off+int64(kept))])
 	}
 	p.m.disk.ledger.Read(&f.use)
+	p.logMapping(v)
 	p.views = append(p.views, v)
 	p.classify()
 }
@@ -196,6 +197,7 @@ func (p *process) collect(f *inode, start, end int64) {
 	for _, v := range p.views {
 		if v.file.inode == f {
 			for off, b := range p.stores(v, start, end) {
+				p.m.logStore(now, f, b, off, false, nil)
 				p.modify(now, f, b, off)
 				p.c.trail.addBytes(b)
 				p.c.cfg.Observer.Wrote(now, p.m.index, Named{f}, off, b)

@@ -47,8 +47,8 @@ var located = []locatedBug{
 }
 
 // BenchmarkExplain finds a failing run for each bug and explains it. It reports whether the window
-// overlaps the fault that triggered the bug, and the position of the first faulty function in the
-// ranking, or 0 if none is listed. The results depend only on the sources, so use -benchtime 1x.
+// overlaps the fault that triggered the bug, and the position of the first faulty function among the
+// call sites and the ranking, or 0 if none is listed. The results depend only on the sources, so use -benchtime 1x.
 func BenchmarkExplain(b *testing.B) {
 	for _, bug := range located {
 		b.Run(bug.name, func(b *testing.B) {
@@ -109,21 +109,33 @@ func (bug *locatedBug) report(b *testing.B, failed *results.Run, e *rundir.Expla
 			hit = 1
 		}
 	}
-	ranked, place := e.Ranking.Functions, "not listed"
-	i := slices.IndexFunc(ranked, func(s rundir.Suspect) bool {
-		return slices.ContainsFunc(bug.faulty, func(name string) bool { return strings.HasSuffix(s.Function, name) })
+	shown := shownFunctions(e)
+	i := slices.IndexFunc(shown, func(functions []string) bool {
+		return slices.ContainsFunc(functions, func(f string) bool {
+			return slices.ContainsFunc(bug.faulty, func(name string) bool { return strings.HasSuffix(f, name) })
+		})
 	})
-	if i >= 0 {
-		s := ranked[i]
-		tied := slices.DeleteFunc(slices.Clone(ranked), func(o rundir.Suspect) bool { return o.Rank != s.Rank })
-		place = fmt.Sprintf("%s at line %d has rank %d to %d and score %.2f (significant: %v, evidence: %q)",
-			s.Function, s.Line, s.Rank, s.Rank+len(tied)-1, s.Score, s.Significant, s.Evidence)
-	}
-	b.Logf("seed %d, %s from %v to %v; %s; %s", failed.Test.Seed, fault.Kind,
-		time.Duration(fault.Start).Round(time.Millisecond), time.Duration(fault.End).Round(time.Millisecond), window, place)
+	b.Logf("seed %d, %s from %v to %v; %s", failed.Test.Seed, fault.Kind,
+		time.Duration(fault.Start).Round(time.Millisecond), time.Duration(fault.End).Round(time.Millisecond), window)
 	b.ReportMetric(hit, "trigger-in-window")
 	b.ReportMetric(float64(i+1), "position")
-	b.ReportMetric(float64(e.Ranking.Executed), "functions")
+}
+
+// shownFunctions returns the functions of each distinct call site of an explanation, and then each ranked function.
+func shownFunctions(e *rundir.Explanation) (shown [][]string) {
+	for i := 0; e.Life != nil && i < len(e.Life.Steps); i++ {
+		var site []string
+		for _, f := range e.Life.Steps[i].Stack.CallSite() {
+			site = append(site, f.Function)
+		}
+		if site != nil && !slices.ContainsFunc(shown, func(s []string) bool { return slices.Equal(s, site) }) {
+			shown = append(shown, site)
+		}
+	}
+	for i := 0; e.Ranking != nil && i < len(e.Ranking.Functions); i++ {
+		shown = append(shown, []string{e.Ranking.Functions[i].Function})
+	}
+	return shown
 }
 
 // trigger returns the fault that caused a run's violation: for a lost write the first that ended after
