@@ -3,6 +3,7 @@ module github.com/assay-chaos/assay/examples/engines
 go 1.26.0
 
 require (
+	github.com/akrylysov/pogreb v0.10.2
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-wal v0.4.1
 	github.com/tidwall/buntdb v1.3.2

@@ -127,6 +127,11 @@ func (m *measurement) explained(ctx context.Context, dir string) ([]Quote, error
 		return nil, err
 	}
 	var names strings.Builder
+	for i := 0; e.Life != nil && i < len(e.Life.Steps); i++ {
+		for _, f := range e.Life.Steps[i].Stack.CallSite() {
+			names.WriteString(f.Function + "\n")
+		}
+	}
 	for i := 0; e.Ranking != nil && i < min(len(e.Ranking.Functions), rankedFunctions); i++ {
 		names.WriteString(e.Ranking.Functions[i].Function + "\n")
 	}

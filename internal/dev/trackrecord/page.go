@@ -38,11 +38,10 @@ func (rec *record) page() string {
 	b.block("%s", headline(bugs))
 	b.results("Published bugs", "", "bug", bugs)
 	b.hunts(bugs)
+	b.finds(rec.rows)
 	b.results("Documented limits", "These systems behave as their documentation says, so these rows do not count as bugs.", "limit", limits)
 	b.results("Not confirmed by the maintainers",
-		"No published report describes these violations. They do not count.\n"+
-			"[Benchmarks](reference/benchmarks.md#violations-confirmed-outside-the-simulator) lists other finds.",
-		"violation", unconfirmed)
+		"No published report describes these violations. They do not count.", "violation", unconfirmed)
 	if rows := where(rec.rows, func(r *Row) bool { return r.Kind == kindNotReproduced }); len(rows) > 0 {
 		b.block("## Not reproduced")
 		b.table([]string{"bug", "what goes wrong", "obstacle"}, rows, func(r *Row) []string {
@@ -117,14 +116,16 @@ func (b *markdown) results(heading, lead, noun string, rows []*Row) {
 		if len(row.FixedArgs) > 0 {
 			fixed = "by configuration"
 		}
-		anchor := strings.ToLower(strings.ReplaceAll(row.ID, ".", ""))
-		return []string{row.name(), fmt.Sprintf("%s ([command](#%s))", prose(row.Title), anchor),
+		return []string{row.name(), fmt.Sprintf("%s ([command](#%s))", prose(row.Title), row.anchor()),
 			literal(cmp.Or(row.Affected, "default")), fixed,
 			"`" + string(row.Claim) + "`", literal(r.World),
 			fmt.Sprintf("%d of %d (%s %%)", r.Finds, r.Runs, textfmt.Rate(float64(r.Finds)/float64(r.Runs))),
 			r.timeText(r.PerRun), r.timeText(r.FirstFind)}
 	})
 }
+
+// anchor returns the fragment of the row's commands and evidence.
+func (r *Row) anchor() string { return strings.ToLower(strings.ReplaceAll(r.ID, ".", "")) }
 
 // name returns the ID as a link to the report.
 func (r *Row) name() string {

@@ -110,7 +110,7 @@ func parseResult(text []byte) (*Result, error) {
 
 // runnable returns the rows that have a recipe.
 func (rec *record) runnable() []*Row {
-	return where(rec.rows, func(r *Row) bool { return r.Kind != kindNotReproduced })
+	return where(rec.rows, (*Row).hasRecipe)
 }
 
 func where(rows []*Row, keep func(*Row) bool) []*Row {
@@ -126,7 +126,7 @@ func byWorld(rows []*Row) (simulated, realTime []*Row) {
 func (rec *record) named(ids []string) ([]*Row, error) {
 	var known []string
 	for _, r := range rec.rows {
-		if known = append(known, r.ID); r.Kind == kindNotReproduced && slices.Contains(ids, r.ID) {
+		if known = append(known, r.ID); !r.hasRecipe() && slices.Contains(ids, r.ID) {
 			return nil, fmt.Errorf("%s has the kind %s, so there is nothing to run", r.ID, r.Kind)
 		}
 	}

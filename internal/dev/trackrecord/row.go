@@ -28,6 +28,8 @@ const (
 	kindLimit         = "limit"
 	kindUnconfirmed   = "unconfirmed"
 	kindNotReproduced = "not-reproduced"
+	// kindFound is a bug that assay found without a recipe. The tool does not run it.
+	kindFound = "found"
 )
 
 // The tags of rows.
@@ -47,8 +49,11 @@ type Row struct {
 	Reason   string   `yaml:"reason"`
 	Tags     []string `yaml:"tags"`
 	Obstacle string   `yaml:"obstacle"`
-	Recipe   `yaml:",inline"`
-	Hunt     *Hunt `yaml:"hunt"`
+	// Command is the command that found a row of kindFound. Confirmation is a check of it outside the simulator.
+	Command      string `yaml:"command"`
+	Confirmation string `yaml:"confirmation"`
+	Recipe       `yaml:",inline"`
+	Hunt         *Hunt `yaml:"hunt"`
 
 	// ID is the name of the row's directory.
 	ID string `yaml:"-"`
@@ -57,6 +62,8 @@ type Row struct {
 	// Hunts are the default hunts that were measured, by seed.
 	Hunts []HuntResult `yaml:"-"`
 }
+
+func (r *Row) hasRecipe() bool { return r.Kind != kindNotReproduced && r.Kind != kindFound }
 
 func (r *Row) heldOut() bool { return slices.Contains(r.Tags, tagHeldOut) }
 
@@ -115,7 +122,8 @@ func (r *Row) validate() error {
 	if err := cmp.Or(required("system", r.System), required("kind", r.Kind), required("title", r.Title)); err != nil {
 		return err
 	}
-	if kinds := []string{kindBug, kindLimit, kindUnconfirmed, kindNotReproduced}; !slices.Contains(kinds, r.Kind) {
+	kinds := []string{kindBug, kindLimit, kindUnconfirmed, kindFound, kindNotReproduced}
+	if !slices.Contains(kinds, r.Kind) {
 		return textfmt.Unknown("kind", r.Kind, kinds)
 	}
 	for _, tag := range r.Tags {
@@ -124,12 +132,22 @@ func (r *Row) validate() error {
 		}
 	}
 	switch {
-	case !webLink.MatchString(r.Link) && (r.Link != "" || r.Kind != kindUnconfirmed):
+	case !webLink.MatchString(r.Link) && (r.Link != "" || r.Kind != kindUnconfirmed && r.Kind != kindFound):
 		return fmt.Errorf("link is %q: give the https address of the report", r.Link)
 	case r.Kind == kindNotReproduced:
 		return required("obstacle", r.Obstacle)
 	case r.Obstacle != "":
 		return fmt.Errorf("a row of the kind %s has no obstacle: remove it, or use the kind %s", r.Kind, kindNotReproduced)
+	case strings.Contains(r.Command, "`") || r.Command != "" && !plainWord.MatchString(r.Command[:1]):
+		return fmt.Errorf("the command %q must begin with a program's name, and have no backquote", r.Command)
+	case r.Kind == kindFound && r.Link == "": // it claims a new bug
+		return cmp.Or(required("reason", r.Reason), required("confirmation", r.Confirmation))
+	case r.Kind == kindFound:
+		return required("reason", r.Reason)
+	case r.Command != "":
+		return fmt.Errorf("the command of a row of the kind %s follows from its args: remove it", r.Kind)
+	case r.Confirmation != "" && r.Kind != kindUnconfirmed:
+		return fmt.Errorf("a row of the kind %s needs no confirmation: remove it", r.Kind)
 	case r.Kind != kindLimit && r.Evidence.empty():
 		return errors.New("the key evidence is missing: give an expression for log, report or explain")
 	}

@@ -46,6 +46,10 @@ func TestMistakesInARow(t *testing.T) {
 		{"kind: bug", "kind: not-reproduced", "obstacle is missing"},
 		{"runs: 4", "runs: 4\nobstacle: none", "has no obstacle"},
 		{"runs: 4", "", "runs is 0"},
+		{"kind: bug", "kind: bug\ncommand: assay run", "follows from its args"},
+		{"kind: bug", "kind: bug\nconfirmation: a patch", "needs no confirmation"},
+		{storeRow, "{system: a, kind: found, title: b, reason: c, command: d}", "confirmation is missing"},
+		{storeRow, "{system: a, kind: found, title: b, reason: c, command: '# d'}", "must begin with"},
 		{"claim: linearizable", "", "claim is missing"},
 		{"reason: Only a clock is faulty.", "", "reason is missing"},
 		{"cmd/assay", "../assay", "inside the repository"},
@@ -117,6 +121,7 @@ func FuzzRow(f *testing.F) {
 	const result = `{"schema":1,"world":"sim","runs":4,"broken":3,"finds":2,"evidence":[{"source":"log","text":"a\n# b"}],"case":{"file":"a.json"}}`
 	f.Add(storeRow, result)
 	f.Add("system: a\nkind: not-reproduced\ntitle: \"a | `b\\n|`\"\nlink: https://a/\nobstacle: c", `{"schema":1,"problem":"|"}`)
+	f.Add("{system: a, kind: found, title: b, reason: c, command: d, confirmation: e}", "")
 	f.Fuzz(func(t *testing.T, rowText, resultText string) {
 		row, err := parseRow([]byte(rowText))
 		result, _ := parseResult([]byte(resultText))

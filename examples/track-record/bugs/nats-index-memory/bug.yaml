@@ -14,6 +14,7 @@ reason: >-
   `indexCacheBuf` reads each record's sequence number before any checksum is verified, and appends an index entry for every number that
   it skips. It compares the result with the block's last sequence number only afterwards. A flip in a high bit thus asks for billions of entries
   for a block of a few kilobytes. The row encrypts the files only because assay flips bytes that are not zero, and the high bytes are zero otherwise.
-  It also happens without assay, in a native build without encryption: publish three messages, stop the server, set bit 40 of the second record's
-  sequence number in the 96-byte file `1.blk`, and start it under `ulimit -d 500000`. It runs out of memory in the same function.
   A search of the project's issues found no report; pull request 5238 guards only a block's first and last sequence numbers.
+confirmation: >-
+  a native build without encryption. Publish three messages, stop the server, set bit 40 of the second record's sequence number in the
+  96-byte file `1.blk`, and start it under `ulimit -d 500000`. It runs out of memory in the same function.
