@@ -117,3 +117,20 @@ roles:
 		require.Equal(t, []string{"example.invalid/engine@" + want}, d.System.(program.System).Program().Versions)
 	}
 }
+
+func TestFixesReachTheProgram(t *testing.T) {
+	s := Must(t, write(t, "assay.yaml", `driver: http
+roles:
+  db:
+    go:
+      package: example.invalid/kv
+      fixes: [{module: example.invalid/engine@, build: a_unix.go, skip: [a_other.go], add: {b.go: package engine}}]
+    ports: 80
+`))
+	d, err := s.Deployed(subject.Choice{Setting: "default", Nodes: 1})
+	require.NoError(t, err)
+	require.Equal(t, []program.Fix{{
+		Module: "example.invalid/engine@", Build: []string{"a_unix.go"}, Skip: []string{"a_other.go"},
+		Add: map[string]string{"b.go": "package engine"},
+	}}, d.System.(program.System).Program().Fixes)
+}

@@ -119,6 +119,13 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 			Package: code.Package, Dir: cmp.Or(code.Dir, "."), Tags: code.Tags, Flags: code.Flags,
 			Versions: code.Versions,
 		}
+		for _, f := range code.Fixes {
+			if f.Module == "" {
+				return s, errors.New("a fix under go needs the key module")
+			}
+			fix := program.Fix{Module: f.Module, Build: f.Build, Skip: f.Skip, Add: f.Add}
+			s.Program.Fixes = append(s.Program.Fixes, fix)
+		}
 		// A directory is built in its own module, which need not be that of the subject file.
 		if filepath.IsAbs(code.Package) {
 			s.Program.Package, s.Program.Dir = ".", code.Package

@@ -232,6 +232,20 @@ type Go struct {
 	Flags []string `yaml:"flags"`
 	// Versions of dependencies in place of those in go.mod, each as MODULE@VERSION.
 	Versions []string `yaml:"versions"`
+	// Changes to modules that do not build for the simulator. Other worlds ignore them.
+	Fixes []Fix `yaml:"fixes"`
+}
+
+// Fix changes which files of a module are built. Files are named by their paths in the module.
+type Fix struct {
+	// A prefix of the module's PATH@VERSION.
+	Module string `yaml:"module"`
+	// Files to build despite their build constraints.
+	Build []string `yaml:"build"`
+	// Files to omit.
+	Skip []string `yaml:"skip"`
+	// Further files, with their content.
+	Add map[string]string `yaml:"add"`
 }
 
 // Content is a file to add to a node.
