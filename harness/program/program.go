@@ -281,12 +281,12 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 		}
 		if how := n.life.Crash().How; how != "" {
 			w.life.Fail(i, fmt.Errorf("%s before it was ready", how))
-			return fmt.Errorf("program: node %d %s before it was ready; the end of its log:\n%s", i, how, tail(n.Log()))
+			return fmt.Errorf("program: node %d %s before it was ready%s", i, how, n.diagnosis())
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
 			w.life.Fail(i, fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(w.cfg.StartTimeout), said))
-			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; the end of its log:\n%s",
-				i, w.cfg.StartTimeout, said, tail(n.Log()))
+			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w%s",
+				i, w.cfg.StartTimeout, said, n.diagnosis())
 		} else if err != nil {
 			return err
 		}
@@ -318,11 +318,6 @@ func (w *World) Ready(ctx context.Context, node int) error {
 func (w *World) readiesNodes() bool {
 	_, ok := w.cfg.System.(harness.NodeReadier)
 	return ok
-}
-
-func tail(log []byte) []byte {
-	const most = 4 << 10
-	return log[max(0, len(log)-most):]
 }
 
 // line is the connection to the client program.

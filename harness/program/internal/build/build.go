@@ -5,8 +5,10 @@
 //
 //   - A few standard library functions are replaced, so that the host provides sockets, fsync
 //     and signals (edits.go). The replacements are in _guest/std.
+//   - Packages syscall and golang.org/x/sys/unix get the rest of their names for Linux (surface.go).
 //   - Modules that support Linux but not wasip1 are patched (fixes.go).
 //   - A package that does not compile for wasip1 gets its files for a Unix system (port.go).
+//     A type check finds those, and all that cannot be built, before the compiler runs (typecheck.go).
 //   - The comments of gofail become calls of the host (failpoints.go).
 //
 // No module and nothing in the module cache is modified. A go.work file and a vendor directory
@@ -31,6 +33,10 @@
 //	mmap(fd, *memory, n, offset)   memory shows the file's content, also what is written later
 //	mmap_shared(fd, *memory, n, offset)
 //	                               the same, and stores to the memory are written to the file
+//	mmap_window(fd, *memory, room, n, offset)
+//	                               as mmap, but only room bytes exist, and the file must not grow beyond them
+//	mmap_fixed(fd, *memory, n, offset, shared)
+//	                               replaces the mappings in some memory, with zeros if fd is -1
 //	mremap(*old, *memory, n)       moves or resizes a mapping
 //	msync(*memory, n, *done)       begins a sync of mapped memory, as fsync does; done is -1 if there is none
 //	munmap(*memory)
@@ -42,7 +48,8 @@
 //	                               at a preemption point, if $ASSAY_PREEMPT is set: the goroutine sleeps
 //	                               for delay ns unless that is negative, and skips that many passes of the site
 //
-// One more function, failpoint(*name, n), returns for how many microseconds the goroutine has to sleep.
+// Two more functions take no time. failpoint(*name, n) returns for how many microseconds the goroutine has
+// to sleep, and refused(*name, n, number, fatal) notes a call that the simulator lacks.
 //
 // The machine's name is in /etc/hostname, its addresses and other machines' names are
 // in /etc/hosts.

@@ -140,8 +140,8 @@ func TestOverlay(t *testing.T) {
 func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	for pkg, want := range map[string][]string{
 		"./testdata/cgo":     {"internal/build/testdata/cgo", "uses cgo", "--world local"},
-		"./testdata/exec":    {"internal/build/testdata/exec", "main.go:9:14: undefined: syscall.Exec", "//go:build !wasip1"},
-		"./testdata/linux":   {"undefined: tune", "Its files for linux do not build either", "linux/tune_linux.go:5:23: undefined: syscall.Setsid", "program.Fix", "--world local"},
+		"./testdata/bsd":     {"internal/build/testdata/bsd", "main.go:6:17: undefined: syscall.Kqueue", "//go:build !wasip1"},
+		"./testdata/linux":   {"undefined: tune", "Its files for linux do not build either", "linux/tune_linux.go:5:23: undefined: syscall.Kqueue", "--world local"},
 		"example.org/other":  {"run this inside its module"},
 		".":                  {"is not a main package"},
 		"./testdata/nothing": {"testdata/nothing: directory not found"},
@@ -154,7 +154,7 @@ func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	}
 	_, _, err := Build(t.Context(), Program{Package: ".", Dir: t.TempDir()}, nil)
 	require.ErrorContains(t, err, "is not in a Go module")
-	_, _, err = Build(t.Context(), Program{Package: "./testdata/exec", Fixes: []Fix{{Module: "example.org/typo@"}}}, nil)
+	_, _, err = Build(t.Context(), Program{Package: "./testdata/bsd", Fixes: []Fix{{Module: "example.org/typo@"}}}, nil)
 	require.ErrorContains(t, err, `the Fix for "example.org/typo@" was not used`)
 }
 

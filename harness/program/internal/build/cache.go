@@ -2,7 +2,6 @@ package build
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -11,10 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
-
-	"golang.org/x/mod/semver"
 
 	"github.com/assay-chaos/assay/internal/base/atomicfile"
 	"github.com/assay-chaos/assay/internal/base/filehash"
@@ -181,37 +177,3 @@ func sameFile(a, b string) bool {
 
 // nameOf is a file's name for what a text describes.
 func nameOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
-
-// requiring returns the directory of a module that requires one package, given with
-// its version, and the package without it.
-func (c cache) requiring(ctx context.Context, pkg string) (dir, path string, err error) {
-	path, version, _ := strings.Cut(pkg, "@")
-	dir = filepath.Join(c.dir, "modules", nameOf(pkg))
-	mod, sum := filepath.Join(dir, "go.mod"), filepath.Join(dir, "go.sum")
-	now := time.Now()
-	exact := version != "" && semver.Canonical(version)+semver.Build(version) == version
-	if exact && errors.Join(os.Chtimes(mod, now, now), os.Chtimes(sum, now, now)) == nil {
-		return dir, path, nil
-	}
-	work, err := os.MkdirTemp(c.dir, "work-")
-	if err != nil {
-		return "", "", err
-	}
-	defer os.RemoveAll(work)
-	env := &goEnv{dir: work, tmp: work, alone: true}
-	if _, err := env.output(ctx, "mod", "init", "program.invalid"); err != nil {
-		return "", "", err
-	}
-	if _, err := env.output(ctx, "get", pkg); err != nil {
-		return "", "", err
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", "", err
-	}
-	for _, name := range []string{sum, mod} {
-		if err := os.Rename(filepath.Join(work, filepath.Base(name)), name); err != nil {
-			return "", "", err
-		}
-	}
-	return dir, path, nil
-}

@@ -52,6 +52,41 @@ var edits = []edit{
 	{"syscall/syscall_wasip1.go", "func (e Errno) Error(", "func (e Errno) stdError("},
 	{"os/file_open_wasip1.go", "syscall.EINVAL", "syscall.ENOENT"},
 	{"syscall/fs_wasip1.go", "func Stat(", "func stdStat("},
+	// Unix sockets have names, which localSocket checks.
+	{"net/net_fake.go", `if sa.Name != "" {`, "if false {"},
+	prologue("syscall/fs_wasip1.go", "func stdStat(path string, st *Stat_t) error {",
+		"if socketNames != nil && statSocket(path, st) { return nil }"),
+	prologue("syscall/fs_wasip1.go", "func Lstat(path string, st *Stat_t) error {",
+		"if socketNames != nil && statSocket(path, st) { return nil }"),
+	prologue("syscall/fs_wasip1.go", "func Unlink(path string) error {",
+		"if socketNames != nil && unlinkSocket(path) { return nil }"),
+	// Servers exit if these calls fail.
+	{"syscall/fs_wasip1.go", "func Chown(", "func stdChown("},
+	{"syscall/fs_wasip1.go", "func Lchown(", "func stdLchown("},
+	{"syscall/fs_wasip1.go", "func Fchown(", "func stdFchown("},
+	{"syscall/net_wasip1.go", "func SetsockoptInt(", "func stdSetsockoptInt("},
+	{"syscall/syscall_wasip1.go", "func Getrlimit(", "func stdGetrlimit("},
+	{"syscall/syscall_wasip1.go", "RLIMIT_NOFILE = iota", "RLIMIT_NOFILE = 7"},
+	// Signal 0 tests whether a process exists.
+	prologue("syscall/syscall_wasip1.go", "func Kill(pid int, signum Signal) error {",
+		"if signum == 0 && pid == Getpid() { return nil }"),
+	// These types get their fields from Linux (surface.go).
+	{"syscall/syscall_wasip1.go", "type SysProcAttr struct", "type stdSysProcAttr struct"},
+	{"syscall/syscall_wasip1.go", "type Rusage struct", "type stdRusage struct"},
+	// The host can name the calls that were refused.
+	prologue("syscall/syscall_wasip1.go", "attr *ProcAttr) (pid int, handle uintptr, err error) {",
+		`AssayRefuse("syscall.StartProcess")`),
+	prologue("syscall/syscall_wasip1.go", "func RawSyscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {",
+		"refuseNumber(trap)"),
+	prologue("syscall/syscall_wasip1.go", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {",
+		"refuseNumber(trap)"),
+	prologue("syscall/net_wasip1.go", "func Socket(proto, sotype, unused int) (fd int, err error) {",
+		`AssayRefuse("syscall.Socket")`),
+	prologue("syscall/net_wasip1.go", "func GetsockoptInt(fd, level, opt int) (value int, err error) {",
+		`AssayRefuse("syscall.GetsockoptInt")`),
+	prologue("syscall/fs_wasip1.go", "func Dup(fd int) (int, error) {", `AssayRefuse("syscall.Dup")`),
+	prologue("syscall/fs_wasip1.go", "func Dup2(fd, newfd int) error {", `AssayRefuse("syscall.Dup2")`),
+	prologue("syscall/fs_wasip1.go", "func Pipe(fd []int) error {", `AssayRefuse("syscall.Pipe")`),
 	// Signals come from the host. The runtime would wait for them busily.
 	{"os/signal/signal_unix.go", "func loop(", "func stdLoop("},
 	// Stop would wait for ever until the runtime, which delivers none, is ready for the next.
@@ -68,6 +103,11 @@ var edits = []edit{
 	preemptionPoint("runtime/select.go", "nsends, nrecvs int, block bool) (int, bool) {", "atSync, sys.GetCallerPC()"),
 	preemptionPoint("runtime/malloc.go", "func mallocgc(size uintptr, typ *_type, needzero bool) unsafe.Pointer {", "atAllocation, sys.GetCallerPC()"),
 	preemptibleAtomics("Load", "Load64", "Loadp", "Store", "Store64", "Xadd", "Xadd64", "Xchg", "Xchg64", "Cas", "Cas64"),
+}
+
+// prologue returns an edit that begins a function with a statement.
+func prologue(file, signature, statement string) edit {
+	return edit{file, signature, signature + " " + statement + ";"}
 }
 
 // preemptionPoint returns an edit that begins a function of the runtime with a preemption point.
@@ -108,6 +148,13 @@ func (o *overlay) standardLibrary(env *goEnv) error {
 		if err := o.put(filepath.Join(src, filepath.FromSlash(name)), []byte(text)); err != nil {
 			return err
 		}
+	}
+	var err error
+	if o.syscall, err = surfaceOf(filepath.Join(src, "syscall"), "std/syscall", changed, nil); err != nil {
+		return err
+	}
+	if err := o.put(filepath.Join(src, "syscall", generatedFile), []byte(o.syscall.code.String())); err != nil {
+		return err
 	}
 	const std = "_guest/std"
 	return fs.WalkDir(guest, std, func(name string, d fs.DirEntry, err error) error {

@@ -49,9 +49,9 @@ func (e *goEnv) explain(c cache, output string, err error, unix attempt) error {
 	return errors.New(text)
 }
 
-const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo, subprocesses and most of package syscall. " +
+const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo and subprocesses. " +
 	"In your own code, put such calls behind //go:build !wasip1, and their replacements behind //go:build wasip1. " +
-	"A dependency may have a build tag for it (the key tags; in Go, Program.Tags), or it needs a Fix: " +
+	"A dependency may have a build tag for it (the key tags; in Go, Program.Tags), or it needs a fix (the key fixes): " +
 	"go doc github.com/assay-chaos/assay/harness/program.Fix\n" + useLocal
 
 const useLocal = "To test the server as a native process instead, use --world local."

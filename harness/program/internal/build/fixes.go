@@ -34,7 +34,10 @@ type Fix struct {
 
 	optional   bool   // it is skipped, and no error, if the module lacks a file of Build
 	preferUnix bool   // the module's files for wasip1 may compile and not work, so they are tried last
+	lenient    bool   // its files for Linux work, although they name calls that the simulator refuses
 	edits      []edit // each applies if its text is there
+	onlyWith   string // it applies only to programs that import this package
+	surface    bool   // package unix gets its surface for Linux
 }
 
 // Optional returns copies of fixes that are skipped for a version of their module that they do not fit.
@@ -48,7 +51,12 @@ func Optional(fixes []Fix) []Fix {
 
 // knownFixes are for what the choice of a system (port.go) cannot repair, or would take long to find.
 var knownFixes = []Fix{
-	{Module: "golang.org/x/sys@", Add: map[string]string{"unix/assay_wasip1.go": source("unix/assay_wasip1.go")}},
+	{Module: "golang.org/x/sys@", surface: true, Add: map[string]string{
+		"unix/assay_wasip1.go": source("unix/assay_wasip1.go"), "unix/" + callsFile: source("unix/" + callsFile),
+	}},
+	// UDP servers, such as those of DNS, ask for control messages. They work without getting any.
+	{Module: "golang.org/x/net@", onlyWith: "golang.org/x/net/ipv4", edits: []edit{{"ipv4/control_stub.go",
+		"on bool) error {\n\treturn errNotImplemented", "on bool) error {\n\treturn nil"}}},
 	sdkWithoutCgo,
 	{Module: "go.etcd.io/bbolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/boltdb/bolt@", Build: []string{"bolt_amd64.go"}},
@@ -63,6 +71,9 @@ var knownFixes = []Fix{
 	{Module: "github.com/hashicorp/go-syslog@", Build: []string{"unix.go"}},
 	{Module: "github.com/bgentry/speakeasy@", Add: map[string]string{"assay_wasip1.go": "package speakeasy\n\nvar getPassword = readline\n"}},
 	{Module: "github.com/mattn/go-isatty@", Add: map[string]string{"assay_wasip1.go": source("isatty/assay_wasip1.go")}, Skip: []string{"isatty_others.go"}},
+	// Each connection reserves this number of 64 KiB pages.
+	{Module: "github.com/ncruces/go-sqlite3@", preferUnix: true, lenient: true,
+		edits: []edit{{"wrap.go", "{Max: 4096}", "{Max: 1024}"}}},
 	{Module: "github.com/sirupsen/logrus@", Build: []string{"terminal_check_js.go"}, Skip: []string{"terminal_check_wasip1.go"}},
 	{Module: "github.com/sirupsen/logrus@v1.1"}, // from v1.10 on it builds as it is
 }
@@ -175,8 +186,12 @@ func (o *overlay) mend(fix Fix, m module, at string) error {
 		return err
 	}
 	for name, content := range fix.Add {
-		origin := fmt.Sprintf("[added to %s by a Fix] %s", m.Path, name)
-		if err := o.derive(filepath.Join(at, filepath.FromSlash(name)), origin, []byte(content)); err != nil {
+		if err := o.derive(filepath.Join(at, filepath.FromSlash(name)), addedName(m, name), []byte(content)); err != nil {
+			return err
+		}
+	}
+	if fix.surface {
+		if err := o.unixSurface(m, at); err != nil {
 			return err
 		}
 	}
@@ -184,6 +199,21 @@ func (o *overlay) mend(fix Fix, m module, at string) error {
 		return o.put(mod, []byte("module "+m.Path+"\n"))
 	}
 	return nil
+}
+
+// addedName is what messages call a file that a fix adds.
+func addedName(m module, name string) string {
+	return fmt.Sprintf("[added to %s by a Fix] %s", m.Path, name)
+}
+
+// unixSurface adds the generated file to package unix of golang.org/x/sys.
+func (o *overlay) unixSurface(m module, at string) error {
+	s, err := surfaceOf(filepath.Join(m.Dir, "unix"), "unix", nil, o.syscall)
+	if err != nil {
+		return err
+	}
+	origin := addedName(m, "unix/"+generatedFile)
+	return o.derive(filepath.Join(at, "unix", generatedFile), origin, []byte(s.code.String()))
 }
 
 // isEmptyAssembly reports whether a file is assembly that defines nothing. Packages have one to permit
@@ -199,6 +229,14 @@ func isEmptyAssembly(file string) bool {
 // forced ends the name of a file that is built in spite of its constraints. A name that ends in a
 // system or an architecture is a constraint too.
 const forced = "_assay.go"
+
+// plainName returns the name that a file has if it is not forced.
+func plainName(name string) string {
+	if stem, ok := strings.CutSuffix(name, forced); ok {
+		return stem + ".go"
+	}
+	return name
+}
 
 // force builds a file, which the go command knows as shown, whatever its constraints are.
 func (o *overlay) force(shown, file string) error {

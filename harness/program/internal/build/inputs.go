@@ -125,7 +125,7 @@ func sumOf(root string) string {
 // edition changes with what this package does to programs.
 var edition = sync.OnceValue(func() string {
 	var b strings.Builder
-	fmt.Fprintln(&b, edits, knownFixes, systems, gofailComment)
+	fmt.Fprintln(&b, edits, knownFixes, systems, gofailComment, surfaceEdition)
 	err := fs.WalkDir(guest, "_guest", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			var text []byte

@@ -141,10 +141,7 @@ func (s *Sources) locate(name string) sourceDir {
 	plain := moduleVersion.ReplaceAllString(name, "")
 	for dir := path.Dir(plain); dir != "." && dir != "/"; dir = path.Dir(dir) {
 		if d, ok := s.dirs[dir]; ok {
-			file := filepath.Join(d.path, filepath.FromSlash(plain[len(dir):]))
-			if stem, ok := strings.CutSuffix(file, forced); ok {
-				file = stem + ".go"
-			}
+			file := plainName(filepath.Join(d.path, filepath.FromSlash(plain[len(dir):])))
 			d.path = cmp.Or(s.replaced[file], file)
 			if _, err := os.Stat(d.path); err != nil {
 				d.path = name

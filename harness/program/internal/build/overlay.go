@@ -18,6 +18,7 @@ type overlay struct {
 	dir     string // of files that exist nowhere else
 	n       int
 	origins map[string]string // the real names of those files, and of relocated directories
+	syscall *surface
 }
 
 func newOverlay(dir string) *overlay {
@@ -66,6 +67,14 @@ func (o *overlay) merge(file string) error {
 	}
 	maps.Copy(o.Replace, own.Replace)
 	return nil
+}
+
+// readFile reads a file that an overlay names, which may be relative to the go command's directory.
+func readFile(dir, name string) ([]byte, error) {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(dir, name)
+	}
+	return os.ReadFile(name)
 }
 
 // write returns the name of the file for the go command.

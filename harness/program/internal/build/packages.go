@@ -25,6 +25,7 @@ type goPackage struct {
 	Standard, DepOnly                            bool
 	Module                                       *module
 	GoFiles, IgnoredGoFiles, EmbedFiles, Imports []string
+	ImportMap                                    map[string]string
 	Error                                        *struct{ Err string }
 }
 
@@ -55,28 +56,29 @@ func (p *goPackage) excluded() bool {
 // packages are those of a program that belong to a module. Each precedes its importers.
 type packages []*goPackage
 
-// packages lists a program's packages, including those that cannot be built.
-func (e *goEnv) packages(ctx context.Context, overlay string, p Program) (packages, error) {
+// packages lists a program's packages, including those that cannot be built, and those of the standard library.
+func (e *goEnv) packages(ctx context.Context, overlay string, p Program) (list, standard packages, _ error) {
 	args := append([]string{"list", "-e", "-deps", "-overlay=" + overlay, "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
 	if p.Test {
 		args = append(args, "-test")
 	}
-	out, err := e.output(ctx, append(args, "-json=ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,Error", p.Package)...)
+	out, err := e.output(ctx, append(args, "-json=ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,ImportMap,Error", p.Package)...)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	var list packages
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
 		pkg := new(goPackage)
 		if err := d.Decode(pkg); errors.Is(err, io.EOF) {
-			return list, nil
+			return list, standard, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
+			return nil, nil, fmt.Errorf("go list: %w", err)
 		}
 		if pkg.Module == nil && !pkg.Standard { // files named on the command line
 			pkg.Module = &module{Path: pkg.path(), Dir: pkg.Dir, Main: true}
 		}
-		if !pkg.Standard && pkg.Dir != "" {
+		if pkg.Standard {
+			standard = append(standard, pkg)
+		} else if pkg.Dir != "" {
 			list = append(list, pkg)
 		}
 	}

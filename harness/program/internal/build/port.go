@@ -12,8 +12,8 @@ import (
 )
 
 // port makes a program's packages compile for wasip1. It applies the fixes of the modules that the
-// program imports. If a package still fails, it tries the package's files for other systems until
-// one set compiles. A failed attempt is cheap, since the go command caches all that has succeeded.
+// program imports. If a package still has errors, it tries the package's files for other systems until
+// one set has none. The type checker finds most errors, and the compiler the rest.
 type port struct {
 	env        *goEnv
 	cache      cache
@@ -23,6 +23,11 @@ type port struct {
 	list       packages                 // as of the current overlay
 	modules    map[string]*portedModule // by module path
 	selections map[string]*selection    // by real directory
+	standard   packages
+	byPath     map[string]*goPackage // of list
+
+	checker   checker
+	obstacles map[string]string // why packages cannot be built, by import path
 }
 
 // portedModule is a module of the program. Its Dir is the real one.
@@ -40,10 +45,16 @@ type selection struct {
 	current  variant
 	failed   []attempt
 
+	specific *bool // see systemSpecific; nil until it is needed
+	lenient  bool  // the variant may use the surface for Linux
+	checked  bool  // the variant has passed the type check
+	settled  bool  // it has done so in an earlier build
+
 	failpoints failpointFiles
 }
 
-// attempt is what the go command has printed about a variant that does not compile.
+// attempt is what the go command has printed about a variant that does not compile. The output is
+// empty for a variant that was put off because it needs the surface for Linux.
 type attempt struct {
 	system, output string
 }
@@ -75,19 +86,26 @@ func (p *port) build(ctx context.Context, compile func(overlay string) (output s
 			return err
 		}
 		var listErr error
-		if p.list, listErr = p.env.packages(ctx, file, p.program); ctx.Err() != nil {
+		if p.list, p.standard, listErr = p.env.packages(ctx, file, p.program); ctx.Err() != nil {
 			return ctx.Err()
 		}
 		changed, err := p.prepare()
 		if err != nil {
 			return err
 		}
-		if changed {
+		if changed || p.checker.check(ctx, p, over) {
 			continue
 		}
+		if err := cmp.Or(ctx.Err(), p.blocked(over)); err != nil {
+			return err
+		}
+		p.checker = checker{}        // The compiler needs the memory.
 		output, err := compile(file) // It also explains a failure to list.
 		if err == nil || ctx.Err() != nil {
 			return cmp.Or(err, listErr)
+		}
+		for _, s := range p.selections {
+			s.settled = false
 		}
 		if changed, err := p.retry(over.realNames(output, p.env.dir), err); !changed {
 			return errors.Join(err, p.unusedFixes())
@@ -97,23 +115,33 @@ func (p *port) build(ctx context.Context, compile func(overlay string) (output s
 
 // prepare does what needs no compiler, and reports whether the overlay has changed.
 func (p *port) prepare() (changed bool, err error) {
+	p.obstacles, p.byPath = map[string]string{}, map[string]*goPackage{}
+	for _, pkg := range p.list {
+		p.byPath[pkg.ImportPath] = pkg
+	}
 	if changed, err = p.discover(); changed || err != nil {
 		return changed, err
 	}
 	for _, pkg := range p.list {
 		if err := p.unsupported(pkg); err != nil {
-			if p.avoid(pkg, err.Error()) {
+			if p.avoid(pkg, err.Error()) != nil {
 				return true, nil
 			}
-			return false, err
+			p.obstacles[pkg.path()] = err.Error()
 		}
 	}
 	for _, pkg := range p.list {
-		if pkg.excluded() && (p.advance(pkg, pkg.Error.Err) || p.avoid(pkg, p.list.describe(pkg)+": "+pkg.Error.Err)) {
+		switch _, blocked := p.obstacles[pkg.path()]; {
+		case blocked || !pkg.excluded():
+		case p.advance(pkg, pkg.Error.Err):
+			changed = true
+		case changed || p.avoid(pkg, p.list.describe(pkg)+": "+pkg.Error.Err) != nil:
 			return true, nil
+		default:
+			p.obstacles[pkg.path()] = p.obstacle(pkg)
 		}
 	}
-	return false, nil
+	return changed, nil
 }
 
 // discover makes the first choice for the modules and packages that are new in the list.
@@ -132,9 +160,12 @@ func (p *port) discover() (changed bool, err error) {
 		}
 		s := &selection{module: m, dir: dir, current: variant{system: native}, failpoints: findFailpointFiles(dir, pkg.Name)}
 		p.selections[dir] = s
+		s.lenient = m.fix != nil && m.fix.lenient
 		if c, ok := p.remembered[dir]; ok && c.Stamp == s.stamp() {
-			p.load(s)
-			s.current = variantOf(dir, c.System, p.program.Tags)
+			if s.settled = true; c.System != native {
+				p.load(s)
+				s.current = variantOf(dir, c.System, p.program.Tags)
+			}
 		} else if m.fix != nil && m.fix.preferUnix && len(pkg.IgnoredGoFiles) > 0 {
 			p.load(s)
 			s.current = s.variants[0]
@@ -153,11 +184,17 @@ func (p *port) newModule(pkg *goPackage) (_ *portedModule, err error) {
 	if m.Version != "" { // a directory is somebody's own
 		m.fix, err = fixOf(m.module, p.program.Fixes)
 	}
+	if m.fix != nil && m.fix.onlyWith != "" && p.byPath[m.fix.onlyWith] == nil {
+		m.fix = nil
+	}
 	return m, err
 }
 
 // realDir returns the directory that has a package's files, also if its module is relocated.
 func (p *port) realDir(pkg *goPackage) string {
+	if pkg.Standard {
+		return pkg.Dir
+	}
 	rel, err := filepath.Rel(pkg.moduleDir(), pkg.Dir)
 	if err != nil {
 		return pkg.Dir
@@ -206,7 +243,7 @@ func (s *selection) stamp() string {
 func (p *port) choices() choices {
 	chosen := choices{}
 	for dir, s := range p.selections {
-		if s.current.system != native || len(s.variants) > 0 && s.variants[0].system != native {
+		if s.checked || s.settled || s.current.system != native || len(s.variants) > 0 && s.variants[0].system != native {
 			chosen[dir] = choice{s.current.system, s.stamp()}
 		}
 	}

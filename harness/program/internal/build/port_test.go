@@ -73,6 +73,9 @@ func TestUnixFilesAreChosen(t *testing.T) {
 			"poll/poll.go":       goFile("", "poll", "const Text = text"),
 			"poll/poll_linux.go": goFile("", "poll", `import "syscall"; const text, _ = "<poll linux>", syscall.EPOLLIN`),
 			"poll/poll_bsd.go":   goFile("freebsd || darwin", "poll", `const text = "<poll bsd>"`),
+			"last/last.go":       goFile("", "last", "const Text = text"),
+			"last/last_linux.go": goFile("", "last", `import "syscall"; const text, _ = "<last linux>", syscall.EPOLLIN`),
+			"last/last_bsd.go":   goFile("freebsd || darwin", "last", `import "syscall"; var text, _ = "<last bsd>", syscall.Kqueue`),
 			"size/size.go":       goFile("", "size", "const Text = text"),
 			"size/size_64.go":    goFile("amd64 || arm64", "size", `const text = "<size 64>"`),
 			"part/part.go":       goFile("", "part", ""),
@@ -92,12 +95,12 @@ func TestUnixFilesAreChosen(t *testing.T) {
 		},
 	}, modproxy.Files{
 		"main.go": goFile("", "main", `import ("example.org/db/lock"; "example.org/db/only"; "example.org/db/poll"; "example.org/db/size"
-			"example.org/db/part"; "example.org/db/via"; "example.org/db/fine"; "example.org/program/own"; "github.com/gofrs/flock")
-			func main() { print(lock.Text + only.Text + poll.Text + size.Text + part.Text + via.Text + fine.Text + own.Text + flock.Text) }`),
+			"example.org/db/last"; "example.org/db/part"; "example.org/db/via"; "example.org/db/fine"; "example.org/program/own"; "github.com/gofrs/flock")
+			func main() { print(last.Text + lock.Text + only.Text + poll.Text + size.Text + part.Text + via.Text + fine.Text + own.Text + flock.Text) }`),
 		"own/own_linux.go": goFile("", "own", `const Text = "<own linux>"`),
 	})
 	check := func(program string) {
-		for _, want := range []string{"lock unix", "only linux", "poll bsd", "size 64", "part linux", "via darwin", "fine other", "own linux", "flock unix"} {
+		for _, want := range []string{"last linux", "lock unix", "only linux", "poll bsd", "size 64", "part linux", "via darwin", "fine other", "own linux", "flock unix"} {
 			require.True(t, strings.Contains(program, "<"+want+">"), "the program lacks %q", want)
 		}
 	}
@@ -106,9 +109,10 @@ func TestUnixFilesAreChosen(t *testing.T) {
 	_, _, err := Build(t.Context(), p, func(doing string) { reported = append(reported, doing) })
 	require.NoError(t, err)
 	require.Contains(t, reported, "built example.org/db/poll with its files for freebsd")
+	require.Equal(t, 1, builds(), "the type check has made all choices")
 	first := buildAgain(t, p)
 	check(first)
-	require.Greater(t, builds(), 1)
+	builds()
 
 	require.NoError(t, os.Chtimes(filepath.Join(p.Dir, "main.go"), time.Now(), time.Now()))
 	require.True(t, first == buildAgain(t, p))
@@ -129,15 +133,15 @@ func TestUnixFilesAreChosen(t *testing.T) {
 func TestErrorsNameRealFiles(t *testing.T) {
 	p := programOf(t, map[string]modproxy.Files{"example.org/db@v1.0.0": {
 		"db.go":      goFile("", "db", "var _ = lock"),
-		"db_unix.go": goFile("unix", "db", `import "syscall"; var lock = syscall.Setsid`),
+		"db_unix.go": goFile("unix", "db", `import "syscall"; var lock = syscall.Kqueue`),
 	}}, modproxy.Files{"main.go": goFile("", "main", `import _ "example.org/db"; func main() {}`)})
 	const dir = `\S+/example.org/db@v1.0.0/`
 	for _, x := range []struct {
 		fix  Fix
 		want string
 	}{
-		{Fix{}, dir + `db.go:4:9: undefined: lock\nIts files for linux do not build either:\n\t` + dir + `db_unix.go:4:38: undefined: syscall.Setsid`},
-		{Fix{Build: []string{"db_unix.go"}}, `example.org/db\n\t` + dir + `db_unix.go:4:38: undefined: syscall.Setsid`},
+		{Fix{}, dir + `db.go:4:9: undefined: lock\nIts files for linux do not build either:\n\t` + dir + `db_unix.go:4:38: undefined: syscall.Kqueue`},
+		{Fix{Build: []string{"db_unix.go"}}, `example.org/db, imported by \S+\n\t` + dir + `db_unix.go:4:38: undefined: syscall.Kqueue`},
 		{Fix{Add: map[string]string{"more.go": goFile("", "db", "var lock = typo")}}, `\t\[added to example.org/db by a Fix\] more.go:4:12: undefined: typo`},
 	} {
 		x.fix.Module = "example.org/db@"
@@ -186,6 +190,58 @@ func TestWhatCannotRunFailsBeforeCompiling(t *testing.T) {
 	buildAgain(t, p)
 	p.Package, p.Fixes = "./stub", []Fix{{Module: "example.org/c@"}}
 	buildAgain(t, p)
+}
+
+func TestAllObstaclesAreReportedBeforeCompiling(t *testing.T) {
+	p := programOf(t, map[string]modproxy.Files{"example.org/db@v1.0.0": {
+		"low/low.go":   goFile("", "low", `import "syscall"; func Open() { syscall.Kqueue() }`),
+		"high/high.go": goFile("", "high", `import ("syscall"; "example.org/db/low"); func Open() { low.Open(); syscall.Kevent() }`),
+		"c/c.go":       goFile("", "c", `import "C"; func Open() {}`),
+	}}, modproxy.Files{"main.go": goFile("", "main", `import ("syscall"; "example.org/db/c"; "example.org/db/high")
+		func main() { c.Open(); high.Open(); syscall.Setsid(); syscall.Revoke("") }`)})
+	builds := countBuilds(t)
+	_, _, err := Build(t.Context(), p, nil)
+	for _, part := range []string{
+		"4 packages cannot be built", "syscall.Kqueue", "syscall.Kevent", "syscall.Revoke", "uses cgo",
+		"fixes: [{module: example.org/db@,", "//go:build !wasip1", "--world local",
+	} {
+		require.ErrorContains(t, err, part)
+	}
+	require.NotContains(t, err.Error(), "Setsid")
+	require.Zero(t, builds())
+}
+
+func TestReplaceDirectivesOfAModuleWithAVersion(t *testing.T) {
+	module := func(name, goMod, code string) modproxy.Files {
+		return modproxy.Files{"go.mod": "module example.org/" + name + "\n\ngo 1.22\n" + goMod, "code.go": code}
+	}
+	modproxy.Serve(t, map[string]modproxy.Files{
+		"example.org/server@v1.5.0": module("server", `require (
+				example.org/server/api v1.0.0
+				example.org/lib v1.0.0
+			)
+			replace example.org/server/api => ./api
+			replace example.org/unused => ./absent
+			replace example.org/lib => example.org/fork v1.0.0
+			`, `package main; import ("example.org/lib"; "example.org/server/api"); func main() { print(lib.Text + api.Text) }`),
+		"example.org/lib@v1.0.0":        module("lib", "", "package lib"),
+		"example.org/fork@v1.0.0":       module("lib", "", `package lib; const Text = "fork"`),
+		"example.org/server/api@v1.0.0": module("server/api", "", "package api"),
+		"example.org/server/api@v1.1.0": module("server/api", "", "package api"),
+		"example.org/server/api@v1.2.0": module("server/api", "", `package api; const Text = "api"`),
+		"example.org/server/api@v1.3.0": module("server/api", "", "package api"),
+	})
+	proxy := strings.TrimPrefix(os.Getenv("GOPROXY"), "file://") + "/example.org/server/"
+	require.NoError(t, os.WriteFile(proxy+"api/@v/list", []byte("v1.0.0\nv1.1.0\nv1.2.0\nv1.3.0\n"), 0o644))
+	for name, year := range map[string]string{
+		"api/@v/v1.0.0": "2020", "api/@v/v1.1.0": "2021", "@v/v1.5.0": "2022", "api/@v/v1.2.0": "2023", "api/@v/v1.3.0": "2024",
+	} {
+		info := `{"Version":"` + filepath.Base(name) + `","Time":"` + year + `-01-01T00:00:00Z"}`
+		require.NoError(t, os.WriteFile(proxy+name+".info", []byte(info), 0o644))
+	}
+	dir, path, err := cache{t.TempDir()}.requiring(t.Context(), "example.org/server@v1.5.0")
+	require.NoError(t, err)
+	require.True(t, strings.Contains(buildAgain(t, Program{Package: path, Dir: dir}), "forkapi"))
 }
 
 func TestBuiltInEdit(t *testing.T) {

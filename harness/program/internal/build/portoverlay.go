@@ -6,7 +6,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // This file turns a port's choices into an overlay.
@@ -90,11 +89,8 @@ func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err err
 // SourceOf returns the name that a compiled file has outside the overlay. It is not ok for a file that
 // only the overlay has.
 func SourceOf(file string) (source string, ok bool) {
-	if name := path.Base(file); name == failpointSupport || name == "assay_wasip1.go" {
+	if name := path.Base(file); name == failpointSupport || name == "assay_wasip1.go" || isSurface(name) {
 		return "", false
 	}
-	if plain, cut := strings.CutSuffix(file, forced); cut {
-		return plain + ".go", true
-	}
-	return file, true
+	return plainName(file), true
 }

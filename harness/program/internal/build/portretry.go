@@ -17,7 +17,7 @@ func (p *port) advance(pkg *goPackage, output string) bool {
 	s.failed = append(s.failed, attempt{s.current.system.String(), output})
 	for _, v := range s.variants {
 		if len(v.files) > 0 && s.attempt(v.system) == nil {
-			s.current = v
+			s.current, s.settled = v, false
 			return true
 		}
 	}
@@ -32,20 +32,64 @@ func (s *selection) attempt(of system) *attempt {
 	return nil
 }
 
-// avoid gives up a variant through which a package that cannot be built has entered the program.
-func (p *port) avoid(pkg *goPackage, reason string) bool {
+// avoid gives up a variant through which a package that cannot be built has entered the program. It
+// returns the package of that variant, or nil.
+func (p *port) avoid(pkg *goPackage, reason string) *goPackage {
 	for reached := (packages{pkg}); len(reached) > 0; reached = reached[1:] {
 		for _, importer := range p.list.importers(reached[0]) {
 			s := p.selections[p.realDir(importer)]
-			if s.current.system != native && !slices.Contains(s.own.imports, reached[0].path()) && p.advance(importer, reason) {
-				return true
+			if s.current.system != native && !slices.Contains(s.own.imports, reached[0].path()) &&
+				(p.advance(importer, reason) || reason != "" && p.relent(importer)) {
+				return importer
 			}
 			if !slices.Contains(reached, importer) {
 				reached = append(reached, importer)
 			}
 		}
 	}
-	return false
+	return nil
+}
+
+// putOff returns the first variant whose only flaw is that it needs the surface for Linux.
+func (s *selection) putOff() (variant, bool) {
+	for _, v := range s.variants {
+		broken := func(a attempt) bool { return a.system == v.system.String() && a.output != "" }
+		if s.attempt(v.system) != nil && !slices.ContainsFunc(s.failed, broken) {
+			return v, true
+		}
+	}
+	return variant{}, false
+}
+
+// relent selects a variant that was put off, if there is one.
+func (p *port) relent(pkg *goPackage) bool {
+	s := p.selection(pkg)
+	v, ok := s.putOff()
+	if ok {
+		s.current, s.lenient, s.settled = v, true, false
+	}
+	return ok
+}
+
+// reconsider changes one choice after a complaint about a package, which is empty if the package only
+// needs the surface for Linux. It returns pkg if the choice was its own, and nil if nothing is left to try.
+func (p *port) reconsider(pkg *goPackage, complaint string) (changed *goPackage) {
+	if lacking := p.lacking(pkg, complaint); lacking != nil && (p.advance(lacking, complaint) || p.relent(lacking)) {
+		return lacking
+	}
+	if p.advance(pkg, complaint) {
+		return pkg
+	}
+	if _, ok := p.selection(pkg).putOff(); ok {
+		complaint = ""
+	}
+	if importer := p.avoid(pkg, complaint); importer != nil {
+		return importer
+	}
+	if p.relent(pkg) {
+		return pkg
+	}
+	return nil
 }
 
 // retry changes the choices after a failed compilation. If nothing is left to try, it explains the failure.
@@ -56,16 +100,15 @@ func (p *port) retry(output string, failure error) (changed bool, _ error) {
 		if pkg == nil || advanced[pkg.Dir] {
 			continue
 		}
-		lacking := p.lacking(pkg, complaint)
-		switch {
-		case lacking != nil && (advanced[lacking.Dir] || p.advance(lacking, complaint)):
-			advanced[lacking.Dir] = true
-		case p.advance(pkg, complaint), p.avoid(pkg, complaint):
-			advanced[pkg.Dir] = true
-		default:
+		if lacking := p.lacking(pkg, complaint); lacking != nil && advanced[lacking.Dir] {
+			continue
+		}
+		other := p.reconsider(pkg, complaint)
+		if other == nil {
 			own, unix := p.selection(pkg).firstAttempts()
 			return false, p.env.explain(p.cache, cmp.Or(own.output, output), failure, unix)
 		}
+		advanced[other.Dir] = true
 	}
 	if len(advanced) > 0 {
 		return true, nil
@@ -76,9 +119,11 @@ func (p *port) retry(output string, failure error) (changed bool, _ error) {
 // firstAttempts returns the failure with the package's own files, and the first with other ones.
 func (s *selection) firstAttempts() (own, unix attempt) {
 	for _, a := range slices.Backward(s.failed) {
-		if a.system == native.String() {
+		switch {
+		case a.output == "":
+		case a.system == native.String():
 			own = a
-		} else {
+		default:
 			unix = a
 		}
 	}

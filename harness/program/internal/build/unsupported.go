@@ -17,12 +17,12 @@ func (p *port) unsupported(pkg *goPackage) error {
 	switch {
 	case pkg.path() == "modernc.org/libc":
 		return fmt.Errorf("%s: the simulator cannot run this translation of the C library, on which modernc.org/sqlite is built. "+
-			"It makes raw system calls and has no port to WebAssembly.\n%s", p.list.describe(pkg), useLocal)
+			"It makes raw system calls and has no port to WebAssembly", p.list.describe(pkg))
 	case len(pkg.IgnoredGoFiles) > 0 && p.needsCgo(pkg):
-		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Some modules have a build tag that disables cgo (the key tags; in Go, Program.Tags).\n%s", p.list.describe(pkg), useLocal)
+		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Some modules have a build tag that disables cgo (the key tags; in Go, Program.Tags)", p.list.describe(pkg))
 	case path.Base(pkg.path()) == "go-sqlite3" && p.importedByProgram(pkg) && len(p.cgoFiles(pkg)) > 0:
 		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Without cgo it is a stub that opens no database. "+
-			"If the server does not call it, allow the stub with an empty Fix for its module.\n%s", p.list.describe(pkg), useLocal)
+			"If the server does not call it, allow the stub with an empty fix: fixes: [{module: %s@}]", p.list.describe(pkg), pkg.Module.Path)
 	}
 	return nil
 }
@@ -35,7 +35,7 @@ func (p *port) importedByProgram(pkg *goPackage) bool {
 
 // cgoFiles returns the files of a package that import "C" on Linux.
 func (p *port) cgoFiles(pkg *goPackage) []string {
-	return readPackage(p.realDir(pkg), system{"linux", "amd64"}, true, p.program.Tags).CgoFiles
+	return readPackage(p.realDir(pkg), linux, true, p.program.Tags).CgoFiles
 }
 
 // needsCgo reports whether the program uses a name that only the cgo files of a package declare.

@@ -19,7 +19,7 @@ func (s system) String() string {
 	return s.OS + "/" + s.Arch
 }
 
-var native = system{"wasip1", "wasm"}
+var native, linux = system{"wasip1", "wasm"}, system{"linux", "amd64"}
 
 // systems are tried in this order. Linux is what servers run on, and the files for the others use fewer
 // calls. Like wasm, the architectures are little-endian with 64-bit pointers; the rarer ones have less assembly.

@@ -167,6 +167,7 @@ func (p *process) truncate(f *inode, size int64) errno {
 			}
 		}
 		p.logCall(f, filelog.Event{Kind: filelog.Truncate, Offset: size, Size: f.size})
+		p.checkRoom(f, size)
 		f.truncate(p.now, size)
 		f.modified = p.m.wall(p.now)
 		p.step("resizing", f)

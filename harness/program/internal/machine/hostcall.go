@@ -84,6 +84,8 @@ var hostCalls = []hostCall{
 	{"sim", "mremap", "iil", mremap},
 	{"sim", "msync", "iii", msync},
 	{"sim", "lock", "iii", lockRecord},
+	{"sim", "mmap_window", "iilll", mmapWindow},
+	{"sim", "mmap_fixed", "iilli", mmapFixed},
 }
 
 // ignored is for what makes no difference here.
@@ -101,6 +103,7 @@ func export(ctx context.Context, r wazero.Runtime) error {
 		}
 		if module == "sim" {
 			exportFailpoint(b)
+			exportRefused(b)
 		}
 		if _, err := b.Instantiate(ctx); err != nil {
 			return err

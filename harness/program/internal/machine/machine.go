@@ -51,6 +51,8 @@ type Machine struct {
 	listeners bound[socket]
 	datagrams bound[datagramSocket]
 	port      uint16 // the latest that was given to somebody who wanted any
+
+	unsupported []string // see Refused
 }
 
 func newMachine(c *Cluster, index int) *Machine {

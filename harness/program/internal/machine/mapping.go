@@ -23,6 +23,8 @@ type view struct {
 	off      int64
 	shared   bool     // stores are written to the file
 	tracker  *tracker // nil: any page may have been stored to
+	window   uint64   // the length that the program asked for, of a view from mmapWindow
+	fixed    bool     // it is inside another mapping, and owns no whole WebAssembly pages
 }
 
 func (v view) end() int64 { return v.off + int64(v.len) }
@@ -63,7 +65,7 @@ func mmapShared(p *process, m memory, a []uint64) errno {
 	case !ok || f.inode.kind != regularFile:
 		return eBADF
 	case a[1] == 0:
-		return p.cannotMap(f.inode, a[2])
+		return p.cannotMap(f.inode.Path(), a[2])
 	case f.denied != 0:
 		return eACCES
 	case a[3] > maxWritten-a[2]:
@@ -73,11 +75,68 @@ func mmapShared(p *process, m memory, a []uint64) errno {
 	return success
 }
 
+// mmapWindow is sim.mmap_window(fd int32, ptr *byte, room, len, off int64): like mmap, for whole WebAssembly
+// pages of zeros, and only room bytes of the mapping exist. Without a ptr, the mapping does not fit.
+func mmapWindow(p *process, m memory, a []uint64) errno {
+	f, ok := p.file(a[0]).(*openFile)
+	switch {
+	case int32(a[0]) < 0 && a[1] == 0:
+		return p.cannotMap("anonymous memory", a[3])
+	case !ok || f.inode.kind != regularFile:
+		return eBADF
+	case a[1] == 0:
+		return p.cannotMap(f.inode.Path(), a[3])
+	}
+	p.mapView(m, view{file: f, ptr: a[1], len: a[2], window: a[3], off: int64(a[4])}, 0)
+	p.checkRoom(f.inode, f.inode.size)
+	return success
+}
+
+// checkRoom fails the simulation if a file of a size reaches the part of a mapping that does not exist.
+func (p *process) checkRoom(f *inode, size int64) {
+	for _, v := range p.views {
+		if v.file.inode == f && v.window > v.len && size > v.end() {
+			p.c.fail(p.m, fmt.Errorf("%s has outgrown the %s that its mapping of %s has in the "+
+				"32-bit addresses of a simulated process. Store less data, or use --world local",
+				f.Path(), textfmt.Bytes(v.len), textfmt.Bytes(v.window)))
+		}
+	}
+}
+
+// mmapFixed is sim.mmap_fixed(fd int32, ptr *byte, len, off int64, shared uint32): it removes the views
+// that begin in some memory, and zeroes it. Unless fd is negative, it then maps a file there.
+func mmapFixed(p *process, m memory, a []uint64) errno {
+	f, ok := p.file(a[0]).(*openFile)
+	switch anonymous := int32(a[0]) < 0; {
+	case !anonymous && (!ok || f.inode.kind != regularFile):
+		return eBADF
+	case !anonymous && a[4] != 0 && f.denied != 0:
+		return eACCES
+	}
+	for i := len(p.views) - 1; i >= 0; i-- {
+		if v := p.views[i]; a[1] <= v.ptr && v.ptr < a[1]+a[2] {
+			p.unmapView(m, i)
+		}
+	}
+	p.zero(m.bytes(a[1], a[2]))
+	if ok {
+		p.mapView(m, view{file: f, ptr: a[1], len: a[2], off: int64(a[3]), shared: a[4] != 0, fixed: true}, 0)
+	}
+	return success
+}
+
+// zero clears memory of the process, without touching it if it is large.
+func (p *process) zero(b []byte) {
+	if len(b) < minTracked || len(b)%wasmPage != 0 || !p.linear.reserved() || !discard(b) {
+		clear(b)
+	}
+}
+
 // cannotMap fails the simulation. ENOMEM would make a correct server crash, and be reported as its bug.
-func (p *process) cannotMap(f *inode, size uint64) errno {
+func (p *process) cannotMap(what string, size uint64) errno {
 	p.c.fail(p.m, fmt.Errorf("cannot map %s of %s: a simulated process has 32-bit addresses, and room for 1536 MiB of mapped files in total. "+
 		"Lower the option that sets the size of this file or mapping (such as ValueLogFileSize or MemTableSize in Badger, or InitialMmapSize in bbolt), "+
-		"or use --world local", textfmt.Bytes(size), f.Path()))
+		"or use --world local", textfmt.Bytes(size), what))
 	p.wait(never, false)
 	return eNOMEM
 }
@@ -87,15 +146,21 @@ func mremap(p *process, m memory, a []uint64) errno {
 	i := slices.IndexFunc(p.views, func(v view) bool { return v.ptr == a[0] })
 	switch {
 	case i < 0 && a[1] == 0:
-		return eNOMEM
+		return p.cannotMap("anonymous memory", a[2])
 	case i < 0: // anonymous memory
 		return success
 	case a[1] == 0:
-		return p.cannotMap(p.views[i].file.inode, a[2])
+		return p.cannotMap(p.views[i].file.inode.Path(), a[2])
 	}
 	old := p.views[i]
 	p.unmapView(m, i)
-	p.mapView(m, view{file: old.file, ptr: a[1], len: a[2], off: old.off, shared: old.shared}, min(old.len, a[2]))
+	v := view{file: old.file, ptr: a[1], len: a[2], off: old.off, shared: old.shared}
+	if old.window > 0 {
+		if v.window = v.len; v.ptr == old.ptr && v.len <= old.window { // it may not have got new addresses
+			v.len = min(v.len, old.len)
+		}
+	}
+	p.mapView(m, v, min(old.len, a[2]))
 	return success
 }
 
@@ -125,8 +190,8 @@ func msync(p *process, m memory, a []uint64) errno {
 func (p *process) mapView(m memory, v view, kept uint64) {
 	f, b := v.file.inode, m.bytes(v.ptr, v.len)
 	p.collect(f, v.off, v.end())
-	if v.shared {
-		if v.len >= minTracked && p.linear.reserved() {
+	if v.shared || v.window > 0 {
+		if v.shared && !v.fixed && v.len >= minTracked && p.linear.reserved() {
 			p.linear.sparse = true
 			v.tracker = track(m.bytes(v.ptr, (v.len+wasmPage-1)/wasmPage*wasmPage))
 		}
@@ -144,12 +209,16 @@ func (p *process) mapView(m memory, v view, kept uint64) {
 	p.classify()
 }
 
-// unmapView removes a view. The memory of a shared one is zero afterwards.
+// unmapView removes a view. The memory of one outside the program's heap is zero afterwards.
 func (p *process) unmapView(m memory, i int) {
 	v := p.views[i]
 	if v.shared {
 		p.collect(v.file.inode, v.off, v.end())
-		if b := m.bytes(v.ptr, (v.len+wasmPage-1)/wasmPage*wasmPage); !v.tracker.discard(b) {
+	}
+	if !v.fixed && (v.shared || v.window > 0) {
+		if b := m.bytes(v.ptr, (v.len+wasmPage-1)/wasmPage*wasmPage); v.window > 0 {
+			p.zero(b)
+		} else if !v.tracker.discard(b) {
 			clear(b)
 		}
 	}
@@ -180,6 +249,7 @@ func (s *mappings) classify() {
 
 // show puts what was written to a file where it is mapped.
 func (p *process) show(f *inode, b []byte, off int64) {
+	p.checkRoom(f, off+int64(len(b)))
 	for _, v := range p.views {
 		from, to := max(off, v.off), min(off+int64(len(b)), v.end())
 		if v.file.inode == f && from < to {

@@ -33,6 +33,7 @@ func TestSameAsLinux(t *testing.T) {
 	stamp := regexp.MustCompile(`(?m)^\S+ `)
 	for _, name := range []string{
 		"files", "access", "times", "directories", "sparse", "devices", "mappings", "remapping", "locks",
+		"windows", "fixed", "local",
 		"streams", "addresses", "datagrams", "dials", "web", "busy", "texts",
 	} {
 		t.Run(name, func(t *testing.T) {

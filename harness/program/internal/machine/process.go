@@ -80,6 +80,7 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(m.processSeed()), alarm: never,
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
+	m.unsupported = nil
 	p.stepped, p.sites = program.Stepped, program.Sites
 	if program.Preempt {
 		p.env = append(slices.Clip(p.env), preemptVariable)

@@ -2,4 +2,4 @@ package main
 
 import "syscall"
 
-func tune() { syscall.Setsid() }
+func tune() { syscall.Kqueue() }

@@ -15,13 +15,16 @@ import (
 
 var probes = map[string]func(){
 	"files": files, "access": access, "times": times, "directories": directories, "sparse": sparse, "devices": devices,
-	"mappings": mappings, "remapping": remapping, "locks": locks,
+	"mappings": mappings, "remapping": remapping, "locks": locks, "windows": windows, "fixed": fixed, "local": local,
 	"streams": streams, "addresses": addresses, "datagrams": datagrams, "dials": dials, "web": web, "busy": busy, "texts": texts,
 }
 
 func main() {
 	if os.Args[1] == "store" {
 		store(os.Args[2:])
+	}
+	if os.Args[1] == "unsupported" {
+		unsupported(os.Args[2])
 	}
 	dir := must(os.MkdirTemp("", "probe"))
 	check(os.Chdir(dir))

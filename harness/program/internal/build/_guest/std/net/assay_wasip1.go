@@ -37,7 +37,7 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 		return udpSocket(net, laddr, raddr)
 	}
 	if !ok {
-		return stdSocket(ctx, net, family, sotype, proto, ipv6only, laddr, raddr, ctrl)
+		return localSocket(ctx, net, family, sotype, proto, laddr, raddr)
 	}
 	ip, port := toHost(tcp)
 	if raddr == nil {

@@ -117,6 +117,7 @@ func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
 	case SYS_MSYNC:
 		return 0, 0, errnoOf(msync(bytesAt(a1, a2), int(a3)))
 	}
+	refuseNumber(trap)
 	return stdSyscall(trap, a1, a2, a3)
 }
 
@@ -124,7 +125,7 @@ func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) 
 	switch trap {
 	case SYS_MMAP:
 		if a4&mapFixed != 0 {
-			return 0, 0, ENOTSUP
+			return a1, 0, mmapFixed(int(a5), int64(a6), bytesAt(a1, a2), int(a3), int(a4))
 		}
 		b, err := Mmap(int(a5), int64(a6), int(a2), int(a3), int(a4))
 		return addressOf(b), 0, errnoOf(err)
@@ -147,6 +148,22 @@ func errnoOf(err error) Errno {
 	}
 	return EIO
 }
+
+// Getrlimit reports no limit but a high one on descriptors.
+func Getrlimit(which int, lim *Rlimit) error {
+	if lim.Cur = 1<<64 - 1; which == RLIMIT_NOFILE {
+		lim.Cur = 1 << 20
+	}
+	lim.Max = lim.Cur
+	return nil
+}
+
+// Options of sockets and owners of files can be set, and change nothing.
+
+func SetsockoptInt(fd, level, opt int, value int) error { return nil }
+func Chown(path string, uid, gid int) error             { return Stat(path, new(Stat_t)) }
+func Lchown(path string, uid, gid int) error            { return Lstat(path, new(Stat_t)) }
+func Fchown(fd int, uid, gid int) error                 { return Fstat(fd, new(Stat_t)) }
 
 func UnixRights(fds ...int) []byte { return nil }
 

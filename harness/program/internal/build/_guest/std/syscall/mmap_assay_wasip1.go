@@ -51,6 +51,19 @@ func sim_mmap_shared(fd int32, b *byte, n, off int64) Errno
 //go:noescape
 func sim_mremap(old, b *byte, n int64) Errno
 
+// sim_mmap_window is sim_mmap for zeroed memory of which only room bytes exist. It is zero again after it
+// is unmapped. A nil b reports that the mapping does not fit; fd is -1 for an anonymous one.
+//
+//go:wasmimport sim mmap_window
+//go:noescape
+func sim_mmap_window(fd int32, b *byte, room, n, off int64) Errno
+
+// sim_mmap_fixed removes the mappings in some memory and zeroes it. It then maps a file there, unless fd is -1.
+//
+//go:wasmimport sim mmap_fixed
+//go:noescape
+func sim_mmap_fixed(fd int32, b *byte, n, off int64, shared uint32) Errno
+
 //go:wasmimport sim msync
 //go:noescape
 func sim_msync(b *byte, n uint32, done *int32) Errno
@@ -69,7 +82,18 @@ const (
 	mappedPage = 4096
 	// maxMapped leaves a quarter of the 2 GiB of a process to its heap.
 	maxMapped = 3 << 29
+
+	// Mappings that are not written to a file are in the heap up to maxInHeap in total, which the seeded
+	// histories of programs depend on. The heap may be unable to reuse the memory of a large one.
+	maxInHeap   = 448 << 20
+	largeInHeap = 128 << 20
 )
+
+// inHeap counts towards maxInHeap.
+var inHeap int
+
+// hasFixed is set once a file was mapped into another mapping.
+var hasFixed bool
 
 // Mmap supports anonymous, read-only, private and writable shared mappings.
 func Mmap(fd int, offset int64, length int, prot int, flags int) ([]byte, error) {
@@ -81,23 +105,91 @@ func Mmap(fd int, offset int64, length int, prot int, flags int) ([]byte, error)
 	switch {
 	case length <= 0 || offset < 0 || offset%mappedPage != 0:
 		errno = EINVAL
-	case file && (prot&PROT_WRITE != 0 && flags&MAP_SHARED != 0 || length > maxMapped):
+	case file && prot&PROT_WRITE != 0 && flags&MAP_SHARED != 0:
 		b = takeAddresses(length)
 		if errno = sim_mmap_shared(int32(fd), unsafe.SliceData(b), int64(length), offset); errno != 0 {
 			returnAddresses(b)
 		}
-	case length > maxMapped:
-		errno = ENOMEM
-	default:
+	case length <= maxInHeap-inHeap && (file || prot != PROT_NONE):
+		inHeap += length
 		if b = heapPages(length); file {
 			errno = sim_mmap(int32(fd), &b[0], uint32(length), offset)
 		}
+	case file:
+		b, errno = mapWindow(fd, offset, length)
+	default:
+		b = anonymousPages(length)
 	}
 	if errno != 0 {
 		return nil, errno
 	}
 	mapped[&b[0]] = b
 	return b, nil
+}
+
+// mapWindow maps a file outside the heap. Databases map gigabytes so that the file can grow, and an access
+// beyond its end is a fault on Linux. So a large mapping gets addresses only for its beginning, and the
+// rest of the slice overlaps other memory. The host ends the simulation if the file grows into that part.
+func mapWindow(fd int, offset int64, length int) ([]byte, Errno) {
+	var st Stat_t
+	if err := Fstat(fd, &st); err != nil {
+		return nil, errnoOf(err)
+	}
+	free := maxMapped
+	for _, e := range extents {
+		if e.used {
+			free -= int(e.size)
+		}
+	}
+	room, least := length, min(length, max(int(int64(st.Size)-offset), 1<<20))
+	if room > free/2 {
+		room = min(length, max(free/8, 2*least))
+	}
+	b := takeAddresses(room)
+	for b == nil && room > least {
+		room = max(least, room/2)
+		b = takeAddresses(room)
+	}
+	if errno := sim_mmap_window(int32(fd), unsafe.SliceData(b), int64(room), int64(length), offset); errno != 0 {
+		returnAddresses(b)
+		return nil, errno
+	}
+	return bytesAt(addressOf(b), uintptr(length)), 0
+}
+
+// anonymousPages returns memory outside the heap. The simulation ends if there is no room.
+func anonymousPages(length int) []byte {
+	b := takeAddresses(length)
+	if b == nil {
+		sim_mmap_window(-1, nil, 0, int64(length), 0)
+	}
+	extentOf(b).anonymous = true
+	return b
+}
+
+// mmapFixed replaces a part of a mapping. The whole of it must have been anonymous.
+func mmapFixed(fd int, offset int64, b []byte, prot, flags int) Errno {
+	mapping.Lock()
+	defer mapping.Unlock()
+	if len(b) == 0 || addressOf(b)%mappedPage != 0 || offset < 0 || offset%mappedPage != 0 {
+		return EINVAL
+	}
+	inside := false
+	for _, m := range mapped {
+		e := extentOf(m)
+		inside = inside || (e == nil || e.anonymous) && addressOf(m) <= addressOf(b) && addressOf(b)+uintptr(len(b)) <= addressOf(m)+uintptr(len(m))
+	}
+	if !inside {
+		return AssayRefuse("mmap with MAP_FIXED outside an anonymous mapping")
+	}
+	var shared uint32
+	if flags&MAP_ANON != 0 {
+		fd = -1
+	} else if prot&PROT_WRITE != 0 && flags&MAP_SHARED != 0 {
+		shared = 1
+	}
+	hasFixed = true
+	return sim_mmap_fixed(int32(fd), &b[0], int64(len(b)), offset, shared)
 }
 
 func heapPages(length int) []byte {
@@ -113,10 +205,22 @@ func Munmap(b []byte) error {
 	if len(b) == 0 || mapped[&b[0]] == nil {
 		return EINVAL
 	}
-	sim_munmap(&b[0])
-	returnAddresses(b)
-	delete(mapped, &b[0])
+	unmap(mapped[&b[0]])
 	return nil
+}
+
+func unmap(b []byte) {
+	sim_munmap(&b[0])
+	switch e := extentOf(b); {
+	case e != nil && e.anonymous:
+		sim_mmap_fixed(-1, &b[0], int64(e.size), 0, 0)
+	case e == nil && hasFixed:
+		sim_mmap_fixed(-1, &b[0], int64(len(b)), 0, 0)
+	}
+	if !returnAddresses(b) && len(b) < largeInHeap {
+		inHeap -= len(b)
+	}
+	delete(mapped, &b[0])
 }
 
 // mremap resizes a whole mapping. A shared one moves if it may, also to shrink, so that its
@@ -128,14 +232,21 @@ func mremap(old []byte, length, flags int) (b []byte, errno Errno) {
 	if len(old) == 0 || len(mapped[&old[0]]) != len(old) || length <= 0 || flags&^mayMove != 0 {
 		return nil, EINVAL
 	}
-	switch {
+	switch e := extentOf(old); {
+	case flags&mayMove != 0 && e != nil && e.anonymous:
+		b = anonymousPages(length)
+		copy(b, old)
+		unmap(old)
+		mapped[&b[0]] = b
+		return b, 0
 	case flags&mayMove != 0 && returnAddresses(old):
 		b = takeAddresses(length)
 	case length <= len(old):
 		b = old[:length:length]
 	case flags&mayMove == 0:
 		return nil, ENOMEM
-	case length <= maxMapped:
+	case length <= maxInHeap:
+		inHeap += length - len(old)
 		b = heapPages(length)
 		copy(b, old)
 	}
@@ -167,13 +278,23 @@ func Madvise(b []byte, advice int) error { return nil }
 func Mlock(b []byte) error               { return nil }
 func Munlock(b []byte) error             { return nil }
 
-// Writable shared mappings are outside the heap. They are often large and sparse, and the garbage
+// Writable shared mappings and large ones are outside the heap. They are often sparse, and the garbage
 // collector would clear their memory and let the heap grow in proportion.
 
 // extent is a range of addresses for mappings.
 type extent struct {
-	start, size uintptr
-	used        bool
+	start, size     uintptr
+	used, anonymous bool
+}
+
+// extentOf returns the extent of a mapping, or nil if that is in the heap.
+func extentOf(b []byte) *extent {
+	for i := range extents {
+		if extents[i].start == addressOf(b) {
+			return &extents[i]
+		}
+	}
+	return nil
 }
 
 // extents are sorted by address, and free ones are never adjacent.
@@ -206,7 +327,7 @@ func takeAddresses(length int) []byte {
 		return nil
 	}
 	e := extents[best]
-	if extents[best] = (extent{e.start, size, true}); e.size > size {
+	if extents[best] = (extent{start: e.start, size: size, used: true}); e.size > size {
 		insertExtent(best+1, extent{start: e.start + size, size: e.size - size})
 	}
 	return bytesAt(e.start, uintptr(length))
@@ -223,7 +344,7 @@ func returnAddresses(b []byte) (found bool) {
 	merged := extents[:0]
 	for _, e := range extents {
 		if e.start == addressOf(b) {
-			e.used, found = false, true
+			e.used, e.anonymous, found = false, false, true
 		}
 		if n := len(merged) - 1; n >= 0 && !e.used && !merged[n].used && merged[n].start+merged[n].size == e.start {
 			merged[n].size += e.size

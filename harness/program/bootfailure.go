@@ -1,0 +1,54 @@
+package program
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// diagnosis completes the error of a node that did not become ready.
+func (n *node) diagnosis() string { return diagnose(string(n.Log()), n.Refused()) }
+
+// diagnose puts the cause first: the runtime's last words, then the calls that the simulator has refused,
+// then the log without the stacks of other goroutines.
+func diagnose(log string, refused []string) (text string) {
+	lines := strings.SplitAfter(log, "\n")
+	end := len(lines)
+	for i, line := range lines {
+		if _, words := harness.LastWords(unstamped(line)); words != "" {
+			text, end = ": "+words, i+firstStack(lines[i:])
+			break
+		}
+	}
+	if len(refused) > 0 {
+		text += "; the simulator lacks " + strings.Join(refused, ", ") + " and returned ENOSYS " +
+			"(if that is the cause, switch off the feature that needs it, or use --world local)"
+	}
+	const most = 4 << 10
+	start, size := end, 0
+	for start > 0 && (size == 0 || size+len(lines[start-1]) <= most) { // whole lines where possible
+		start--
+		size += len(lines[start])
+	}
+	tail := strings.Join(lines[start:end], "")
+	return text + "; the end of its log:\n" + tail[max(0, len(tail)-most):]
+}
+
+// unstamped removes the time from a line of a log.
+func unstamped(line string) string {
+	_, rest, _ := strings.Cut(line, " ")
+	return rest
+}
+
+// firstStack returns the number of lines of a crash report up to the second goroutine, within a limit.
+func firstStack(lines []string) int {
+	const most = 30
+	lines = lines[:min(len(lines), most)]
+	begins := func(line string) bool { return strings.HasPrefix(unstamped(line), "goroutine ") }
+	first := slices.IndexFunc(lines, begins) + 1
+	if second := slices.IndexFunc(lines[first:], begins); second >= 0 {
+		return first + second
+	}
+	return len(lines)
+}

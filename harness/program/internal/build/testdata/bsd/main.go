@@ -1,0 +1,7 @@
+package main
+
+import "syscall"
+
+func main() {
+	_, _ = syscall.Kqueue()
+}
