@@ -41,6 +41,7 @@ type Subject = subject.Subject
 //	Workload      string         // its default workload
 //	Shows         []string       // the workloads for which it is the default setting
 //	Nodes         int            // its default cluster size; 0: the default of each command
+//	MinNodes      int            // if not 0, a simulated hunt varies Nodes down to this size
 //	System        harness.System // starts nodes and connects clients
 //	CAS           bool           // its clients support compare-and-set
 //	SpuriousCAS   bool           // a compare-and-set may fail although the value matches
