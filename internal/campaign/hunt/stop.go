@@ -14,7 +14,7 @@ const briefFlag, stopOnFlag = "brief", "stop-on"
 // run replays whichever claims are judged.
 //
 // A hunt that keeps going looks for further bugs, which a frequent symptom would hide by ending most runs before
-// their faults. Its runs therefore end only at a crash or a failed recovery, after which little is tested.
+// their faults. Its runs therefore end only at a crash, after which little is tested.
 func (h *hunter) economize(w *swarm, s experiment.Spec) experiment.Spec {
 	if !w.servers {
 		return s
@@ -27,7 +27,7 @@ func (h *hunter) economize(w *swarm, s experiment.Spec) experiment.Spec {
 	s.StopOn = nil
 	informational := s.Informational()
 	for _, c := range slices.Concat(run.Claims(), s.Watched(), []checkers.Claim{checkers.NoCrash, checkers.Assertions}) {
-		wanted := c == checkers.NoCrash || c == checkers.Recovers || !h.KeepGoing
+		wanted := c == checkers.NoCrash || !h.KeepGoing
 		if wanted && experiment.Stops(c) && w.counts(run, c) && !slices.Contains(informational, c) &&
 			!slices.Contains(s.StopOn, c) {
 			s.StopOn = append(s.StopOn, c)
