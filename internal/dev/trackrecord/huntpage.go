@@ -9,8 +9,8 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty " +
-	"corpus; bugs of one release share a hunt.\n" +
+const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed; " +
+	"bugs of one release share a hunt.\n" +
 	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time " +
 	"of the command, without builds."
 
