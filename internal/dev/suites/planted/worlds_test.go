@@ -61,7 +61,7 @@ var inPrograms = []bug{
 	{"a sync that failed has written all the same", guard{pkg: machine, test: "TestFailedSync", says: `actual  : "new`},
 		in(machine+"/file.go", "done = func() { f.inode.syncFailed(written) }", "_ = written")},
 	{"a program's disk counts a lie, and syncs", guard{pkg: machine, test: "TestLyingDisk", says: "what a loss of power leaves of a synced write"},
-		in(machine+"/file.go", "IgnoreSync(f.inode) {\n\t\tdone = func() {}\n", "IgnoreSync(f.inode) {\n")},
+		in(machine+"/file.go", "if ignored {\n\t\tdone = func() {}\n", "if ignored {\n")},
 }
 
 var inNemesis = []bug{
