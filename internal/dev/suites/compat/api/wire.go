@@ -148,8 +148,8 @@ func jsonFields(t types.Type) (keys []string, tagged bool) {
 // of package exchange cover the lines of a history.
 var handCoded = map[string]bool{"history.jsonEvent": true}
 
-// templateData are private types that embed a JSON object, but were only ever given to HTML templates.
-var templateData = map[string]bool{"nightly.pageModel": true, "nightly.pageFailure": true}
+// templateData are private types that embed a JSON object, but were only ever rendered as HTML or text.
+var templateData = map[string]bool{"nightly.pageModel": true, "nightly.pageFailure": true, "story.SuspectRow": true}
 
 // jsonBreaks returns the JSON keys that have disappeared from an object. An
 // object whose type is anonymous, moved or renamed is compared with the most
