@@ -145,7 +145,7 @@ func (n *node) syncOf(write int) int {
 	return n.first(write, n.end(write), func(e *event) bool { return e.Kind == filelog.Sync && e.File == file })
 }
 
-// syncedBy reports whether the node had been told by a time that a write was durable.
+// syncedBy reports whether a successful sync had covered a write by the given time.
 func (n *node) syncedBy(write int, at int64) bool {
 	i := n.syncOf(write)
 	return i >= 0 && !n.events[i].Failed && n.events[i].Ended != 0 && n.events[i].Ended-n.origin <= at
