@@ -22,7 +22,7 @@ func diagnose(log string, refused []string) (text string) {
 		}
 	}
 	if len(refused) > 0 {
-		text += "; the simulator lacks " + strings.Join(refused, ", ") + " and returned ENOSYS " +
+		text += "; the simulator lacks " + strings.Join(refused, ", ") + " and returned an error " +
 			"(if that is the cause, switch off the feature that needs it, or use --world local)"
 	}
 	const most = 4 << 10

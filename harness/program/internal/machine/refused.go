@@ -32,5 +32,5 @@ func exportRefused(b wazero.HostModuleBuilder) {
 	b.NewFunctionBuilder().WithGoModuleFunction(refused, []api.ValueType{i32, i32, i32, i32}, nil).Export("refused")
 }
 
-// Refused returns the last few calls of the latest process that failed with ENOSYS, the latest first.
+// Refused returns the last few calls of the latest process that the simulator lacks, the latest first.
 func (m *Machine) Refused() []string { return slices.Clone(m.unsupported) }

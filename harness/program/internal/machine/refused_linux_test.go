@@ -23,6 +23,11 @@ func TestRefusedCallsAreNamed(t *testing.T) {
 	require.NoError(t, failure)
 	require.Equal(t, []string{"system call 206 of linux/amd64", "unix.EpollCreate1"}, m.Refused())
 	require.Contains(t, string(m.Log()), "not implemented")
+
+	m, failure = runUnsupported(t, "library")
+	require.NoError(t, failure)
+	require.Equal(t, []string{"exec.LookPath", "syscall.Fallocate", "os.Pipe"}, m.Refused())
+	require.Contains(t, string(m.Log()), "operation not supported")
 }
 
 func TestLimitsOfTheSimulatorAreNotCrashes(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"strconv"
 	"time"
 	"unsafe"
@@ -85,6 +86,10 @@ func unsupported(what string) {
 		fmt.Println(failure(unix.EpollCreate1(0)))
 		_, _, errno := unix.Syscall(unix.SYS_IO_SETUP, 0, 0, 0)
 		fmt.Println(errno)
+	case "library":
+		fmt.Println(os.Pipe())
+		fmt.Println(unix.Fallocate(1, 0, 0, 1))
+		fmt.Println(exec.LookPath("sh"))
 	case "sync":
 		unix.Sync()
 	case "growth":

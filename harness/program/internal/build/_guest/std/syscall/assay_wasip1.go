@@ -105,7 +105,10 @@ func Fdatasync(fd int) error {
 func SyncFileRange(fd int, off int64, n int64, flags int) error { return Fstat(fd, new(Stat_t)) }
 
 // Fallocate fails as it does on a file system that cannot reserve space.
-func Fallocate(fd int, mode uint32, off int64, len int64) error { return EOPNOTSUPP }
+func Fallocate(fd int, mode uint32, off int64, len int64) error {
+	AssayRefuse("syscall.Fallocate")
+	return EOPNOTSUPP
+}
 
 // Syscall supports the calls that databases make by number. Others, such as mprotect, return ENOSYS.
 func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
