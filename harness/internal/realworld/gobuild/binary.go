@@ -179,13 +179,29 @@ func goBuild(ctx context.Context, from, pkg, arch string, versions []string, fla
 	cmd := exec.CommandContext(ctx, goCommand, append(args, pkg)...)
 	cmd.Dir, cmd.Env = from, append(os.Environ(), env...)
 	if text, err := cmd.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("go build %s: %w\n%s", pkg, err, bytes.TrimSpace(text))
+		remedy := cgoRemedy(ctx, cmd, append(slices.Clone(flags), pkg))
+		return nil, fmt.Errorf("go build %s: %w\n%s%s", pkg, err, bytes.TrimSpace(text), remedy)
 	}
 	program, err := os.ReadFile(out)
 	if err == nil && kept != "" && !bytes.Equal(program, last) {
 		_ = atomicfile.WriteSynced(kept, atomicfile.Bytes(program)) // or else the next build links again
 	}
 	return program, err
+}
+
+// cgoRemedy returns advice for a failed build if the program has packages that use cgo, and otherwise "".
+func cgoRemedy(ctx context.Context, build *exec.Cmd, args []string) string {
+	const format = "-f={{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}"
+	cmd := exec.CommandContext(ctx, build.Path, append([]string{"list", "-e", "-deps", format}, args...)...)
+	cmd.Dir, cmd.Env = build.Dir, append(slices.Clone(build.Env), "CGO_ENABLED=1")
+	out, _ := cmd.Output() // the caller reports the build's error
+	users := strings.Fields(string(out))
+	if len(users) == 0 {
+		return ""
+	}
+	return "\nassay builds without cgo, which is used by " + strings.Join(users, ", ") +
+		". If that is the cause, build the server yourself (CGO_ENABLED=1 go build -o server), " +
+		"and replace the key go with image: {programs: [./server]} and command: [server]."
 }
 
 // keptProgram is the file for the last build of a package, or "" if the user has no cache.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -33,6 +34,15 @@ func TestKeptProgramFollowsItsSources(t *testing.T) {
 		b, err := goBuild(t.Context(), "", "kept", runtime.GOARCH, nil)
 		require.NoError(t, err)
 		require.Contains(t, string(b), text)
+	}
+}
+
+func TestCgoHasARemedy(t *testing.T) {
+	for code, cgo := range map[string]bool{`import "C"`: true, `var _ = absent`: false} {
+		dir := modproxy.Module(t, modproxy.Files{"go.mod": "module server\n", "main.go": "package main\n" + code})
+		_, err := goBuild(t.Context(), dir, "server", runtime.GOARCH, nil)
+		require.Error(t, err)
+		require.Equal(t, cgo, strings.Contains(err.Error(), "image: {programs: [./server]}"), err)
 	}
 }
 

@@ -56,8 +56,12 @@ const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo and sub
 
 const useLocal = "To test the server as a native process instead, use --world local."
 
+// useOwnBinary replaces useLocal for cgo, which assay disables in every world.
+const useOwnBinary = "To test the server with cgo, build it yourself (CGO_ENABLED=1 go build -o server), " +
+	"replace the key go with image: {programs: [./server]} and command: [server], and use --world local."
+
 // hostsLimit is what the go command says of programs that are right on other systems.
-var hostsLimit = regexp.MustCompile(`undefined: |unknown field |build constraints exclude all Go files`)
+var hostsLimit = regexp.MustCompile(`undefined: |unknown field |missing function body|build constraints exclude all Go files`)
 
 // excluded is a package of which nothing is built, and who imports it.
 var excluded = regexp.MustCompile(`(?m)(\S+)\n\s*(?:imports )(\S+): (build constraints exclude all Go files in .+)$|^package (\S+): (build constraints exclude all Go files in .+)$`)

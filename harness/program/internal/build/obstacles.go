@@ -21,7 +21,7 @@ func (p *port) needsCheck(pkg *goPackage) bool {
 	switch {
 	case s.settled || pkg.path() == unixPackage:
 		return false
-	case p.systemSpecific(pkg):
+	case p.systemSpecific(pkg) || pkg.lacksAssembly():
 		return true
 	case p.env.alone && pkg.Module.Path == p.list[len(p.list)-1].Module.Path: // see requiring
 		return true
@@ -107,8 +107,10 @@ func (p *port) blocked(over *overlay) error {
 	if len(all) > 1 {
 		text = textfmt.Plural(len(all), "package") + " cannot be built:\n\n" + text + "\n"
 	}
-	if hostsLimit.MatchString(text) || strings.Contains(text, "the simulator cannot run") {
+	if strings.Contains(text, "the package uses cgo") {
+		text += "\n" + useOwnBinary
+	} else if hostsLimit.MatchString(text) || strings.Contains(text, "the simulator cannot run") {
 		text += "\n" + useLocal
 	}
-	return errors.Join(errors.New(text), p.unusedFixes())
+	return errors.Join(p.unusedFixes(), errors.New(text))
 }

@@ -25,6 +25,7 @@ type goPackage struct {
 	Standard, DepOnly                            bool
 	Module                                       *module
 	GoFiles, IgnoredGoFiles, EmbedFiles, Imports []string
+	SFiles, IgnoredOtherFiles                    []string
 	ImportMap                                    map[string]string
 	Error                                        *struct{ Err string }
 }
@@ -53,6 +54,12 @@ func (p *goPackage) excluded() bool {
 	return p.Error != nil && strings.Contains(p.Error.Err, "build constraints exclude all Go files")
 }
 
+// lacksAssembly reports whether the package has assembly files, but none for WebAssembly.
+func (p *goPackage) lacksAssembly() bool {
+	isAssembly := func(name string) bool { return filepath.Ext(name) == ".s" }
+	return len(p.SFiles) == 0 && slices.ContainsFunc(p.IgnoredOtherFiles, isAssembly)
+}
+
 // packages are those of a program that belong to a module. Each precedes its importers.
 type packages []*goPackage
 
@@ -62,7 +69,7 @@ func (e *goEnv) packages(ctx context.Context, overlay string, p Program) (list, 
 	if p.Test {
 		args = append(args, "-test")
 	}
-	out, err := e.output(ctx, append(args, "-json=ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,ImportMap,Error", p.Package)...)
+	out, err := e.output(ctx, append(args, "-json=ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,SFiles,IgnoredOtherFiles,EmbedFiles,Imports,ImportMap,Error", p.Package)...)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // port makes a program's packages compile for wasip1. It applies the fixes of the modules that the
@@ -108,7 +109,7 @@ func (p *port) build(ctx context.Context, compile func(overlay string) (output s
 			s.settled = false
 		}
 		if changed, err := p.retry(over.realNames(output, p.env.dir), err); !changed {
-			return errors.Join(err, p.unusedFixes())
+			return errors.Join(p.unusedFixes(), err)
 		}
 	}
 }
@@ -266,8 +267,17 @@ func (p *port) unusedFixes() (err error) {
 	for _, fix := range p.program.Fixes {
 		used := func(m *portedModule) bool { return m.fix != nil && m.fix.Module == fix.Module }
 		if !fix.optional && !slices.ContainsFunc(slices.Collect(maps.Values(p.modules)), used) {
-			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: its Module must be a prefix of the path@version of an imported dependency that is not replaced by a directory", fix.Module))
+			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: %s", fix.Module, p.whyUnused(fix)))
 		}
 	}
 	return err
+}
+
+func (p *port) whyUnused(fix Fix) string {
+	path, _, _ := strings.Cut(fix.Module, "@")
+	if m := p.modules[path]; m != nil && m.Version == "" {
+		return "fixes do not apply to the program's own module or to one that a directory replaces. Edit the files in " +
+			m.Dir + " instead: mark those to skip with //go:build !wasip1, and those to add with //go:build wasip1"
+	}
+	return "its Module must be a prefix of the path@version of an imported dependency"
 }

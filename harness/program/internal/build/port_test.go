@@ -211,6 +211,22 @@ func TestAllObstaclesAreReportedBeforeCompiling(t *testing.T) {
 	require.Zero(t, builds())
 }
 
+func TestObstaclesHaveRemediesThatApply(t *testing.T) {
+	p := programOf(t, map[string]modproxy.Files{"example.org/db@v1.0.0": {
+		"asm/a.go":         goFile("", "asm", "func Sum()"),
+		"asm/a_amd64.s":    "\n",
+		"linked/a.go":      goFile("", "linked", "import _ \"unsafe\"\n//go:linkname now runtime.nanotime\nfunc now() int64"),
+		"linked/a_amd64.s": "\n",
+		"c/c.go":           goFile("", "c", `import "C"`),
+	}}, modproxy.Files{"main.go": goFile("", "main",
+		`import (_ "example.org/db/asm"; _ "example.org/db/linked"; _ "example.org/db/c"); func main() {}`)})
+	p.Fixes = []Fix{{Module: "example.org/program@"}}
+	_, _, err := Build(t.Context(), p, nil)
+	require.Error(t, err)
+	require.Regexp(t, `(?s)own module.*Edit the files.*2 packages cannot be built.*Sum has assembly.*fixes: .*`+
+		`uses cgo.*image: \{programs:`, err.Error())
+}
+
 func TestReplaceDirectivesOfAModuleWithAVersion(t *testing.T) {
 	module := func(name, goMod, code string) modproxy.Files {
 		return modproxy.Files{"go.mod": "module example.org/" + name + "\n\ngo 1.22\n" + goMod, "code.go": code}

@@ -166,7 +166,11 @@ func (c *checker) parse(pkg *goPackage, file string) (*ast.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parser.ParseFile(c.files, cmp.Or(c.over.origins[from], file), text, parser.SkipObjectResolution)
+	mode := parser.SkipObjectResolution
+	if pkg.lacksAssembly() {
+		mode |= parser.ParseComments // for missingBodies
+	}
+	return parser.ParseFile(c.files, cmp.Or(c.over.origins[from], file), text, mode)
 }
 
 // typesOf checks the current variant of a package, unless an earlier result is still valid.
@@ -209,8 +213,33 @@ func (c *checker) typesOf(pkg *goPackage, bodies bool) *checked {
 		return nil
 	}
 	r.run(c.files, pkg.path(), files)
+	if bodies && pkg.lacksAssembly() {
+		r.errors = append(r.errors, c.missingBodies(files)...)
+	}
 	c.known[pkg.ImportPath] = r
 	return r
+}
+
+// missingBodies returns an error for each function that only assembly implements, which go/types accepts.
+// Packages with directives that can supply a body are left to the compiler.
+func (c *checker) missingBodies(files []*ast.File) (errs []string) {
+	suppliesBody := func(group *ast.CommentGroup) bool {
+		return slices.ContainsFunc(group.List, func(line *ast.Comment) bool {
+			return strings.HasPrefix(line.Text, "//go:linkname") || strings.HasPrefix(line.Text, "//go:wasmimport")
+		})
+	}
+	if slices.ContainsFunc(files, func(f *ast.File) bool { return slices.ContainsFunc(f.Comments, suppliesBody) }) {
+		return nil
+	}
+	for _, f := range files {
+		for _, decl := range f.Decls {
+			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body == nil {
+				errs = append(errs, fmt.Sprintf("%s: missing function body: %s has assembly only for other systems",
+					c.files.Position(fn.Name.Pos()), fn.Name.Name))
+			}
+		}
+	}
+	return errs
 }
 
 // resolve loads the imports, and reports whether all are known.
