@@ -183,7 +183,8 @@ func brokenClaim(run *results.Run, claim, verb string) (checkers.Claim, error) {
 	if claim != "" {
 		return "", fmt.Errorf("the claim %q was not checked in that run", claim)
 	}
-	return "", fmt.Errorf("no claim is broken in that run: there is nothing to %s", verb)
+	return "", fmt.Errorf("no claim is broken in that run: there is nothing to %s; read its logs with: %s",
+		verb, textfmt.Command(results.CommandWith("logs", run.Path)))
 }
 
 // shrunk shows the progress of shrinking.

@@ -27,6 +27,8 @@ type Life struct {
 type FollowedWrite struct {
 	Op   int    `json:"op"`   // index in History.Ops
 	Text string `json:"text"` // as in a failure report
+	// Supersedes describes the counterexample's write, if this later write of the same key is followed instead.
+	Supersedes string `json:"supersedes,omitempty"`
 	// Found reports that its key and value were recognized in the files. Otherwise the node's file writes between
 	// the request and the reply stand for it.
 	Found bool `json:"found"`

@@ -20,10 +20,11 @@ type Case struct {
 	// Log must receive the file operations of a replay before [Case.Follow] is called.
 	Log filelog.Log
 
-	run   *results.Run
-	nodes []int // at which the violation shows; nil: any
-	until int64 // when it shows
-	write int   // the operation that was lost or missed, or -1
+	run    *results.Run
+	nodes  []int // at which the violation shows; nil: any
+	until  int64 // when it shows
+	missed int   // the counterexample's operation that was lost or missed, or -1
+	write  int   // the operation to follow: missed or its successor
 }
 
 // Open returns the case of a broken result, or nil if no node restarted and no fault hit a file.
@@ -32,7 +33,8 @@ func Open(run *results.Run, r *checkers.Result) *Case {
 	if a == nil {
 		return nil
 	}
-	c := &Case{run: run, nodes: results.NodesOf(run, r), until: history.Never, write: missedWrite(h, r)}
+	c := &Case{run: run, nodes: results.NodesOf(run, r), until: history.Never, missed: missedWrite(h, r)}
+	c.write = c.missed
 	if !c.HitFiles() && len(a.Rejoins)+len(a.Crashes) == 0 {
 		return nil
 	}
@@ -178,8 +180,11 @@ func (c *Case) followWrite(nodes []*node) *rundir.Life {
 		return cmp.Or(compareBool(a.Faults != nil, b.Faults != nil), compareBool(c.shows(a.Node), c.shows(b.Node)),
 			compareBool(a.Fate != rundir.NeverWritten, b.Fate != rundir.NeverWritten))
 	})
-	best.Write = &rundir.FollowedWrite{Op: c.write, Found: found,
-		Text: fmt.Sprintf("process %d %s", op.Process, optext.DidAt(h, op, ""))}
+	describe := func(o *history.Op) string { return fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, "")) }
+	best.Write = &rundir.FollowedWrite{Op: c.write, Found: found, Text: describe(op)}
+	if c.write != c.missed {
+		best.Write.Supersedes = describe(&h.Ops[c.missed])
+	}
 	for _, l := range lives {
 		if l != best && l.Fate != rundir.Survived && l.Fate != rundir.SurvivedUnread {
 			best.Write.AlsoLost = append(best.Write.AlsoLost, l.Node)

@@ -87,3 +87,21 @@ func TestFates(t *testing.T) {
 		})
 	}
 }
+
+func TestLaterWriteNamesTheOneItSupersedes(t *testing.T) {
+	run := &results.Run{
+		History: &history.History{Keys: []string{"r1"}, Ops: []history.Op{
+			{F: history.Write, Arg: 56, Call: 1, Return: 2, Outcome: history.OK},
+			{F: history.Write, Arg: 57, Call: 10, Return: 20, Outcome: history.OK},
+		}},
+		Account: &harness.Account{Rejoins: []harness.Rejoin{{From: 40, To: 50}}},
+	}
+	follow := func(lost int) *rundir.FollowedWrite {
+		k := Open(run, &checkers.Result{Claim: checkers.NoLostWrites, Lost: 1, Ops: []int{lost}})
+		k.Log.Nodes = [][]*event{{{At: 30, Kind: filelog.PowerOff}, {At: 40, Kind: filelog.Start}}}
+		return k.Follow(0).Write
+	}
+	require.Contains(t, follow(0).Text, "wrote 57")
+	require.Contains(t, follow(0).Supersedes, "wrote 56")
+	require.Empty(t, follow(1).Supersedes)
+}

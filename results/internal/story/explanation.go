@@ -66,6 +66,9 @@ func Explain(e *rundir.Explanation, occurrences, suspects int) Explained {
 		x.addList("Log lines in the window", w.Logs, occurrences)
 		x.addList("Messages in the window, the most unusual first", w.Messages, occurrences)
 	}
+	if e.Interrupted {
+		x.Notes = append(x.Notes, "The search was interrupted.")
+	}
 	if e.OtherCode > 0 {
 		x.Notes = append(x.Notes, fmt.Sprintf("%s broke %s with another code, which does not count as this failure.",
 			continuations(e.OtherCode), e.Claim))
@@ -107,9 +110,6 @@ func method(e *rundir.Explanation) string {
 		"planned, and no new fault begins."
 	if e.Horizon > 0 {
 		text += fmt.Sprintf(" The load of each continuation ends at %s.", instant(e.Horizon))
-	}
-	if e.Interrupted {
-		text += " The search was interrupted."
 	}
 	return text
 }
@@ -162,17 +162,9 @@ func ExplanationStory(e *rundir.Explanation) string {
 		b.life(x.Life)
 	}
 	b.wrap("", "", x.Finding)
-	b.WriteString("\n")
-	rows := [][]string{{"  fork at", "failed", "95 %", "0" + textfmt.Spaces(barWidth-6) + "100 %"}}
-	for _, c := range x.Curve {
-		mark := "  "
-		if c.InWindow {
-			mark = "> "
-		}
-		rows = append(rows, []string{mark + c.When, c.Count, c.Interval, bar(&c.Chance)})
+	if e.Window != nil || e.FromStart { // otherwise the intervals overlap, and show nothing
+		b.curve(x)
 	}
-	b.WriteString(textfmt.Columns(math.MaxInt, rows))
-	b.wrap("", "", x.Method)
 	if len(x.Active) > 0 {
 		b.WriteString("\nActive faults\n")
 	}
@@ -209,6 +201,21 @@ func ExplanationStory(e *rundir.Explanation) string {
 		b.wrap("", "", note)
 	}
 	return textfmt.Terminal(b.String())
+}
+
+// curve writes the chance of the failure at each fork.
+func (t *text) curve(x Explained) {
+	t.WriteString("\n")
+	rows := [][]string{{"  fork at", "failed", "95 %", "0" + textfmt.Spaces(barWidth-6) + "100 %"}}
+	for _, c := range x.Curve {
+		mark := "  "
+		if c.InWindow {
+			mark = "> "
+		}
+		rows = append(rows, []string{mark + c.When, c.Count, c.Interval, bar(&c.Chance)})
+	}
+	t.WriteString(textfmt.Columns(math.MaxInt, rows))
+	t.wrap("", "", x.Method)
 }
 
 // storyExplainCommand adds the command that explains a saved failure of a simulated run.

@@ -77,7 +77,12 @@ func lifeFinding(l *rundir.Life) string {
 	node, faults, data := fmt.Sprintf("n%d", l.Node), textfmt.List(l.Faults), "the value"
 	var text string
 	if w := l.Write; w != nil {
-		if text = "Following the write in which " + w.Text + ". "; !w.Found && l.Fate != rundir.NeverWritten {
+		text = "Following the write in which " + w.Text + ". "
+		if w.Supersedes != "" {
+			text += "It is the key's last write before the restart, and supersedes the counterexample's, in which " +
+				w.Supersedes + ". "
+		}
+		if !w.Found && l.Fate != rundir.NeverWritten {
 			text += "Its value was not recognized in any file, so the writes between its request and its reply stand for it. "
 			data = "that data"
 		}
