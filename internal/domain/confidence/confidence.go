@@ -57,3 +57,10 @@ func Percent(bound float64) string {
 	scale := math.Pow10(decimals)
 	return strconv.FormatFloat(math.Ceil(100*bound*scale-1e-9)/scale, 'f', decimals, 64) + " %"
 }
+
+// weakest is the largest bound that is worth printing. Ten runs without a failure do not reach it, and eleven do.
+const weakest = 0.25
+
+// Informative reports whether an upper bound on a probability excludes enough to be printed. Terminals and pages
+// omit other bounds; JSON reports have all of them.
+func Informative(bound float64) bool { return bound <= weakest }

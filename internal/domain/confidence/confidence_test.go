@@ -70,3 +70,10 @@ func TestNoveltyIsCalibrated(t *testing.T) {
 		}
 	}
 }
+
+func TestFewRunsGiveNoInformativeBound(t *testing.T) {
+	for n, want := range map[int]bool{0: false, 1: false, 4: false, 10: false, 11: true, 1000: true} {
+		require.Equal(t, want, Informative(Unseen(n)), n)
+	}
+	require.False(t, Informative(math.NaN()))
+}
