@@ -89,6 +89,14 @@
 // fault starts late if an overdue fault on the same nodes or links, or a membership change, is
 // still in force. Only changes to one node's process are serialized.
 //
+// With --freeze, faults are scheduled in the first half of the phase, and those in force when the last
+// one starts remain until the end, except quick restarts and membership changes. With --quiet-checks, a
+// missed bound ends the run if its claim affects the verdict; otherwise later checks omit that step.
+// Faults that follow without a gap have no check between them.
+//
+// Each kind declares [harness.Traits], which the run manifest records. For a history without them, they
+// are inferred from the built-in names.
+//
 // # Targets
 //
 // For the target leader, all running nodes are queried. The leader must name itself, and a majority
@@ -111,6 +119,11 @@
 // not heard. A shape that needs more nodes than exist becomes the nearest smaller one: on three
 // nodes, ring equals bridge.
 //
+// If no node reaches a state within the recovery bound (at least 10 s), the fault is unverified.
+// Without a target, disk faults and faults on client links avoid the nodes that serve no clients. Once
+// a node has rejected its damaged files, later faults omit it or move to a live node of its role,
+// unless their target is a node or same; a fault that destroys data is skipped instead.
+//
 // # Failovers
 //
 // With [Cluster.FitFailover], a schedule marks the partitions, kills, power losses and pauses whose
@@ -122,6 +135,11 @@
 // If no entry deposes the leader, but one of those kinds is listed alone or with the variant one, the
 // phase opens with an extra fault of that kind on the leader. In a list with fixed times, a period,
 // disk:lying or the limit beyond, only the entries that name the leader are extended.
+//
+// Once a fault has waited in vain for the whole recovery bound, later ones wait for at most twice the
+// measured failover time, or not at all if there is none. A series stops waiting after two such runs
+// without a leader change. Real nodes are asked for their leader about once per second. Simulated nodes
+// are asked only for a fault on the leader, so a change after the last such fault is not seen.
 //
 // # Limits and readiness
 //
@@ -166,6 +184,8 @@
 // even after it gives up. Such a partition has no sides for serves-by-side. In a history the
 // clients' end of a link is -1.
 //
+// link:hold holds a message for 0.3 to 2 s, and releases it together with all that followed it.
+//
 // # Restarts and power loss
 //
 // Startup adds 50 ms to a restart in the simulated worlds and a few tenths of a second in
@@ -201,6 +221,25 @@
 // cluster without faults to count each target's file operations until it is ready, and then again with
 // the fault. The node restarts with the arguments of its first start. In the sim world only the
 // operations within System.Boot count. The history records the fault at time 0.
+//
+// A node that exits after a boot fault breaks no-crash and recovers, and one that misses the start
+// timeout breaks recovers. The run then ends without a load. A start without a matching file operation
+// leaves the fault unverified.
+//
+// The history records the start of a [Power] before it waits for its moment, so operations can complete
+// between the recorded start and the loss.
+//
+// # Sites
+//
+// By default the fault phase has two to four windows without gaps. Only the first node that triggers a
+// window crashes, for 20 to 200 ms, so a window counts as one faulty node. It may overlap network, disk
+// and clock faults, and actions that restart no node. Half of the rare crashes follow their site by 1
+// to 300 ms. A run needs at least one crash, so rare accepts any site in the last eighth of a window. A
+// variant of power is triggered only where it would remove something. In a pattern, * also matches /.
+//
+// Without site=, pause:failpoint enables a quarter of the failpoints in each episode, and each delays a
+// quarter of its passes by 1 ms to 1 s. A failpoint without a fault takes no virtual time and does not
+// yield. Code in the comment lines below a failpoint is not executed.
 //
 // # Disks
 //
@@ -239,6 +278,19 @@
 // spares that the world holds ready; see [Spares]. Clients of a departing node move when the change
 // is committed, and a new node gets its share of clients on completion. The assignment depends only
 // on the order of events. The final replica check covers the current members only.
+//
+// A removed node may exit, and so may a joining node that Reconfigure starts again. If the change is
+// verified, neither breaks no-crash, unless it panics or a signal ends it. The same holds for the new
+// node if Reconfigure never succeeds.
+//
+// # Actions and upgrades
+//
+// Actions run one at a time, each within the start timeout or 30 s, whichever is longer. An entry
+// without a name or a target selects a node that can reach a majority. No other fault affects any
+// process during an action that restarts nodes.
+//
+// An upgrade sends each node with the variant upgraded its stop signal, and SIGKILL after 20 s. The
+// seed chooses the order. It is not part of all, but hunts use it.
 //
 // # Nodes that exit
 //

@@ -48,4 +48,38 @@
 //
 // In watch, every client keeps one watch of a fixed set of keys, and half of the clients also write. The
 // store must implement the interface of package watch.
+//
+// Each watcher changes its behaviour every 0.25 to 8 s: it reads promptly, stalls, reads slowly, or
+// opens watches up to about 500 revisions back or ahead. It resumes a broken stream after its last
+// event or progress notice, and after a refusal at the oldest revision left. A slow watcher blocks the
+// server only when the buffers between them are full, which needs large values. An empty poll does not
+// contact the node, so only writes show that a node has recovered.
+//
+// Abandoned keys show whether replicas converge without traffic. The share of writes to write-once keys
+// starts at a tenth, or higher below 50 operations per second, and falls to a twentieth after 500 keys.
+// A custom workload accepts that parameter if it sets WritesOnce, and the shares of reads, deletes and
+// the hot key if it sets Tunable. Clients read per-operation options and padding with
+// [harness.OpOptionsOf].
+//
+// # Native structures
+//
+// If a setting lists a workload in Native, the client gets each operation's type from
+// [harness.DataTypeOf], and its Invoke handles these operations:
+//
+//   - Enqueue and Push insert op.Arg, which is also the priority.
+//   - Dequeue and Pop set op.Out. If there is no element, they leave it unchanged and return nil.
+//   - Send appends op.Arg, and sets op.Out to the offset.
+//   - Poll goes to InvokeAll of a [harness.Lister], which returns alternating offsets and values for
+//     op.Arg2 records from offset op.Arg. Fewer records assert that the log ends there, unless Arg2 is
+//     0.
+//   - Generate and Read set op.Out.
+//   - Acquire and Release return a [harness.Definite] error if refused. There are [Permits] permits.
+//   - Raise raises the value to at least op.Arg.
+//
+// # Transactions
+//
+// The client or its kv.Store is a [harness.Transactor] or a [harness.Beginner]. A retry after an abort
+// may reuse its values. If a rollback fails, the outcome is unknown and the connection is replaced. A
+// [ReadOnlyBeginner] can send the reads of txn-bank to a replica. That workload shows no isolation
+// level directly; its claim conserved is promised from parallel-snapshot-isolation up.
 package workloads

@@ -8,6 +8,24 @@
 // [github.com/assay-chaos/assay/harness/internal/realworld] describes their mechanisms and limits.
 // When built for wasip1, [Start] only serves the clients of a cluster that another process runs.
 //
+// # Engines and addresses
+//
+// The engine is the first of these that is set, and one that was selected explicitly must respond:
+//
+//   - DOCKER_HOST, or tc.host in ~/.testcontainers.properties. If both are set, they must agree.
+//   - DOCKER_CONTEXT, then the current context, which is exported in this process as DOCKER_HOST,
+//     DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
+//   - /var/run/docker.sock, then the sockets of rootless Docker.
+//
+// Clients use the nodes' addresses on the engine's machine, and in one of its containers, which then
+// joins the run's network. Elsewhere, or with TESTCONTAINERS_HOST_OVERRIDE, they use published ports.
+// The run's subnet avoids this machine's own subnets and OrbStack's 198.19.249.0/24. Images are named
+// assay.invalid/agent and assay.invalid/node, which no registry can serve.
+//
+// Untested platforms rely on two fallbacks: packet filters at each node when the bridge is unavailable,
+// and a probe for mount propagation. Both were tested on Docker 20.10 with the feature disabled. Docker
+// contexts, SELinux labels and Podman's subnet conflicts were tested only with mocks.
+//
 // # Cleanup
 //
 // If the harness dies, the reaper removes every container, network and volume with the run's label

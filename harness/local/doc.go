@@ -15,4 +15,8 @@
 // docs/reference/worlds.md lists the requirements of each fault, and
 // [github.com/assay-chaos/assay/harness/internal/realworld] describes their mechanisms and limits.
 // When built for wasip1, [Start] only serves the clients of a cluster that another process runs.
+//
+// The agents are the running program if it was built with CGO_ENABLED=0, and are otherwise built with
+// the go command. Unpacked archives and images are cached in assay/archives and assay/images in the
+// user's cache directory. A file is read again only if its size or times have changed.
 package local

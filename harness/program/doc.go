@@ -54,6 +54,42 @@
 // ReadAt, WriteAt, direct system calls and calls after File.Fd stop the whole process, except that such
 // a write succeeds if syncs hang too. An empty write never hangs or fails.
 //
+// At the end of a run, Inspect reads the keys that operations have named, and a sample of the others.
+// It reads them all if a node holds a key of that sample.
+//
+// # System calls and modules
+//
+// Packages syscall and golang.org/x/sys/unix have their names for Linux. Fallocate returns EOPNOTSUPP,
+// and SyncFileRange makes nothing durable. Getrlimit always reports 1,048,576 descriptors, and
+// Setrlimit has no effect. A Unix socket exists only within its process and leaves no file, so a stale
+// socket never blocks a restart.
+//
+// A module that is named with a version gets its replace directives. A directory of its repository is
+// not part of the download, so the build uses that module at the same commit if the proxy serves it,
+// and otherwise its next release. Explicit versions override this.
+//
+// # Mapped files
+//
+// A store to a shared mapping becomes durable through msync with MS_SYNC, fsync, or the write-back
+// after 5 to 6 s, but not through munmap or MS_ASYNC. It never raises SIGBUS, and is ignored beyond the
+// end of the file.
+//
+// A process can map 1.5 GiB. A larger read-only mapping gets addresses only for its beginning: an
+// eighth of what is free, or twice the file's size. A file that outgrows them ends the run with an
+// error. Badger maps twice its ValueLogFileSize, so the build lowers that default from 1 GiB to 32 MiB.
+//
+// Stores are found by comparing memory with the file. Storing the same bytes again after a failed sync
+// therefore does not make them durable, and a second mapping shows a store only after the next system
+// call. On Linux only accessed pages are compared; elsewhere every sync compares the whole mapping.
+//
+// # Preemption
+//
+// A goroutine can be preempted before a lock, atomic or channel operation, and less often before an
+// allocation, but never during package initialization, in the runtime's own goroutines, or where Go
+// forbids it. Rarely passed points are preempted most. A wait lasts up to 32 ms, and the waits of one
+// process total at most a quarter of its lifetime plus 250 ms. A lease whose safety margin is below a
+// few such waits can fail, as it can on a busy machine.
+//
 // # Implementation
 //
 // Package internal/build compiles for wasip1 with an overlay that replaces a few functions of the

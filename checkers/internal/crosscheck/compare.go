@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// The budget of a comparison. docs/explanation/trust.md states these numbers.
+// The budget of a comparison. Keys beyond it are counted, and do not change the verdict.
 const (
 	baseSteps   = 500_000   // for any history
 	stepsPerOp  = 50        // in addition, for each of its operations

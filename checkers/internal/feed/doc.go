@@ -23,4 +23,13 @@
 // A watch is checked up to its latest event or progress notice, so a watch that falls silent breaks no
 // claim. A refusal because of compaction is always valid. If a store coalesces, a watch may omit an event
 // whose key another write may have changed by the time of the next response.
+//
+// A progress notice must not overtake an event, because a watcher that resumed from the notice would
+// lose the event. A notice below a future start is valid.
+//
+// # Results
+//
+// watch-complete reports the gap with the most events, and the other claims the first violation.
+// watch-atomic and revision-reads are omitted if the run had no transaction or read to check, unless
+// they were requested.
 package feed

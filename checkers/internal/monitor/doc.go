@@ -45,4 +45,11 @@
 // replays the monitor's order if the history holds, and otherwise tries every order.
 // arbitrary_test.go compares verdicts, witnesses and minimal violations with a brute-force search
 // that shares no code with the models.
+//
+// # Delivery claims
+//
+// For a queue, stack or multiset, no-lost-element requires that every acknowledged element is removed
+// before a drain finds the key empty, and no-duplicate that none is removed more often than it was
+// inserted. For a log, an acknowledged record must be in the last poll over its offset, no send may
+// have two offsets, and no offset two sends. A run that stops at its first violation is not drained.
 package monitor

@@ -27,4 +27,42 @@
 // interval, the same 10⁻⁹ threshold applies: five consecutive failures if one call in a hundred fails,
 // and ten if one in eight does. With fewer, the claim is unknown. An interval shorter than four
 // timeouts decides nothing, because the last of the calls could not have timed out.
+//
+// # Overload
+//
+// In the docker and local worlds, the runner records how late its own timer fires, and on Linux the CPU
+// pressure and the number of runnable tasks. The lost time is how long a busy task would have waited
+// with an equal share of the CPUs: at most the pressure, and at least the timer's delay. A missed bound
+// is unknown, with the code overloaded, only in these cases:
+//
+//   - A node served late, and met the bound without the lost time.
+//   - A node never served or replicas never converged, and less than a quarter of the bound remains
+//     without the lost time.
+//   - Too many calls failed, and the violation depends on seconds with a single delay of a fifth of the
+//     operation timeout. During a fault, only timeouts qualify.
+//
+// Overload excuses no claim of a run that breaks no-crash. A remote Docker host is not measured, and
+// load that the nodes cause is not distinguished from other load.
+//
+// # Disk faults must reach the data
+//
+// A power or disk fault counts only if one of its nodes keeps data in the affected files. Writes before
+// the load are ignored, as are those in the first second after a restart (or as long as the first start
+// took), and files that survive a restart but are never read. The rest must amount to 4 bytes per
+// acknowledged write, or one file write per two acknowledged writes. At least three file writes are
+// required, unless the load was smaller.
+//
+// A node that acknowledged nothing is held to an equal share of all writes, excluding times when it was
+// down, starting or not a member. In a simulated world, power also counts on a node without files.
+// account.json has the figures under disks.
+//
+// # Logs and invariants
+//
+// Log patterns are matched from the first start on and across restarts, which does not change a run. If
+// several forbidden patterns match, the failure belongs to the first that is listed. The claim is
+// unknown if a log is empty or could not be read completely. In the real worlds, a line's time is when
+// it was received, which is late if the server buffers its output.
+//
+// Invariants are read from the start of the load until the replicas have settled, and a state between
+// two readings is not seen. Reading adds load, so a new invariant changes simulated histories.
 package system

@@ -20,6 +20,57 @@
 //
 // [Minimize] and [Project] make a small history of a violation.
 //
+// # Levels
+//
+// Each level also forbids the anomalies of those before it:
+//
+//   - read-uncommitted: G0, garbage-read (a value that was never written), duplicate-elements,
+//     incompatible-order of committed appends, and cyclic-versions (an assumption is contradicted).
+//   - read-committed: G1a, G1b, G1c, dirty-update (a committed append follows an aborted one), any
+//     incompatible-order, and internal or future-read (a transaction misses its own write, or reads it
+//     too early).
+//   - monotonic-atomic-view: a fractured-read in which one write is seen before another is missed.
+//   - read-atomic: any fractured-read, non-repeatable-read, and in the session and strict forms
+//     stale-read.
+//   - causal: causality-violation.
+//   - parallel-snapshot-isolation: G-single, lost-update, and no-version-order (every order of the
+//     writes closes a forbidden cycle).
+//   - snapshot-isolation: G-nonadjacent.
+//   - repeatable-read (PL-2.99) and serializable: G2-item.
+//
+// Process and real-time edges count as ww edges, and a cycle that needs one has the suffix -process or
+// -realtime. A stale read is a G-single-realtime, so strict-read-committed allows it. dbcop, Plume and
+// AWDIT include session order: their levels are session-read-atomic and session-causal. A history can
+// have several strongest levels, because serializable and strict-snapshot-isolation are incomparable.
+//
+// Of Elle's names, consistent-view means parallel-snapshot-isolation, causal-cerone means causal, and
+// conflict-serializable, view-serializable and 1SR mean serializable. The others are decided by their
+// neighbours:
+//
+//	level                    broken with                       held with
+//	cursor-stability         read-committed, or a lost update  parallel-snapshot-isolation
+//	monotonic-view           read-committed                    parallel-snapshot-isolation
+//	monotonic-snapshot-read  read-committed                    snapshot-isolation
+//	update-atomic, ROLA      read-atomic, or a lost update     parallel-snapshot-isolation
+//	prefix                   causal                            snapshot-isolation
+//	forward-consistent-view  parallel-snapshot-isolation       snapshot-isolation
+//	update-serializable      parallel-snapshot-isolation       serializable
+//
+// # Assumptions about registers
+//
+// A register hides its earlier versions, so rules order them. Under each rule, a version is no older
+// than:
+//
+//	unique-values        the initial version; always needed, and checked
+//	writes-follow-reads  the version that its writer read
+//	sequential-keys      the versions that its process saw earlier
+//	linearizable-keys    the versions seen by transactions that ended earlier
+//
+// From parallel-snapshot-isolation up, every form implies writes-follow-reads, the session form also
+// sequential-keys, and the strict form all rules. --assume declares a rule for every level, and the
+// verdict then depends on its truth. A key that is both a list and a register makes a history without
+// anomalies unknown.
+//
 // # Soundness
 //
 // A transaction counts as committed if it was ok, or if its outcome is unknown and one of its

@@ -55,4 +55,12 @@
 // no older element was removed afterwards. Each removal of unknown outcome excuses one missing element.
 // no-lost-element is unknown if the drains account for less than half of the elements. An imported
 // history needs no drain if every element was removed, and does not hold while one remains.
+//
+// # Read-back
+//
+// After a run, clients read every written key with the workload's own operations, and the answers are
+// stored in replicas.json. Workloads with a custom model are not read back. If a key cannot be read and
+// no replica has it, no-lost-write and the claims that imply it are unknown. Those claims are
+// linearizable, no-stale-read, counted, and the strict forms of serializable, repeatable-read and the
+// snapshot levels. An operation of unknown outcome never counts as lost.
 package weak

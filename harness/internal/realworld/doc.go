@@ -44,6 +44,8 @@
 // [World.RunCommand] uses the engine's exec call. In the local world, the command joins the
 // namespaces and control groups of the node's main process. pause:sigstop does not stop a command.
 //
+// A holder has the capability FOWNER, to read its node's assertions.
+//
 // # Partitions
 //
 // Cuts are a set of address pairs in one nftables table of the bridge family, replaced in one
@@ -104,6 +106,9 @@
 // 6.1 without an engine. resource:files lowers each soft limit with prlimit and counts EMFILE
 // results with a BPF program, which does not see io_uring.
 //
+// A pause is verified if the node spends no time in user mode and causes no page fault. The kernel
+// samples that time every 1 to 10 ms.
+//
 // # Clocks
 //
 // An agent replaces clock_gettime, gettimeofday and time in the vDSO of each of the node's
@@ -159,6 +164,19 @@
 //
 // The FUSE disk is tested with Go programs, and has been tried with SQLite in WAL and journal
 // modes.
+//
+// # Files outside the data directories
+//
+// The files that remain at the end of a run are classified by name, time and first bytes. These do not
+// count as data:
+//
+//   - Sockets, empty files, pid, lock and .tmp files, and core dumps.
+//   - Text logs with severity levels, start-up messages or HTTP request lines, or a name such as
+//     access.log. Reads are not observed, so a text journal with such words is mistaken for a log,
+//     unless its name has a word such as wal or journal.
+//   - Other text that was last written while the node was starting.
+//   - Files in /tmp, /var/tmp, /run and /var/cache, except other logs and paths with a word such as
+//     wal, raft or data.
 //
 // # Disks without FUSE
 //
