@@ -59,7 +59,7 @@ type Definition struct {
 	// Incidental means that the amount of evidence is known only after the run. Too little evidence fails
 	// the run only if the claim was requested by name.
 	Incidental bool
-	// Stillness is set for a claim that is decided only while survivable faults remain unchanged. It returns
+	// Stillness is set for a claim that is decided only while tolerated faults remain unchanged. It returns
 	// how long they must remain so, given the operation timeout.
 	Stillness func(opTimeout time.Duration) time.Duration
 	// Told means that the reason describes a violation completely, so reports list no operations.
@@ -226,7 +226,7 @@ var registry = linked([]Definition{
 		Checker: func(o JudgeOptions) Checker { return system.ServesBySideWith(o.Sides) },
 	},
 	{
-		Claim: Progresses, Meaning: "no healthy node or key stalls while survivable faults remain unchanged",
+		Claim: Progresses, Meaning: "no healthy node or key stalls while tolerated faults remain unchanged",
 		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true,
 		Stillness: ProgressOptions{}.Stillness,
 		Checker:   func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },

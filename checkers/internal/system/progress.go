@@ -84,7 +84,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.doubt != "":
 			res.Checked, res.Code, res.Reason = p.calls, code.NoEvidence, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
-			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("clients were never active for %s while survivable faults remained unchanged: use --freeze and a long enough run",
+			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("clients were never active for %s while tolerated faults remained unchanged: use --freeze and a long enough run",
 				view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls

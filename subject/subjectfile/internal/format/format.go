@@ -39,7 +39,7 @@ type File struct {
 type Option struct {
 	// A description in one line.
 	Doc string `yaml:"doc" short:"true"`
-	// The values that a hunt draws besides the default. They must not weaken a promise.
+	// The values that a hunt tries besides the default. They must not weaken a promise.
 	Values []string `yaml:"values"`
 }
 
@@ -98,7 +98,7 @@ type System struct {
 	Duration time.Duration `yaml:"duration" json:"-"`
 	// The default of --op-timeout: how long a client waits for an operation.
 	OpTimeout time.Duration `yaml:"op-timeout" json:"-"`
-	// The default of --nemesis: the faults to inject, and those that a hunt draws from.
+	// The default of --nemesis: the faults to inject, and those that a hunt chooses from.
 	Nemesis []string `yaml:"nemesis" json:"-"`
 	// Faults that do not apply, such as clock for a system that never reads the time.
 	NotApplicable []string `yaml:"not-applicable"`
