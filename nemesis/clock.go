@@ -57,6 +57,7 @@ func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 
 var clockKind = Kind{
 	Name:      "clock",
+	synonym:   "skew",
 	Doc:       "make wall clocks or timers jump or drift",
 	Variants:  []string{"jump", "drift", strobe, timerJump, timerDrift},
 	OnlyNamed: []string{strobe, timerJump, timerDrift},

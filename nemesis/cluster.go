@@ -68,7 +68,8 @@ func (c Cluster) role(name string) []int {
 // Canonical returns a fault list in the form that [Parse] accepts without knowing the system. The
 // name of a role becomes role=NAME and that of a state becomes state=NAME, unless the kind has a
 // variant or option of that name. If the system has [Cluster.Routine] actions, "all" gains the entry
-// "action". A list that needs no change is returned as it is.
+// "action". The synonyms crash and skew become kill and clock. A list that needs no change is returned
+// as it is.
 func (c Cluster) Canonical(list string) (string, error) {
 	listed, err := textfmt.Names(list)
 	if err != nil {
@@ -94,6 +95,7 @@ func (c Cluster) Canonical(list string) (string, error) {
 func kindWord(entry string) string { return entry[:strings.IndexAny(entry+":", ":@")] }
 
 func (c Cluster) canonicalEntry(entry string) (string, error) {
+	entry = resolveSynonyms(entry)
 	fault, _, _ := strings.Cut(entry, "@")
 	words := strings.Split(fault, ":")
 	name := words[0]

@@ -56,6 +56,7 @@ var siteKills = append([]string{rare}, plainKills...)
 
 var killKind = Kind{
 	Name:      "kill",
+	synonym:   "crash",
 	Doc:       "kill nodes (stop: send SIGTERM first) and restart them on the same disk",
 	Variants:  slices.Concat(sizes, []string{killStop}, restartVariants, moments, []string{rare}),
 	OnlyNamed: slices.Concat([]string{killStop}, restartVariants, moments, []string{rare}),

@@ -51,6 +51,7 @@ type Kind struct {
 	New func() harness.Fault
 
 	custom    bool               // added by Register
+	synonym   string             // another name for it in fault lists
 	parts     []Kind             // the definitions of its variants; see withParts
 	onlyNamed bool               // this part is drawn only when an entry names it
 	untold    []string           // variants that its faults do not report, despite VariantNeeds
@@ -186,7 +187,7 @@ func Help() string {
 	var b strings.Builder
 	for _, k := range registered {
 		fmt.Fprintf(&b, "  %-9s  %s\n", starred(k.Name, !k.InAll), k.Doc)
-		for _, line := range slices.Concat(k.variantHelp(), k.optionHelp()) {
+		for _, line := range slices.Concat(k.synonymHelp(), k.variantHelp(), k.optionHelp()) {
 			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}

@@ -71,7 +71,7 @@ func (t Timing) String() (text string) {
 
 // parseTimed reads one entry of a list, which may end in a timing.
 func parseTimed(entry string) (Spec, error) {
-	fields := strings.Split(entry, "@")
+	fields := strings.Split(resolveSynonyms(entry), "@")
 	s, err := parseSpec(fields[0])
 	if err != nil {
 		return s, err
