@@ -31,6 +31,18 @@
 // Decisions about replication belong into the core, not here. Nothing here
 // knows of being tested.
 //
+// # Limits
+//
+//   - Requests beyond max-in-flight or max-in-flight-bytes get status 429.
+//   - A compare-and-set body has at most 12 MiB, a POST to /v1/local 16 MiB, and its response 32 MiB (413).
+//   - Headers have at most 64 KiB and must arrive within 5 s, and the whole request within 10 s.
+//   - A key has at most 64 siblings, or 2 MiB of them (409). A put that was retried at a second replica may appear
+//     twice.
+//   - The queue to a peer holds 4,096 messages or 32 MiB. A batch of more than 16 MiB closes the peer's stream.
+//   - A membership change proceeds with up to min(R, W) - 1 members down. It is rejected if the new node does not
+//     answer, or if fewer than N members would remain.
+//   - A damaged file is never rewritten, so its node can no longer hand over records or help collect tombstones.
+//
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
 package node

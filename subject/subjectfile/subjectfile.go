@@ -1,13 +1,5 @@
 //go:build !wasip1
 
-// Package subjectfile loads a subject from a YAML file, as the flag -f of the assay command does:
-//
-//	func TestDatabase(t *testing.T) {
-//		assay.Test(t, subjectfile.Must(t, "assay.yaml"), "", assay.Nemesis("partition,power"))
-//	}
-//
-// docs/reference/subject-file.md describes the format. This package links every driver. To link only
-// one, describe the system in Go with package harness/cluster.
 package subjectfile
 
 import (

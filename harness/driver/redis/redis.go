@@ -6,6 +6,17 @@
 //
 // A change has failed only if it was never sent, or if the server rejected it with an error that is
 // raised before a command runs, such as READONLY. Every other error leaves its outcome unknown.
+//
+// A read from the primary is followed by ROLE, and fails if the node has become a replica. The topology standalone
+// checks the role only with reads: primary.
+//
+// # Redis Cluster
+//
+// A client keeps its slot map until a command fails or is redirected, so it keeps writing to an isolated primary.
+// It follows MOVED and ASK up to five times. CLUSTERDOWN, TRYAGAIN and CROSSSLOT fail the operation.
+//
+// Keys get the hash tag {assay} if they end in an even digit, or begin with k as those of transactions do. Other
+// keys spread over the shards, and a key with its own tag keeps it.
 package redis
 
 import (

@@ -114,4 +114,14 @@
 // format records that a history is truncated but not why, JSON lines record both, and EDN neither. EDN
 // also drops phases, the order of keys, and the nodes and evidence of faults. It orders simultaneous
 // events so that the same operations overlap.
+//
+// # Encodings, ties and siblings
+//
+// Text input is UTF-8, or UTF-16 with a byte order mark. A truncated compressed file is an error. Operations of one
+// process with equal times are in file order, unless the process has two in flight at once.
+//
+// A history with add and read-all is a set unless the model is list. One with write and read-all has siblings: a
+// write replaces what its process last read from the key, and an add replaces nothing. A failed cas with seen or
+// refused is always an observation; if failures may be spurious, seen counts only as a read, and "refused": "other"
+// carries no information.
 package exchange

@@ -1,9 +1,3 @@
-// Package formats holds the version of every format that assay stores or sends, and the rule
-// for reading them: a reader accepts every released version up to its own, and refuses a later
-// one. docs/reference/formats.md has the same table for users.
-//
-// Raise a version when an older reader would misread the new data. A field that an older reader
-// can ignore needs no new version.
 package formats
 
 import (
