@@ -1,5 +1,5 @@
 // Command track-record reproduces the published bugs that the directory bugs describes, and writes
-// docs/track-record.md from the results. README.md describes its flags and the format of a row.
+// docs/track-record.md from the results. README.md says how to add a row.
 package main
 
 import (

@@ -14,10 +14,15 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Evidence is what a broken run must show to count as a find.
+// Evidence is what a broken run must show to count as a find. Every expression must match, and
+// ^ and $ match in every line.
 type Evidence struct {
-	Log     patterns `yaml:"log"`
-	Report  patterns `yaml:"report"`
+	// Log is matched against "assay logs --all" for the claim: node logs, faults and the counterexample.
+	Log patterns `yaml:"log"`
+	// Report is matched against the failure report, without line wrapping.
+	Report patterns `yaml:"report"`
+	// Explain is matched against the functions of the call sites that "assay explain" shows, and the first
+	// ten of its ranking. That is costly, so one find suffices.
 	Explain patterns `yaml:"explain"`
 }
 

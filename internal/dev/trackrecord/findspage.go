@@ -1,12 +1,10 @@
 package trackrecord
 
-import "cmp"
-
 const findsLead = `A search of each project's tracker found no report of these bugs, and none has been filed.
-Each was confirmed without the simulator.
-Another commit gives a seed another history, so a command may need more runs.
-To *cut the power*, keep the data on a loop-mounted ext4 image with default options,
-kill the server, copy the image while it is mounted, and restart on the copy.`
+Each was confirmed without the simulator, though some confirmations match only by conditions and symptom.
+The linked file has the cause, the confirmation and, if one is known, a command.
+To *cut the power* in a confirmation, keep the data on a loop-mounted ext4 image with default options,
+kill the server, copy the mounted image, and restart on the copy.`
 
 // finds adds the section on the bugs that assay found without knowing of them, unless there are none.
 func (b *markdown) finds(rows []*Row) {
@@ -16,27 +14,16 @@ func (b *markdown) finds(rows []*Row) {
 		return
 	}
 	b.block("## Bugs that assay found")
-	if len(first) > 0 {
-		b.block("%s", findsLead)
+	b.findsTable(findsLead, first)
+	b.findsTable("assay also found these, which others had already reported:", known)
+}
+
+func (b *markdown) findsTable(lead string, rows []*Row) {
+	if len(rows) == 0 {
+		return
 	}
-	for _, r := range first {
-		b.block("**%s** (%s): %s", literal(r.System), r.ID, prose(r.Title))
-		if r.hasRecipe() {
-			b.block("Its [command and cause](#%s) are below. Confirmation: %s", r.anchor(), prose(r.Confirmation))
-			continue
-		}
-		if r.Command == "" {
-			b.block("No command is known that finds it again.")
-		} else {
-			b.block("```sh\n%s\n```", oneLine(r.Command))
-		}
-		b.block("%s", prose(r.Reason))
-		b.block("Confirmation: %s", prose(r.Confirmation))
-	}
-	if len(known) > 0 {
-		b.block("assay also found these, which others had already reported:")
-		b.table([]string{"report", "system", "what goes wrong", "cause", "confirmation"}, known, func(r *Row) []string {
-			return []string{r.name(), literal(r.System), prose(r.Title), prose(r.Reason), prose(cmp.Or(r.Confirmation, "none"))}
-		})
-	}
+	b.block("%s", lead)
+	b.table([]string{"bug", "system", "what goes wrong"}, rows, func(r *Row) []string {
+		return []string{r.name(), literal(r.System), r.describe("evidence")}
+	})
 }

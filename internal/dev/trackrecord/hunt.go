@@ -103,7 +103,7 @@ func (t *tool) runHunts(ctx context.Context, rows []*Row) (err error) {
 		return errors.New("none of these rows has a hunt")
 	}
 	workpool.Pool{Jobs: t.jobs, Window: len(jobs)}.Run(ctx, workpool.Each(jobs))
-	return errors.Join(err, t.record.writePage())
+	return errors.Join(err, t.record.generate())
 }
 
 // huntFor hunts until it has found all rows, or has used up its CPU time.
@@ -192,9 +192,17 @@ func (rec *record) storeHunt(row *Row, r HuntResult) error {
 	return results.WriteJSON(rec.path(row.ID, huntsFile), row.Hunts)
 }
 
-func (r HuntResult) String() string {
+// outcome returns the time to the find, or says that there was none.
+func (r HuntResult) outcome() string {
 	if !r.Found {
 		return fmt.Sprintf("missed in %.0f s", r.CPU.Seconds())
 	}
-	return fmt.Sprintf("%.0f s (run %d, %s)", r.CPU.Seconds(), r.Runs, r.By)
+	return fmt.Sprintf("%.0f s", r.CPU.Seconds())
+}
+
+func (r HuntResult) String() string {
+	if !r.Found {
+		return r.outcome()
+	}
+	return fmt.Sprintf("%s (run %d, %s)", r.outcome(), r.Runs, r.By)
 }

@@ -9,10 +9,8 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed; " +
-	"bugs of one release share a hunt.\n" +
-	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time " +
-	"of the command, without builds."
+const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1`, " +
+	"and bugs of one release share it.\nA find must show that bug's evidence. Times exclude builds."
 
 // findLimit is the CPU time within which a find counts for the headline.
 const findLimit = 5 * time.Minute
@@ -20,28 +18,24 @@ const findLimit = 5 * time.Minute
 // hunts adds the section on default hunts, unless no row has been hunted.
 func (b *markdown) hunts(bugs []*Row) {
 	rows := where(bugs, func(r *Row) bool { return r.Hunt != nil })
-	var measured []Origin
-	for _, r := range rows {
-		for _, h := range r.Hunts {
-			measured = append(measured, h.Origin)
-		}
-	}
-	if measured == nil {
+	if !slices.ContainsFunc(rows, (*Row).hunted) {
 		return
 	}
 	b.block("## Found by the default hunt")
 	b.huntTable(where(rows, func(r *Row) bool { return !r.heldOut() }), "simulator bug",
 		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
 	b.huntTable(where(rows, (*Row).heldOut), "held-out bug", "They were not in view when the search was developed.")
-	b.block("%s\n%s", huntMethod, origins(measured))
+	b.block("%s", huntMethod)
 }
+
+func (r *Row) hunted() bool { return len(r.Hunts) > 0 }
 
 // huntTable adds the summary and the table of one group of bugs, unless it is empty.
 func (b *markdown) huntTable(rows []*Row, noun, note string) {
 	if len(rows) == 0 {
 		return
 	}
-	if !slices.ContainsFunc(rows, func(r *Row) bool { return len(r.Hunts) > 0 }) {
+	if !slices.ContainsFunc(rows, (*Row).hunted) {
 		b.block("No hunt has been measured for the %s.", textfmt.Plural(len(rows), noun))
 		return
 	}
@@ -64,7 +58,7 @@ func (b *markdown) huntTable(rows []*Row, noun, note string) {
 	b.table([]string{"bug", "CPU time to the first find, per hunt"}, rows, func(r *Row) []string {
 		cells := []string{}
 		for _, h := range r.Hunts {
-			cells = append(cells, literal(h.String()))
+			cells = append(cells, h.outcome())
 		}
 		if r.Hunt.Unreachable != "" {
 			cells = []string{"missed: " + prose(r.Hunt.Unreachable)}

@@ -79,14 +79,16 @@ func (t *tool) main(ctx context.Context, args []string) int {
 func (t *tool) parse(args []string) (rows []*Row, err error) {
 	f := pflag.NewFlagSet("track-record [ID...]", pflag.ContinueOnError)
 	f.SetOutput(t.stderr)
-	f.BoolVar(&t.pageOnly, "page", false, "only generate the page from the stored results")
-	f.BoolVar(&t.check, "check", false, "find each bug once, without shrinking, and write nothing")
+	f.BoolVar(&t.pageOnly, "page", false, "only generate the page and the evidence files from the stored results")
+	f.BoolVar(&t.check, "check", false,
+		"find each bug once, within three times the row's runs, check its fix, and write nothing")
 	f.IntVar(&t.day, "day", 0, "run only this day's row")
-	f.IntVar(&t.hunt, "hunt", 0, "instead of the recipes, measure the default hunt with this `number`, from 1")
+	f.IntVar(&t.hunt, "hunt", 0,
+		"instead of the recipes, measure the default hunt with this `number`, from 1 (held-out rows only if named)")
 	f.DurationVar(&t.huntTime, "hunt-time", findLimit, "CPU time of a hunt")
 	f.IntVar(&t.jobs, "jobs", 0, "simulated rows at a time (default: one per processor)")
 	f.DurationVar(&t.shrinkTime, "shrink-time", 30*time.Second, "time limit for shrinking a find")
-	f.StringVar(&t.out, "out", os.TempDir(), "`directory` in which the runs of a failed row remain")
+	f.StringVar(&t.out, "out", os.TempDir(), "`directory` in which the runs of a failed row and the logs of hunts remain")
 	if err := f.Parse(args); err != nil {
 		return nil, err
 	}
@@ -118,7 +120,7 @@ func (t *tool) run(ctx context.Context, args []string) error {
 	case err != nil:
 		return err
 	case t.pageOnly:
-		return t.record.writePage()
+		return t.record.generate()
 	case len(rows) == 0:
 		return errors.New("there is no row to run in " + rowsDir)
 	}
@@ -144,7 +146,7 @@ func (t *tool) run(ctx context.Context, args []string) error {
 	if t.check {
 		return err
 	}
-	return errors.Join(err, t.record.writePage())
+	return errors.Join(err, t.record.generate())
 }
 
 func (t *tool) runRows(ctx context.Context, rows []*Row, workers int) (err error) {

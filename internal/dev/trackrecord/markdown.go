@@ -14,7 +14,7 @@ func oneLine(s string) string { return textfmt.Printable(strings.Join(strings.Fi
 // plain, and the first character could begin a list or a heading.
 var markup = regexp.MustCompile("[<>&`*\\[\\]|\\\\~$]|\\b_+|_+\\b|^[#+=-]")
 
-// literal returns a line that Markdown shows as it is, also in a table or a pre element.
+// literal returns a line that Markdown shows as it is, also in a table.
 func literal(s string) string { return escape(oneLine(s)) }
 
 func escape(s string) string {

@@ -21,8 +21,9 @@ const (
 	rowsDir  = toolDir + "/bugs"
 	pageFile = "docs/track-record.md"
 
-	rowFile    = "bug.yaml"
-	resultFile = "result.json"
+	rowFile     = "bug.yaml"
+	resultFile  = "result.json"
+	summaryFile = "evidence.yaml"
 )
 
 // record is the stored rows, ordered by ID.
@@ -164,6 +165,25 @@ func (rec *record) store(row *Row, result *Result, caseFile string) error {
 	return results.WriteJSON(rec.path(row.ID, resultFile), result)
 }
 
-func (rec *record) writePage() error {
+// generate writes the page and the summaries to which it links.
+func (rec *record) generate() error {
+	for _, row := range rec.rows {
+		if err := rec.writeSummary(row); err != nil {
+			return fmt.Errorf("%s: %w", row.ID, err)
+		}
+	}
 	return atomicfile.Write(filepath.Join(rec.root, pageFile), atomicfile.Bytes([]byte(rec.page())))
+}
+
+// writeSummary writes the summary of a row that counts, and removes that of any other row.
+func (rec *record) writeSummary(row *Row) error {
+	file := rec.path(row.ID, summaryFile)
+	if !row.counts() {
+		return os.RemoveAll(file)
+	}
+	text, err := summarize(row).encode()
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(file, atomicfile.Bytes(text))
 }

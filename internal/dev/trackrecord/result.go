@@ -92,4 +92,7 @@ func (r *Row) problem() string {
 	return r.Result.Problem
 }
 
+// counts reports whether the row has a current result that passed its check.
+func (r *Row) counts() bool { return r.hasRecipe() && r.problem() == "" }
+
 func (r *Row) stale() bool { return r.Result != nil && r.Result.Recipe != r.digest() }

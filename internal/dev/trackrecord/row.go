@@ -24,9 +24,13 @@ import (
 
 // The kinds of rows.
 const (
-	kindBug           = "bug"
-	kindLimit         = "limit"
-	kindUnconfirmed   = "unconfirmed"
+	// kindBug is a published bug. Only these count for the headline.
+	kindBug = "bug"
+	// kindLimit is documented behaviour. It needs no evidence.
+	kindLimit = "limit"
+	// kindUnconfirmed is a violation that nobody has published.
+	kindUnconfirmed = "unconfirmed"
+	// kindNotReproduced has an obstacle instead of a recipe.
 	kindNotReproduced = "not-reproduced"
 	// kindFound is a bug that assay found without a recipe. The tool does not run it.
 	kindFound = "found"
@@ -34,6 +38,7 @@ const (
 
 // The tags of rows.
 const (
+	// tagWatch marks a bug in watches, and tagDisk one that needs a power or disk fault.
 	tagWatch = "watch"
 	tagDisk  = "disk"
 	// tagHeldOut marks a bug that was not in view when the search was developed.
@@ -42,14 +47,20 @@ const (
 
 // Row is the content of a bug.yaml.
 type Row struct {
-	System   string   `yaml:"system"`
-	Kind     string   `yaml:"kind"`
-	Title    string   `yaml:"title"`
-	Link     string   `yaml:"link"`
-	Reason   string   `yaml:"reason"`
-	Tags     []string `yaml:"tags"`
-	Obstacle string   `yaml:"obstacle"`
+	System string `yaml:"system"`
+	Kind   string `yaml:"kind"`
+	// Title is one sentence on what goes wrong.
+	Title string `yaml:"title"`
+	// Link is the report. A row of kindUnconfirmed or kindFound has one only if a report exists.
+	Link string `yaml:"link"`
+	// Reason says why the evidence shows this cause and no other.
+	Reason string   `yaml:"reason"`
+	Tags   []string `yaml:"tags"`
+	// Obstacle says what was tried for a row of kindNotReproduced, and why that failed.
+	Obstacle string `yaml:"obstacle"`
 	// Command is the command that found a row of kindFound. Confirmation is a check of it outside the simulator.
+	// Such a row needs a confirmation unless it has a link, and a row of kindUnconfirmed may have one.
+	// Readers paste the command from the file, so keep it on one line.
 	Command      string `yaml:"command"`
 	Confirmation string `yaml:"confirmation"`
 	Recipe       `yaml:",inline"`
@@ -69,15 +80,23 @@ func (r *Row) heldOut() bool { return slices.Contains(r.Tags, tagHeldOut) }
 
 // Recipe is the part of a row on which its result depends.
 type Recipe struct {
-	Dir       string         `yaml:"dir"`
-	File      string         `yaml:"file"`
-	Args      []string       `yaml:"args"`
-	Runs      int            `yaml:"runs"`
-	Affected  string         `yaml:"affected"`
-	Fixed     string         `yaml:"fixed"`
-	FixedArgs []string       `yaml:"fixed-args"`
-	Claim     checkers.Claim `yaml:"claim"`
-	Evidence  Evidence       `yaml:"evidence"`
+	// Dir is the subject's main package, from the repository's root.
+	Dir string `yaml:"dir"`
+	// File is a subject file in Dir, which cmd/assay runs instead.
+	File string `yaml:"file"`
+	// Args are the flags of run. The tool adds those for the release, the seeds and the output.
+	Args []string `yaml:"args"`
+	// Runs is the number of seeds for each release. Choose enough to expect three finds.
+	Runs int `yaml:"runs"`
+	// Affected and Fixed are values of --release. Fixed is empty if there is no fix.
+	Affected string `yaml:"affected"`
+	Fixed    string `yaml:"fixed"`
+	// FixedArgs replace Fixed where configuration is the remedy. They follow Args, and override flags
+	// of the same name.
+	FixedArgs []string `yaml:"fixed-args"`
+	// Claim is the claim that breaks.
+	Claim    checkers.Claim `yaml:"claim"`
+	Evidence Evidence       `yaml:"evidence"`
 }
 
 // mostRuns bounds the runs of a row.

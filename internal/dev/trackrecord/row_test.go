@@ -131,9 +131,13 @@ func FuzzRow(f *testing.F) {
 		if row.ID, row.Result = "id", result; result != nil {
 			result.Recipe = row.digest()
 		}
+		if row.counts() {
+			_, err := summarize(row).encode()
+			require.NoError(t, err)
+		}
 		cells := 0
 		for line := range strings.Lines((&record{rows: []*Row{row}}).page()) {
-			require.NotRegexp(t, `^#+ [^A-Z]`, strings.Replace(line, "### id", "", 1))
+			require.NotRegexp(t, `^#+ [^A-Z]`, line)
 			if !strings.HasPrefix(line, "|") {
 				cells = 0
 			} else if n := strings.Count(line, "|"); cells == 0 {

@@ -25,9 +25,24 @@ func TestStoredRecordIsCurrent(t *testing.T) {
 			require.Equal(t, r.Affected, stored.Release, r.ID)
 		}
 	}
+	for _, r := range rec.rows {
+		if !r.counts() {
+			require.NoFileExists(t, rec.path(r.ID, summaryFile))
+			continue
+		}
+		want, err := summarize(r).encode()
+		require.NoError(t, err)
+		require.Equal(t, string(want), storedSummary(t, rec, r.ID), "run: go run ./%s --page", toolDir)
+	}
 	page, err := os.ReadFile(filepath.Join(root, pageFile))
 	require.NoError(t, err)
 	require.Equal(t, rec.page(), string(page), "run: go run ./%s --page", toolDir)
+}
+
+func storedSummary(t *testing.T, rec *record, id string) string {
+	text, err := os.ReadFile(rec.path(id, summaryFile))
+	require.NoError(t, err)
+	return string(text)
 }
 
 // scratch is a record in a temporary directory, whose subjects are those of the repository.
@@ -100,16 +115,24 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 	require.FileExists(t, s.path("found", r.Case.File))
 	page := s.storedPage()
 	for _, want := range []string{"**1 published bug in 1 system**", "0 watch bugs, 1 that needs a power or disk fault and 1 that runs in the simulator",
-		"go -C cmd/assay run . replay ../../" + rowsDir + "/found/" + r.Case.File, "report: ✗ linearizable broken", "It needs a full moon.",
-		"It is not shrunk", "| [fix-broken]("} {
+		"([command](../" + rowsDir + "/found/evidence.yaml))", "([obstacle](../" + rowsDir + "/resisted/bug.yaml))",
+		"| [fix-broken]("} {
 		require.Contains(t, page, want)
 	}
+	found := storedSummary(t, &s.record, "found")
+	require.Regexp(t, `(?m)^ +go -C cmd/assay run \. run .* --claims linearizable --runs 4 --keep-going$`, found)
+	require.Regexp(t, `(?m)^ +go -C cmd/assay run \. run .* --setting abd --runs 4 --keep-going$`, found)
+	require.Contains(t, found, " go -C cmd/assay run . replay ../../"+rowsDir+"/found/"+r.Case.File+"\n")
+	require.Regexp(t, `report: '?✗ linearizable broken`, found)
+	require.Contains(t, storedSummary(t, &s.record, "whole"), "shrunk: false")
+	require.NoFileExists(t, s.path("fix-broken", summaryFile))
 
 	// A changed recipe takes its row out of the count.
 	s.write("found", edited(t, storeRow, "runs: 4", "runs: 5"))
 	s.call(exitPassed, "--page")
 	require.Contains(t, s.storedPage(), "No published bug has a current result.")
 	require.Contains(t, s.storedPage(), "Its recipe has changed")
+	require.NoFileExists(t, s.path("found", summaryFile))
 }
 
 func TestCheckStopsAtAFindAndWritesNothing(t *testing.T) {

@@ -6,5 +6,4 @@ title: >-
 reason: >-
   The file `node-id` is not synced.
 command: >-
-  go run ./cmd/assay run -f examples/track-record/bugs/consul-3489/assay.yaml --nemesis power:files=node-id@boot
-  --rate 20 --start-timeout 20s --recover-within 20s --runs 10
+  go run ./cmd/assay run -f examples/track-record/bugs/consul-3489/assay.yaml --nemesis power:files=node-id@boot --rate 20 --start-timeout 20s --recover-within 20s --runs 10

@@ -2,6 +2,7 @@ system: etcd
 kind: found
 title: >-
   Version 3.7.3 panics with `tocommit is out of range` after a failed sync, a restart and a power loss.
+  Hunts rarely find it.
 command: >-
   go -C examples/etcd run . hunt --setting linearizable --for 5m --keep-going
 reason: >-

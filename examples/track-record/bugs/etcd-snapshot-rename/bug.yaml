@@ -1,6 +1,6 @@
 system: etcd
 kind: unconfirmed
-title: A member that loses power soon after it installed a snapshot returns to its old database, and serves it without the snapshot's writes.
+title: A member that loses power soon after it installed a snapshot returns to its old database, and serves it without the snapshot's writes. It was observed only in the simulator.
 dir: examples/etcd
 args: [--nemesis, "kill:follower@0s-1.5s,power:reorder:same:files=*.snap.db@2.5s-3s", --claims, linearizable, --duration, 5s, --rate, "120", --reads, "0.2", --recover-within, 2s, --settle, 1s,
   --with, snapshot-catchup-entries=1]

@@ -2,7 +2,7 @@ system: NATS
 kind: found
 title: >-
   Version 2.12.1 with encryption and default syncing panics with `slice bounds out of range [24:0]` after a power
-  loss.
+  loss. No known command finds it again.
 reason: >-
   `setupAEK` renames an unsynced file to `meta.key`, and `recoverAEK` does not check its length. In the simulated find the empty key had replaced an older one, which ext4 allows only with `noauto_da_alloc`. Pull request
   7678 stops the key from being replaced.

@@ -3,8 +3,7 @@ kind: found
 title: >-
   etcd 3.6.5's example server ignores a failed write of its log, and never starts again.
 command: >-
-  go run ./cmd/assay hunt -f examples/engines/raftexample.yaml --world program --scenarios crash-points --keep-going
-  --runs 5
+  go run ./cmd/assay hunt -f examples/engines/raftexample.yaml --world program --scenarios crash-points --keep-going --runs 5
 reason: >-
   `serveChannels` discards the error of `wal.Save`. Later records continue a checksum that includes the missing ones,
   so the next start fails with `walpb: crc mismatch`.
