@@ -45,7 +45,7 @@ var options = []option{
 	{name: "pre-vote", doc: "whether a candidate polls the members before it starts an election", values: []string{"false"}, check: oneOf("true", "false")},
 	{name: "strict-reconfig-check", doc: "whether a membership change waits until the members have been connected for 5 s (default false)", check: oneOf("true", "false")},
 	{name: "max-request-bytes", doc: "size of the largest request (default 1.5 MiB)", values: []string{"16777216"}, check: atLeast(1)},
-	{name: "quota-backend-bytes", doc: "size of the database at which writes are refused (default 64 MiB, plus 16 times a given max-request-bytes)", check: atLeast(1)},
+	{name: "quota-backend-bytes", doc: "size of the database at which writes are refused (default 64 MiB, plus 3 times a given max-request-bytes)", check: atLeast(1)},
 	{name: "log-level", doc: "debug, info (the default), warn or error", check: oneOf("debug", "info", "warn", "error")},
 
 	{name: "value-size", doc: "bytes to which clients pad each value", values: []string{"600", "5000", "20000", subjects.PerOperation}, check: atLeast(0), client: true},

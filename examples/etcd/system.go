@@ -1,4 +1,14 @@
 // Command etcd puts etcd under test, built from its Go module.
+//
+// The client sends each write at most once. An error is definite only if there was no connection, or if
+// etcd rejected a transaction. Replicas are inspected with serializable reads, which return what one node
+// has applied. The options value-size, txn-reads and watch-prev-kv accept per-operation, which chooses a
+// random value for each operation or watch. A large value-size makes a log record span several sectors.
+//
+// Elections, snapshots, compactions and WAL repairs are counted from the logs, which needs the log level info.
+//
+// The subject alone has the releases 3.5.4 and 3.5.5 as its settings. On one node, 3.5.4 acknowledges a
+// write before it is synced. A power loss exposes that bug, and a kill cannot.
 package main
 
 import (

@@ -3,6 +3,7 @@
 #   assay run -f assay.yaml --nemesis power
 #
 # To test another system, replace the role and adapt client.py, or write a client in any language.
+# Reply "fail" only if a change cannot have taken effect, and never send a change twice.
 name: redis-python
 driver:
   exec:

@@ -2,6 +2,10 @@
 #
 #   assay run -f assay.yaml --claims snapshot-isolation
 #   assay run -f assay.yaml --setting lazy-flush --nemesis kill:all --claims no-lost-write
+#
+# The first command finds lost updates without any fault, because innodb_snapshot_isolation is off by default in
+# MariaDB 10.11. The second loses acknowledged commits, unless a node happens to flush just before the outage.
+# Node 0 founds a cluster whenever it starts on an empty disk, so do not use faults that wipe its disk.
 name: galera
 driver:
   mysql: {isolation: repeatable-read, writes: own}
@@ -19,7 +23,7 @@ roles:
   db:
     count: 3
     sequential: true
-    # The server that is installed on this machine (on Debian: apt-get install mariadb-server rsync),
+    # The server that is installed on this machine (on Debian: apt-get install mariadb-server rsync iproute2 procps),
     # and the programs that its scripts call. To use a registry image instead, replace the next line with
     #   image: mariadb:{{or release "10.11"}}
     image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, wsrep_sst_common, wsrep_sst_rsync, rsync, bash, ss, ip, ps, awk, basename, cat, chmod, chown, cut, date, dirname, find, grep, head, mkdir, nproc, printf, readlink, rm, sed, sleep, sync, tail, touch, tr, uname, wc, xargs], paths: [/usr/share/mysql, /usr/lib/galera], packages: [mariadb-server-core, mariadb-server, mariadb-client-core], version: "{{release}}"}

@@ -1,4 +1,31 @@
 // Command nats tests any release of NATS JetStream, built from its Go module.
+//
+// The default release is the latest that builds with Go 1.26.
+//
+// # Promises
+//
+// Nothing is promised under faults that damage files, because a replica does not repair them from the
+// others. The claims converges and recovers are not promised under disk:eio and disk:full, which stop a
+// replica until an operator restarts its node. The setting direct breaks read-your-writes without any
+// fault. A node that logs "Detected orphaned stream" breaks no-forbidden-log: it deletes its replica,
+// although no client deleted the stream.
+//
+// # Workloads
+//
+// The workloads register, cas-register, set, append and counter use a key-value bucket. The workload log
+// uses a stream with one subject for each log, and has no claim converges. The workload watch uses ordered
+// consumers of a stream that keeps every message, or of a bucket if the option history is set. By default
+// the stream has a replica on every node, up to five.
+//
+// A client stays with one node and never resends. A failed write is definite only if it was not sent, or
+// if the node knew of no leader. Replicas are inspected with direct gets. The routes do not carry their
+// subject, so the connected node has to answer.
+//
+// # Targets and actions
+//
+// The target leader is the stream's leader, and follower is any other node. The target meta-leader leads
+// the Raft group that assigns streams to nodes. With action:step-down and action:meta-step-down, the
+// respective leader hands over to another node.
 package main
 
 import (

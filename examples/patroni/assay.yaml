@@ -3,6 +3,11 @@
 #   assay run -f assay.yaml --nemesis partition:one:leader --setting async
 #
 # On Debian: apt-get install patroni python3-etcd postgresql etcd-server
+#
+# The setting sync holds under that fault, but a hunt can break it. When a paused leader of Patroni 3.0.2 resumes,
+# it may renew the leader key with an unconditional put (_update_leader in dcs/etcd3.py). Its successor then demotes
+# itself, and pg_rewind discards the successor's commits. This example has no watchdog. Later versions compare the
+# key first: https://github.com/patroni/patroni/pull/2693
 name: patroni
 driver:
   postgres: {isolation: serializable}

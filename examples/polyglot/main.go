@@ -1,5 +1,14 @@
 // Command polyglot tests Redis and a small server on a JVM. Their images are made from installed
 // programs, so no registry is needed.
+//
+// The machine must run Linux on the engine's architecture, and have Redis and a JDK (on Debian,
+// redis-server and default-jdk-headless). In this directory:
+//
+//	go run . run --world docker --setting always --nemesis power     # Redis loses no acknowledged write
+//	go run . run --subject java --world docker --nemesis kill,clock  # the faults take effect on a JVM
+//	go test -tags chaos,nightly -v -timeout 0                        # every fault on both
+//
+// A server that needs no build step is simpler to describe in a subject file, as in examples/redis.
 package main
 
 import "github.com/assay-chaos/assay"

@@ -2,6 +2,10 @@
 #
 #   assay run -f assay.yaml --setting serializable --nemesis partition,power
 #   assay run -f assay.yaml --setting read-committed --claims snapshot-isolation
+#
+# The first command holds. The second finds lost updates, which that level allows.
+# The file needs version 14 or later. From version 18, the registry image keeps its data under
+# /var/lib/postgresql, so change data and PGDATA if you use it.
 driver:
   postgres: {isolation: serializable}
 

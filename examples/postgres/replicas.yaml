@@ -2,6 +2,9 @@
 #
 #   assay run -f replicas.yaml --setting replica-reads --claims strict-snapshot-isolation
 #   assay run -f replicas.yaml --nemesis action:promote
+#
+# In the first command, read-only transactions on replicas miss acknowledged commits. In the second, a replica
+# becomes the primary, and all nodes recover and converge. The notes on versions in assay.yaml apply here too.
 name: postgres-replicas
 driver: postgres
 

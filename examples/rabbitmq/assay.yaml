@@ -3,6 +3,11 @@
 #   assay run -f assay.yaml --nemesis partition:one@2s-20s --setting mirrored
 #
 # On Debian: apt-get install rabbitmq-server python3-pika
+#
+# Mirrored queues lose confirmed messages under that fault, and the broker that autoheal restarts may hang.
+# Quorum queues lose nothing, but a hunt breaks them too: RabbitMQ 3.10 confirms the declaration of a queue before
+# Mnesia's LATEST.LOG is synced. If all brokers lose power within seconds, the queue is gone with its confirmed
+# messages, and the logs show that it is created again in term 1.
 name: rabbitmq
 driver:
   exec:

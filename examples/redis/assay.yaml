@@ -3,6 +3,12 @@
 #   assay run -f assay.yaml --nemesis partition:leader   # loses acknowledged writes
 #   assay run -f assay.yaml --nemesis kill:sentinel
 #   assay run -f assay.yaml --nemesis action:failover
+#
+# An isolated primary still accepts writes, and discards them when it becomes a replica. A requested failover loses
+# writes too, because clients stay with the old primary until a sentinel demotes it. So can kill:n0, because node 0
+# restarts as a primary. The setting wait narrows the window but does not close it: a replica may acknowledge a
+# write of the old primary and then be pointed at the new one.
+# After the load, assay looks for missing writes for up to a minute. --recover-within 30s shortens that.
 name: redis-sentinel
 driver:
   redis:

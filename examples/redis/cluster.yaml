@@ -1,6 +1,8 @@
 # Redis Cluster: three primaries with one replica each.
 #
 #   assay run -f cluster.yaml --nemesis partition:one:leader   # loses acknowledged writes
+#
+# The isolated primary accepts writes until cluster-node-timeout expires.
 name: redis-cluster
 driver:
   redis: {topology: cluster}

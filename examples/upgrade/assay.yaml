@@ -1,6 +1,8 @@
 # A rolling upgrade of etcd from 3.6 to 3.7, tested through its JSON gateway.
 #
 #   assay run -f assay.yaml --world local --nemesis upgrade,partition
+#
+# All promises hold. The first run builds both versions, which needs Go and takes a few minutes.
 name: etcd
 driver:
   http:
