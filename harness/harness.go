@@ -1,17 +1,3 @@
-// Package harness runs a workload against a system under test while faults are injected, and
-// records every operation in a history.
-//
-// To test a store, implement [System] and [Client], and mark the errors of operations that cannot
-// have taken effect with [Definite]. Packages kv and httpkv provide clients for key-value stores. A
-// [Test] combines a system with a [Workload] and a schedule of faults, and [Run] runs it.
-//
-// A [World] is the environment in which the nodes run. Packages sim (for state machines) and
-// program (for whole Go programs) simulate the network, disks, clocks and scheduling from one seed.
-// Packages docker and local run real processes. Run is the same in every world: it uses
-// the world's [Executor] for time and concurrency.
-//
-// Package nemesis defines the kinds of fault, and package checkers checks histories. This package
-// imports neither.
 package harness
 
 import (

@@ -1,22 +1,3 @@
-// Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
-//
-//   - Run i takes its random choices from the hunt's seed plus i.
-//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are
-//     dense (dense.go), and fitted to measurements of the system (survey.go).
-//   - A run of state machines is either drawn at random (draw.go), or derived from an earlier run that was
-//     close to a violation or showed rare behaviour (corpus.go, target.go, mutate.go).
-//     Only drawn runs count for bounds (verdict.go).
-//   - The behaviours of servers include their log lines and their code (behaviour.go). They group the
-//     failures (cause.go).
-//   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
-//   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
-//   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
-//
-// A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
-// That does not apply in real time, where runs cannot be repeated (realplan.go, realrun.go).
-//
-// This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
 package hunt
 
 import (

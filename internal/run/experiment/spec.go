@@ -1,11 +1,3 @@
-// Package experiment describes, executes and shrinks a single run.
-//
-// A [Spec] is what a user asks for: a subject and its setting, a workload, faults, a world and a
-// seed. [Spec.Resolve] validates it and derives everything else once, as an immutable [Run].
-// [Execute] resolves a spec, runs it, checks the claims and saves a run directory.
-//
-// Most methods of Spec answer one question about a spec that may still be incomplete, and resolve
-// as much of it as they need on every call. Code that has several questions should ask a Run.
 package experiment
 
 import (

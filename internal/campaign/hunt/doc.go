@@ -1,0 +1,52 @@
+// Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
+//
+//   - Run i takes its random choices from the hunt's seed plus i.
+//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are
+//     dense (dense.go), and fitted to measurements of the system (survey.go).
+//   - A run of state machines is either drawn at random (draw.go), or derived from an earlier run that was
+//     close to a violation or showed rare behaviour (corpus.go, target.go, mutate.go).
+//     Only drawn runs count for bounds (verdict.go).
+//   - The behaviours of servers include their log lines and their code (behaviour.go). They group the
+//     failures (cause.go).
+//   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
+//   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
+//   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
+//
+// A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
+// That does not apply in real time, where runs cannot be repeated (realplan.go, realrun.go).
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/reference/packages.md.
+//
+// # State machines
+//
+// A random run has up to four kinds of fault, and its own cluster, load and variations (parameter.go). One in five
+// has a slow network, and counts only for claims about data and for no-crash. Up to two thirds use a scenario,
+// which may intensify a named fault unless the user gave its size, strength or time.
+//
+// After the first 32 runs of a block, every third is guided. A targeted fault repeats a run in which fewer than
+// half of a key's replicas had received, or synced, a value that a client saw. It stops those replicas at that
+// moment, and reads the key. A mutant changes the faults or the load of such a run, or of one with rare behaviour.
+// Only targeted faults have been measured to speed up a hunt.
+//
+// # Programs
+//
+// Operations cost CPU time and idle virtual time costs little, so most runs have a low rate with bursts around the
+// faults. After one run of each scenario, the scenarios take turns and every eighth run is random. Random runs are
+// sparse, for the bugs that a dense run would hide, and take every kind of fault in turn. Only scenarios damage
+// files. Options are mostly at their extremes, and a quarter of the runs use preemption. Unless a workload is
+// named, there is one for each client interface; the additional ones check only promises. Package crashpoints gets
+// about a fifth of the time.
+//
+// Runs stop at a certain violation and have bounded waits (stop.go). With KeepGoing they stop only at a crash, so
+// that a frequent symptom cannot hide later ones, and a scenario that mostly repeats a known symptom loses three
+// quarters of its turns. A group of symptoms is only a hint, because two bugs in the same rare code can share one.
+//
+// # Real time
+//
+// The required scenarios come first, and then every fourth run is random. A scenario's first run has the default
+// workload and options. A fault on the leader waits for the failover; other runs last 8 measured failovers or 2
+// starts, up to 3 minutes. Faults that the machine cannot inject are dropped with a note. Linearizability,
+// isolation levels and watches are checked during the run. A run that the deadline stops counts only if it has
+// already broken one of those claims.
+package hunt
