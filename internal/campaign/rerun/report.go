@@ -166,8 +166,11 @@ func (c *Count) text() string {
 	if c.Rate == nil {
 		return "no decided run"
 	}
-	return fmt.Sprintf("%s of %s (95 %% interval: %s)",
-		textfmt.Count(c.Recurred), textfmt.Plural(c.decided(), "run"), c.Rate.Interval())
+	text := textfmt.Count(c.Recurred) + " of " + textfmt.Plural(c.decided(), "run")
+	if c.Recurred == 0 && !confidence.Informative(c.Rate.High) { // the interval is only an upper bound
+		return text
+	}
+	return text + " (95 % interval: " + c.Rate.Interval() + ")"
 }
 
 func (r *Report) storedSeedText() string {
@@ -205,8 +208,12 @@ func (r *Report) conclusionText() string {
 	case Replaced:
 		return notSeen + ", but a different failure was."
 	case Gone:
-		return fmt.Sprintf("%s, which at the unchanged rate has a probability %s. It is gone, or occurs in %s of these runs.",
-			notSeen, chance, c.Rate.Interval())
+		otherwise := "rarer"
+		if confidence.Informative(c.Rate.High) {
+			otherwise = "occurs in " + c.Rate.Interval() + " of these runs"
+		}
+		return fmt.Sprintf("%s, which at the unchanged rate has a probability %s. It is gone, or %s.",
+			notSeen, chance, otherwise)
 	case TestedLittle:
 		if c.Failed > 0 {
 			return notSeen + ", but other runs could not be carried out, so it is unknown whether it is gone."
@@ -219,6 +226,9 @@ func (r *Report) conclusionText() string {
 	}
 	if r.Interrupted {
 		return "Undecided: the rerun was interrupted. " + notSeen + ", which does not show that it is gone."
+	}
+	if !confidence.Informative(r.Chance) {
+		return "Too few runs to tell. " + notSeen + ", which may be chance. " + r.advice()
 	}
 	return fmt.Sprintf("Too few runs to tell. %s, and so large a difference has a probability %s by chance. %s",
 		notSeen, chance, r.advice())

@@ -204,6 +204,9 @@ func TestConclusions(t *testing.T) {
 		{Report{Changed: *count(0, 0, 2, 0), Changes: []string{"x"}, StoredSeed: Undecided, StoredSeedWhy: "why"}, TestedLittle, "Stored seed:    undecided: why"},
 		{Report{Changed: *count(0, 14, 6, 0), Unchanged: often}, TestedLittle, "6 of 20 runs were undecided"},
 		{Report{Changed: *count(0, 19, 0, 1), Unchanged: often}, TestedLittle, "could not be carried out"},
+		{Report{Changed: *count(0, 5, 0, 0), Unchanged: count(5, 0, 0, 0)}, Gone, "It is gone, or rarer."},
+		{Report{Changed: *count(0, 2, 0, 0), Unchanged: count(0, 2, 0, 0)}, TooFewRuns, "2 runs, which may be chance."},
+		{Report{Changed: *count(0, 2, 0, 0)}, NoBaseline, "0 of 2 runs\n"},
 		{Report{Changed: *count(0, 20, 0, 0)}, NoBaseline, "go back to the code that failed"},
 	} {
 		c.report.conclude()

@@ -155,8 +155,8 @@ func (r *Report) Summary() string {
 		word = "RUN FAILED"
 	}
 	summary := word + "  " + strings.Join(parts, ", ") + "."
-	if status == tally.Held {
-		summary += " Up to " + confidence.Percent(confidence.Unseen(r.Held)) + " of other seeds may still break a claim."
+	if bound := confidence.Unseen(r.Held); status == tally.Held && confidence.Informative(bound) {
+		summary += " Up to " + confidence.Percent(bound) + " of other seeds may still break a claim."
 	}
 	if r.Leadership != nil {
 		summary += " " + leadership.Describe(r.Leadership)

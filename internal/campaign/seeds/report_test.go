@@ -34,3 +34,16 @@ func TestExitStatusAndSummary(t *testing.T) {
 		require.Contains(t, r.Summary(), c.summary)
 	}
 }
+
+func TestSummaryHasOnlyAnInformativeBound(t *testing.T) {
+	for runs, want := range map[int]string{
+		4:  "HELD  0 of 4 runs broken.",
+		20: "HELD  0 of 20 runs broken. Up to 14 % of other seeds may still break a claim.",
+	} {
+		r := Report{Planned: runs}
+		for range runs {
+			r.add(Run{Verdict: "held"})
+		}
+		require.Equal(t, want, r.Summary())
+	}
+}

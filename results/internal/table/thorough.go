@@ -8,11 +8,13 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 )
 
-// Thoroughness says in a sentence how often a promise that held may still break; "" if none held.
+// Thoroughness says in a sentence how often a promise that held may still break.
+// It returns "" if none held in enough runs for a bound.
 func (m *Matrix) Thoroughness() string {
 	var held []int
 	m.each(func(_ *Row, _ string, c *Cell) {
-		if c.Expected == Holds && c.Broken == 0 && c.Runs > c.Unknown {
+		if c.Expected == Holds && c.Broken == 0 && c.Runs > c.Unknown &&
+			confidence.Informative(confidence.Unseen(c.Runs-c.Unknown)) {
 			held = append(held, c.Runs-c.Unknown)
 		}
 	})
