@@ -59,12 +59,9 @@ func stretch(s *experiment.Spec, list []nemesis.Spec, factor int, thinLoad bool)
 		}
 	}
 	if thinLoad {
-		s.Rate, s.Burst = s.Rate/float64(factor), min(s.Burst*factor, mostBurst)
+		s.Rate, s.Burst = s.Rate/float64(factor), min(s.Burst*factor, experiment.MaxBurst)
 	}
 }
-
-// mostBurst is the largest value of --burst.
-const mostBurst = 1000
 
 // nameActions replaces each periodic action without a name by named ones, each on its own timeline. Most runs
 // have all actions. The others have one, because actions run one at a time and a race needs many repetitions.

@@ -12,6 +12,9 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
+// MaxBurst is the largest value of --burst.
+const MaxBurst = 1000
+
 // AllClaims stands for every claim that a run can check. [Spec.Adjust] expands it.
 const AllClaims = "all"
 
@@ -31,7 +34,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.W, "w", 0, MaxNodes, "0: the setting's default", "write quorum (default: the setting's)")
 	number(f, &s.Clients, "clients", 1, 10_000, "", "concurrent clients")
 	number(f, &s.Rate, "rate", 0, 1_000_000, "0: unlimited", "operations per second in total; 0: unlimited")
-	number(f, &s.Burst, "burst", 0, 1000, "0: no bursts",
+	number(f, &s.Burst, "burst", 0, MaxBurst, "0: no bursts",
 		"factor by which the rate rises for 0.2 s around the start and the end of each fault")
 	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
 	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: unlimited",
