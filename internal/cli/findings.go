@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -58,7 +57,7 @@ func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
 	if width, _ := columns(os.Stdout); k.asJSON {
 		err = r.JSON(os.Stdout)
 	} else {
-		err = show(os.Stdout, r.Text(width))
+		err = show(os.Stdout, hunt.Summary(r, width))
 	}
 	return ended(r.ExitStatus(), errors.Join(err, k.save(ctx, r)))
 }
@@ -76,16 +75,14 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	if inRealTime && !k.shrinkFlag.Changed { // the default is too short for one run
 		k.shrink = 0
 	}
-	hints := []hint{{"Report", dir.Path()}}
+	again := hunt.RepeatArgs(r)
+	page := hunt.Page{Dir: dir.Path(), Command: k.repeated(again)}
+	hints := []hint{{"Report", dir.Path() + " (open index.html)"}}
 	if r.Shard.Of == 1 { // all shards have to start from the same corpus
 		var file string
 		if file, err = r.SaveCorpus(k.corpusDir()); file != "" && err == nil {
 			hints = append(hints, hint{"Corpus", file + " (guides the next hunt)"})
 		}
-	}
-	if r.Coverage() != nil && r.Violations() == nil {
-		hints = append(hints, hint{"Coverage",
-			textfmt.Command([]string{"go", "tool", "cover", "-html=" + filepath.Join(dir.Path(), hunt.ProfileFile)})})
 	}
 	for _, f := range r.Total().Failures {
 		if f.Path != "" && f.Claim == "" {
@@ -97,6 +94,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		if err = errors.Join(err, failed); path == "" {
 			continue
 		}
+		page.Link(&f, hunt.SavedRun{Dir: path})
 		if hints = append(hints, hint{"Failed start", path + " (the full logs of all nodes)"}); k.asJSON {
 			fmt.Fprintln(os.Stderr, "assay: a start failed; the full logs of all nodes are in the run directory", textfmt.Printable(path))
 		}
@@ -113,8 +111,12 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		if errors.Is(failed, context.Canceled) && !inRealTime {
 			var replay []string
 			if replay, failed = k.keepPlan(&f, dir.Path(), asCase); failed == nil {
+				page.Link(&f, hunt.SavedRun{Command: replay})
 				hints = append(hints, hint{fmt.Sprint("Failure ", i+1), textfmt.Command(replay)})
 			}
+		}
+		if kept != nil {
+			page.Link(&f, hunt.SavedIn(&f, kept, shrink > 0))
 		}
 		if err = errors.Join(err, failed); first == nil {
 			first, shrunk = kept, shrink > 0
@@ -124,12 +126,9 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			hints = append(hints, hint{fmt.Sprint("Failure ", i+1), textfmt.Command(results.CommandWith("replay", kept.Path()))})
 		}
 	}
+	err = errors.Join(err, page.Write(r)) // now with the saved runs
 	if r.Regressions != nil {
 		hints = append(hints, hint{"Known", k.knownDir()})
-	}
-	var again []string
-	for _, arg := range r.Args {
-		again = append(again, strings.Replace(arg, "--seeds=", "--runs=", 1))
 	}
 	if r.Shard.Of > 1 {
 		merge := results.CommandWith("merge")
@@ -137,7 +136,6 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			merge = append(merge, of.FileFlag()...)
 		}
 		hints = append(hints, hint{"With all shards", textfmt.Command(append(merge, k.out))})
-		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
 	}
 	if !r.KeepGoing && r.Total().Failures != nil {
 		hints = append(hints, hint{"Hunt past it", k.repeated(again, "--keep-going")})
@@ -146,7 +144,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	case k.asJSON:
 		return err
 	case first == nil:
-		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", k.repeated(again)})...))
+		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", page.Command})...))
 	}
 	lead := "\n"
 	if shrunk {

@@ -22,14 +22,13 @@ import (
 
 const huntHelp = `Search for a run that breaks a claim.
 
-Each run draws its own faults, cluster and load. In --nemesis, a comma separates
-the faults to draw from. The first failure is saved, and later hunts run it
-first. A hunt that finds nothing reports how much it may have missed. Simulated
-runs with rare behaviour are mutated, and their failures are shrunk.
-In docker and local, a failure is shrunk only with --shrink-time.
+Runs differ in their faults, cluster and load. To fix a value, use run's
+--nodes, --clients or --duration, or see help tuning. The hunt stops at the
+first failure and saves it; later hunts run it first, with its own nodes and
+load. In docker and local, a failure is shrunk only with --shrink-time.
 
-The hunt also accepts the flags of run for the cluster and the load. A value
-that you give applies to every run; the others are drawn.
+The report, index.html, shows the failures, what the hunt covered and what it
+never reached.
 
 Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run could
 not be carried out, 130 interrupted before a claim was broken.`
@@ -67,28 +66,31 @@ func (p *Program) huntCommand() *cobra.Command {
 		flag.Hidden = huntUsages[flag.Name] == "" && flag.Name != "subject"
 	})
 	f.BoolVar(&h.Base.Promised, "promised", false, "check only what is promised under each run's faults")
-	f.IntVar(&h.Seeds, "runs", h.Seeds, "number of runs, in all shards together")
+	f.IntVar(&h.Seeds, "runs", h.Seeds, fmt.Sprintf("number of runs; %d in program, %d in docker and local",
+		huntRuns(experiment.Program), huntRuns(experiment.Docker)))
 	f.DurationVar(&h.For, "for", 0, "hunt for this long instead of --runs")
 	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one per processor; 1 in docker and local)")
 	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; a shard gets whole blocks")
-	f.BoolVar(&h.Unguided, "unguided", false, "draw every run at random")
+	f.BoolVar(&h.Unguided, "unguided", false, "derive no run from an earlier one")
 	f.BoolVar(&h.KeepGoing, "keep-going", false, "continue after a failure, and group failures by cause")
 	f.StringVar(&h.ScenarioFile, "scenario-file", "", "YAML `file` with scenarios to run before the built-in ones")
 	f.StringVar(&h.Scenarios, "scenarios", "", "`list` of scenarios; every run has one of them")
 	f.StringVar(&h.logFile, "log", "", "write a line of JSON for each run to this `file`")
-	f.StringVar(&h.shard, "shard", "", "run only shard `i/n`, counted from 0; see merge")
+	f.StringVar(&h.shard, "shard", "", "run only shard `i/n` of the runs, counted from 0; see merge")
 	f.IntVar(&h.Shard.Of, "shards", 1, "number of shards, with the index from $"+indexVariable)
 	h.findings.flags(f)
 	return c
 }
 
+func huntRuns(world string) int { return experiment.WorldNamed(world).Campaign.HuntRuns }
+
 // huntUsages are the flags of run that the help of hunt lists.
 var huntUsages = map[string]string{
 	"world":    "where to hunt: sim, program, docker or local",
-	"setting":  "the configuration under test (default: the workload's, or the strongest)",
+	"setting":  "the configuration under test (default: one that fits --workload)",
 	"workload": "what clients do",
 	"seed":     "seed of the first run; the others count up from it",
-	"nemesis":  "faults to draw from (default: all that apply, except disk damage)",
+	"nemesis":  "faults to choose from (default: the setting's, or a selection for the world)",
 	"claims":   "claims to check (default: those promised or claimed)",
 
 	"log-never":  "a pattern that no log line may match; can be repeated",

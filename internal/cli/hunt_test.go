@@ -29,6 +29,12 @@ func TestHuntInShards(t *testing.T) {
 	r, err := hunt.Load("merged" + name)
 	require.NoError(t, err)
 	require.Equal(t, broken, assay("replay merged"+name+string(r.Violations()[0].Claim)))
+	page, err := os.ReadFile("merged" + name + "index.html")
+	require.NoError(t, err)
+	link := string(r.Violations()[0].Claim) + "/index.html"
+	require.Contains(t, string(page), `href="`+link+`"`)
+	require.FileExists(t, "merged"+name+link)
+	require.Contains(t, string(page), "<span>replay</span>")
 	require.Equal(t, broken, assay(strings.Join(r.Args, " ")+" --out whole --shrink-time 0"))
 	whole, _ := os.ReadFile("whole" + name + "hunt.json")
 	merged, _ := os.ReadFile("merged" + name + "hunt.json")

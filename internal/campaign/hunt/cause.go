@@ -1,12 +1,14 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
 // This file groups failures by their probable cause. A symptom is a claim with its result code, and
@@ -105,38 +107,49 @@ func (r *Report) WorthShrinking(i int) bool {
 	return !r.KeepGoing || first && r.Violations()[i].Case == ""
 }
 
-// failureText returns sentences on the failures: first those of runs that could not be carried out,
-// and then the violations by group.
-func (r *Report) failureText() (sentences []string) {
+// causes returns first the runs that could not be carried out, and then the violations by group.
+func (r *Report) causes(p *Page) (causes []view.Cause) {
 	for _, f := range r.Total().Failures {
 		if f.Claim == "" {
-			sentences = append(sentences, f.String())
+			causes = append(causes, view.Cause{Failures: []view.Failure{p.failure(&f)}})
 		}
 	}
 	violations := r.Violations()
 	for _, g := range r.Groups() {
-		runs := 0
-		for n, i := range g.Failures {
+		c, runs := view.Cause{}, 0
+		for _, i := range g.Failures {
 			f := &violations[i]
-			text := f.String()
-			if runs += f.Runs; n > 0 {
-				text = "Probably the same cause: " + strings.TrimPrefix(text, brokenLabel)
-			}
-			sentences = append(sentences, text)
+			v := p.failure(f)
 			switch {
 			case f.Strike != "" && r.ofServers(): // in a report of an earlier release
-				sentences = append(sentences, "That run repeated an earlier one, and injected a fault "+f.Strike+".")
+				v.Origin = "That run repeated an earlier one, and injected a fault " + f.Strike + "."
 			case f.Strike != "":
-				sentences = append(sentences,
-					"That run targeted a moment at which an earlier run was close to a violation: "+f.Strike+".")
+				v.Origin = "That run targeted a moment at which an earlier run was close to a violation: " +
+					f.Strike + "."
 			}
+			c.Failures, runs = append(c.Failures, v), runs+f.Runs
 		}
 		if runs > 1 && len(g.Signature) > 0 { // a single run has many rare behaviours by chance
-			sentences = append(sentences, fmt.Sprintf("These %d runs, and no run that held, %s.",
-				runs, describeSignature(g.Signature)))
+			c.Evidence = fmt.Sprintf("These %d runs, and no run that held, %s.", runs, describeSignature(g.Signature))
 		}
+		causes = append(causes, c)
 	}
-	return sentences
+	return causes
+}
+
+// String describes the failure in a sentence.
+func (f *Failure) String() string { return f.describe().String() }
+
+func (f *Failure) describe() view.Failure {
+	where := cmp.Or(f.Case, "run "+textfmt.Count(f.Number+1))
+	if f.Runs > 1 {
+		where += fmt.Sprintf(" and %s more like it", textfmt.Count(f.Runs-1))
+	}
+	if f.Claim == "" {
+		return view.Failure{Title: where + " (" + f.Test.Name + ")", Reason: f.Reason}
+	}
+	title := string(f.Claim) + " in " + where
+	return view.Failure{Broken: true, Title: title, Reason: f.Reason, Faults: f.Test.Plan.Nemesis}
 }
 
 func describeSignature(signature []string) string {

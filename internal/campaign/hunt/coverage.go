@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -116,6 +117,25 @@ func (r *Report) Coverage() (all []PackageCoverage) {
 	})
 }
 
+func (p PackageCoverage) row(indent string) []string {
+	return []string{indent + p.Package, textfmt.Count(p.Lines), fmt.Sprint(100*p.Executed/max(p.Lines, 1), " %")}
+}
+
+// describeCoverage adds the code that the hunt did and did not reach.
+func (r *Report) describeCoverage(v *view.Hunt) {
+	if r.coverage.Files == nil {
+		return
+	}
+	v.Code, v.Packages = r.coverageTable(), view.Table{{"package", "lines", "executed"}}
+	unused := view.Gap{Title: "Packages of which no line was executed", Noun: "package"}
+	for _, p := range r.Coverage() {
+		if v.Packages = append(v.Packages, p.row("")); p.Executed == 0 {
+			unused.Items = append(unused.Items, p.Package)
+		}
+	}
+	v.Gaps = append(v.Gaps, unused)
+}
+
 // The rows of the coverage table.
 const shownPackages, shownModules = 10, 6
 
@@ -133,10 +153,7 @@ func (r *Report) coverageTable() [][]string {
 		}
 	}
 	rows := [][]string{{"code", "lines", "executed"}}
-	add := func(indent string, p PackageCoverage) {
-		rows = append(rows, []string{indent + textfmt.Printable(p.Package), textfmt.Count(p.Lines),
-			fmt.Sprint(100*p.Executed/max(p.Lines, 1), " %")})
-	}
+	add := func(indent string, p PackageCoverage) { rows = append(rows, p.row(indent)) }
 	add("", modules[own])
 	delete(modules, own)
 	slices.SortStableFunc(packages, func(a, b PackageCoverage) int { return b.Lines - a.Lines })

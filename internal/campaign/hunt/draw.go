@@ -61,7 +61,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		}
 		l.exposure = nil
 	}
-	return s, fmt.Errorf("no run can be drawn: %w", obstacle)
+	return s, fmt.Errorf("no valid run can be generated: %w", obstacle)
 }
 
 // pickScenario draws the scenario of a run, or nil. A third of the runs have none, and more if few

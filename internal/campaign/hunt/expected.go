@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
 // Expected counts the runs in which a log pattern appeared that should appear in some run, or in
@@ -50,56 +51,33 @@ func (t *Tally) addExpected(later []Expected) {
 	}
 }
 
-// expectedText returns a sentence for each pattern that appeared in so many runs, and one that names
-// those that never did. The sentences about assertions follow.
-func expectedText(all []Expected, runs int) (sentences []string) {
-	var unseen []string
-	for _, x := range all {
-		if x.Assertion != "" {
-			continue
-		}
-		if x.Runs == 0 {
-			unseen = append(unseen, "`"+x.Pattern+"`")
-			continue
-		}
-		sentences = append(sentences, fmt.Sprintf("Expected log pattern `%s`: seen in %s of %s.",
-			x.Pattern, textfmt.Count(x.Runs), textfmt.Plural(runs, "run")))
-	}
-	if unseen != nil {
-		sentences = append(sentences, fmt.Sprintf("Expected in the logs, but never seen in %s: %s.",
-			textfmt.Plural(runs, "run"), textfmt.List(unseen)))
-	}
-	return append(sentences, assertionsText(all, runs)...)
-}
-
-// listedAssertions is how many assertions a sentence names.
-const listedAssertions = 20
-
-// assertionsText counts the satisfied assertions, and names those that no run satisfied or evaluated.
-func assertionsText(all []Expected, runs int) (sentences []string) {
-	var unsatisfied, unreached []string
-	satisfied := 0
-	for _, x := range all {
+// describeExpected adds the log patterns and assertions that the hunt did and did not reach.
+func (t *Tally) describeExpected(v *view.Hunt) {
+	var unseen, unsatisfied, unevaluated []string
+	satisfied, runs := 0, textfmt.Plural(t.Runs, "run")
+	for _, x := range t.Expected {
 		switch {
+		case x.Assertion == "" && x.Runs > 0:
+			v.Reached = append(v.Reached,
+				fmt.Sprintf("Expected log pattern `%s`: seen in %s of %s.", x.Pattern, textfmt.Count(x.Runs), runs))
+		case x.Assertion == "":
+			unseen = append(unseen, x.Pattern)
 		case x.Assertion.Expectation() && x.Runs > 0:
 			satisfied++
 		case x.Assertion.Expectation():
 			unsatisfied = append(unsatisfied, x.Pattern)
-		case x.Assertion != "" && x.Runs == 0:
-			unreached = append(unreached, x.Pattern)
+		case x.Runs == 0:
+			unevaluated = append(unevaluated, x.Pattern)
 		}
 	}
 	if satisfied > 0 {
-		sentences = append(sentences, fmt.Sprintf("Sometimes and reachable assertions satisfied by some run: %s of %s.",
+		v.Reached = append(v.Reached, fmt.Sprintf("Sometimes and reachable assertions satisfied by some run: %s of %s.",
 			textfmt.Count(satisfied), textfmt.Count(satisfied+len(unsatisfied))))
 	}
-	list := func(never string, messages []string) {
-		if slices.Sort(messages); messages != nil {
-			sentences = append(sentences, fmt.Sprintf("Assertions never %s in %s: %s.",
-				never, textfmt.Plural(runs, "run"), textfmt.CodeList(messages, listedAssertions)))
-		}
-	}
-	list("satisfied", unsatisfied)
-	list("evaluated", unreached)
-	return sentences
+	slices.Sort(unsatisfied)
+	slices.Sort(unevaluated)
+	v.Gaps = append(v.Gaps,
+		view.Gap{Title: "Assertions never satisfied in " + runs, Items: unsatisfied},
+		view.Gap{Title: "Assertions never evaluated in " + runs, Items: unevaluated},
+		view.Gap{Title: "Expected in the logs, but never seen in " + runs, Items: unseen})
 }

@@ -2,9 +2,11 @@ package hunt
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
 // Scenario is a scenario with which a hunt starts.
@@ -80,9 +82,10 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	return all
 }
 
-// reachText returns sentences on the scenarios and faults that the hunt did and did not reach.
-func (r *Report) reachText(t *Tally) (sentences []string) {
-	var reached, unreached, inapplicable []string
+// describeScenarios adds the scenarios that the hunt did and did not reach.
+func (r *Report) describeScenarios(v *view.Hunt, t *Tally) {
+	var reached []view.Count
+	var required, optional, inapplicable []string
 	for _, s := range r.Opening {
 		switch n := t.Scenarios[s.Name]; {
 		case s.Inapplicable != "":
@@ -92,22 +95,28 @@ func (r *Report) reachText(t *Tally) (sentences []string) {
 		case n.Counted == 0 && n.Ineffective >= openingRounds:
 			inapplicable = append(inapplicable, s.Name+" (its first fault never took effect)")
 		case n.Counted > 0:
-			reached = append(reached, s.Name+" "+textfmt.Count(n.Counted))
+			reached = append(reached, view.Count{Name: s.Name, Runs: n.Counted})
 		case s.Optional:
-			unreached = append(unreached, s.Name)
+			optional = append(optional, s.Name)
+		default:
+			required = append(required, s.Name)
 		}
 	}
-	if reached != nil {
-		sentences = append(sentences, "Counted runs per scenario: "+textfmt.List(reached)+".")
+	v.Scenarios = view.Counts{Title: "Counted runs per scenario", Rows: reached}
+	v.Inapplicable = view.List{Title: "Scenarios that do not apply", Items: inapplicable}
+	v.Gaps = append(v.Gaps,
+		view.Gap{Title: "Scenarios without a counted run", Items: required, Noun: "scenario"},
+		view.Gap{Title: "Optional scenarios without a counted run", Items: optional, Noun: "optional scenario"})
+}
+
+// describeFaults adds the faults that the hunt did and did not reach.
+func (r *Report) describeFaults(v *view.Hunt, t *Tally) {
+	if v.Faults.Title = "Counted runs per fault"; len(r.Claims) > 0 {
+		v.Faults.Title += ", among those that decided a requested claim"
 	}
-	if unreached != nil {
-		sentences = append(sentences, "Optional scenarios without a counted run: "+textfmt.List(unreached)+".")
+	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
+		v.Faults.Rows = append(v.Faults.Rows, view.Count{Name: kind, Runs: t.Faults[kind]})
 	}
-	if inapplicable != nil {
-		sentences = append(sentences, "Scenarios that do not apply: "+textfmt.List(inapplicable)+".")
-	}
-	if missed := slices.DeleteFunc(slices.Clone(r.Pool), func(f string) bool { return t.Injected[f] > 0 }); len(missed) > 0 {
-		sentences = append(sentences, "Faults that no counted run had: "+textfmt.List(missed)+".")
-	}
-	return sentences
+	missed := slices.DeleteFunc(slices.Clone(r.Pool), func(f string) bool { return t.Injected[f] > 0 })
+	v.Gaps = append(v.Gaps, view.Gap{Title: "Faults that no counted run had", Items: missed, Noun: "fault"})
 }

@@ -50,7 +50,7 @@ func (r *Report) JSON(w io.Writer) error {
 	}{r.Word(), r.Thoroughness(), r.Total(), r.Coverage(), r.Groups(), r})
 }
 
-// Save writes hunt.json, hunt.txt and any coverage and corpus into a directory that exists.
+// Save writes hunt.json, hunt.txt, index.html and any coverage and corpus into a directory that exists.
 func (r *Report) Save(dir string) error {
 	if err := results.WriteFile(filepath.Join(dir, jsonFile), r.JSON); err != nil {
 		return err
@@ -68,6 +68,9 @@ func (r *Report) Save(dir string) error {
 		if err := results.WriteJSON(filepath.Join(dir, corpusFile), r.corpus); err != nil {
 			return err
 		}
+	}
+	if err := (&Page{Dir: dir}).Write(r); err != nil {
+		return err
 	}
 	return results.WriteFile(filepath.Join(dir, textFile), func(w io.Writer) error {
 		_, err := io.WriteString(w, r.Text(textfmt.Width))

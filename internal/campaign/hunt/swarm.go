@@ -84,7 +84,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 	w.freezes = freezeTime(&base, base.Claims...) > 0 && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	if all := base; w.freezes && w.faults.requested != nil { // otherwise a fault that cannot freeze would silently go untested
 		if err := w.freezeFaults(&all, all.Claims...); err != nil {
-			return nil, fmt.Errorf("%s needs survivable faults that can be frozen: %w",
+			return nil, fmt.Errorf("%s needs faults that the setting tolerates and that can be frozen: %w",
 				checkers.ListClaims(base.Claims), err)
 		}
 	}

@@ -21,7 +21,7 @@ func (w *swarm) target(l lead) (experiment.Spec, error) {
 	}
 	schedule, added := strike.Into(s.Schedule)
 	if schedule == nil || strike.For < s.OpTimeout {
-		return s, errors.New("no fault can target the exposure")
+		return s, errors.New("no fault can target that moment")
 	}
 	list := slices.Clone(l.parent.listed)
 	for _, f := range added {

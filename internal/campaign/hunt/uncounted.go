@@ -2,9 +2,12 @@ package hunt
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
 // Uncounted is the runs that did not count for one cause. A run with several causes is counted for
@@ -42,4 +45,13 @@ func (t *Tally) addUncounted(later []Uncounted) {
 		}
 	}
 	slices.SortFunc(t.Uncounted, func(a, b Uncounted) int { return cmp.Or(cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.Number, b.Number)) })
+}
+
+func (t *Tally) uncountedList() view.List {
+	list := view.List{Title: textfmt.Plural(t.Runs-t.Tested, "run") + " did not count"}
+	for _, u := range t.Uncounted {
+		list.Items = append(list.Items, fmt.Sprintf("%s: %s (first in run %s: %s)",
+			textfmt.Count(u.Runs), u.Cause, textfmt.Count(u.Number+1), u.Reason))
+	}
+	return list
 }
