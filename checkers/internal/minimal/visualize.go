@@ -1,6 +1,7 @@
 package minimal
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"html"
@@ -36,7 +37,7 @@ type VisualizeOptions struct {
 // Visualize writes Porcupine's own page for one key (-1: the whole history):
 // operations on a time axis with the partial orders that can explain them. The
 // given operations (places in History.Ops, as in Result.Ops) and the faults of
-// that time stand below as annotations.
+// that time stand below as annotations. The page opens at the last of those operations.
 //
 // Call it after the verdict, for the offending key. It never takes much longer
 // than opts.Time: of a long history it draws an excerpt around the given
@@ -113,7 +114,11 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 		DescribeState:             func(state any) string { return html.EscapeString(m.Print(h, state)) },
 		DescribeOperationMetadata: func(meta any) string { return fmt.Sprint(meta) },
 	}
-	if err := porcupine.Visualize(plain, info, w); err != nil {
+	var page bytes.Buffer
+	if err := porcupine.Visualize(plain, info, &page); err != nil {
+		return fmt.Errorf("visualize key %d: %w", key, err)
+	}
+	if err := writeFocused(w, page.Bytes(), lanes, len(ops)); err != nil {
 		return fmt.Errorf("visualize key %d: %w", key, err)
 	}
 	return nil

@@ -43,6 +43,12 @@ func TestVisualizeShowsFaultsAndViolation(t *testing.T) {
 	require.NotContains(t, got, "excerpt")
 }
 
+func TestVisualizeOpensAtTheViolationAndNamesProcesses(t *testing.T) {
+	h := checktest.Parse(t, "w1@1-2 w2@3-4 r1@5-6")
+	h.Ops[0].Process, h.Ops[1].Process, h.Ops[2].Process = 18, 5, 5
+	require.Contains(t, page(t, h, 0, []int{0, 1, 2}, VisualizeOptions{}), "focusOn([5,18], 3);\n</script></body>")
+}
+
 func TestVisualizeKeepsItsBounds(t *testing.T) {
 	// 50 clients: Porcupine does not finish a thousand of their operations.
 	h := checktest.Load{Seed: 3, Ops: 100_000, Clients: 50, Info: 0.05}.History()
