@@ -103,8 +103,8 @@ func Story(run *Run) string { return story.Story(run) }
 // StoryIn is like [Story], with lines of the given width.
 func StoryIn(run *Run, width int) string { return story.In(run, width) }
 
-// SeverityStory returns the line of [Story] that says whether the faults were survivable, if that
-// is known.
+// SeverityStory returns the line that says whether the setting tolerates the faults, if that is known.
+// [Story] has the line only if it does not.
 func SeverityStory(run *Run) []string { return story.Severity(run) }
 
 // Thoroughness returns a sentence on how little one run that held rules out. It is empty for other

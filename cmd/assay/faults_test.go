@@ -31,7 +31,7 @@ func TestCheckKnowsWhatWasSurvivable(t *testing.T) {
 	run := filepath.Dir(tests[0])
 	out, _, code := assay(t, dir, "check", "-v", run)
 	require.Zero(t, code)
-	require.Contains(t, out, "Survivable: up to 1 node faulty")
+	require.Contains(t, out, "Up to 1 node was faulty at once, no more than this setting tolerates (1).")
 
 	// The same faults, of a run that was to have worse ones.
 	text, err := os.ReadFile(tests[0])

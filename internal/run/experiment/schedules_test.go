@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -105,8 +106,8 @@ func TestAimedFaultsAreShrunk(t *testing.T) {
 
 func TestVerdictKnowsWhatWasSurvivable(t *testing.T) {
 	for list, want := range map[string]string{
-		"partition,kill,survivable": "Survivable: up to 1 node faulty at a time; the setting tolerates 1.",
-		"kill:one,pause:one,beyond": "Beyond survivable: up to 2 nodes faulty",
+		"partition,kill,survivable": "Up to 1 node was faulty at once, no more than this setting tolerates (1).",
+		"kill:one,pause:one,beyond": "Up to 2 nodes were faulty at once, more than this setting tolerates (1).",
 	} {
 		dir, err := results.Create(t.TempDir(), "run")
 		require.NoError(t, err)
@@ -114,10 +115,12 @@ func TestVerdictKnowsWhatWasSurvivable(t *testing.T) {
 		require.NoError(t, err)
 		run, err := results.Load(dir.Path())
 		require.NoError(t, err)
-		require.Contains(t, results.Story(run), want)
+		require.Equal(t, []string{want}, results.SeverityStory(run))
+		beyond := strings.HasSuffix(list, "beyond")
+		require.Equal(t, beyond, strings.Contains(results.Story(run), want))
 		page, err := os.ReadFile(filepath.Join(dir.Path(), rundir.PageFile))
 		require.NoError(t, err)
-		require.Contains(t, string(page), want)
+		require.Equal(t, beyond, strings.Contains(string(page), want))
 	}
 
 	mild := spec("abd", "kill,beyond", 1)

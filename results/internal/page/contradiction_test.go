@@ -26,18 +26,19 @@ func TestWhatIsWrong(t *testing.T) {
 	}{
 		"two compare-and-sets of one value": {
 			h: history.History{Ops: []history.Op{sample.Write(9, 0, 1, history.OK), cas(9, 2, 5, 8), cas(9, 3, 6, 9)}},
-			because: []string{"2 saw what 1 wrote, which 3 replaced, so 2 is before 3",
-				"3 saw what 1 wrote, which 2 replaced, so 3 is before 2"},
+			because: []string{"step 2 saw what step 1 wrote, which step 3 replaced, so step 2 is before step 3",
+				"step 3 saw what step 1 wrote, which step 2 replaced, so step 3 is before step 2"},
 		},
 		"compare-and-sets in a circle": {
-			h:       history.History{Ops: []history.Op{cas(1, 2, 0, 9), cas(2, 1, 0, 9)}},
-			because: []string{"2 saw what 1 wrote, so 1 is before 2", "1 saw what 2 wrote, so 2 is before 1"},
+			h: history.History{Ops: []history.Op{cas(1, 2, 0, 9), cas(2, 1, 0, 9)}},
+			because: []string{"step 2 saw what step 1 wrote, so step 1 is before step 2",
+				"step 1 saw what step 2 wrote, so step 2 is before step 1"},
 		},
 		"a compare-and-set of an old value": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Write(2, 2, 3, history.OK), cas(1, 3, 9, 10)}},
 			want: "process 2 changed from 1 to 3, although 2 had been acknowledged 6 ms earlier",
-			because: []string{"2 had ended 6 ms before 3 began",
-				"3 saw what 1 wrote, which 2 replaced, so 3 is before 2"},
+			because: []string{"step 2 had ended 6 ms before step 3 began",
+				"step 3 saw what step 1 wrote, which step 2 replaced, so step 3 is before step 2"},
 		},
 		"a compare-and-set from nowhere": {
 			h:    history.History{Ops: []history.Op{cas(7, 8, 0, 1)}},
@@ -46,13 +47,13 @@ func TestWhatIsWrong(t *testing.T) {
 		"a compare-and-set of its own value": {
 			h:       history.History{Ops: []history.Op{cas(7, 7, 0, 1)}},
 			want:    "process 0 changed from 7 to 7, although no other operation had written 7",
-			because: []string{"1 saw a value that only it wrote"},
+			because: []string{"step 1 saw a value that only it wrote"},
 		},
 		"two values in force at one time": {
 			h: history.History{Ops: []history.Op{sample.Write(1, 0, 9, history.OK), sample.Write(2, 0, 9, history.OK),
 				sample.Read(1, 10, 11), sample.Read(2, 10, 12), sample.Read(1, 14, 15), sample.Read(2, 14, 15)}},
 			want:    "process 5 read 2, 3 ms after process 2 had read 1",
-			because: []string{"1, which comes after 2, saw what 2 wrote"},
+			because: []string{"step 1, which comes after step 2, saw what step 2 wrote"},
 		},
 		"a deleted value comes back": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Op(history.Delete, none, none, none, 2, 3), sample.Read(1, 7, 8)}},
@@ -62,20 +63,23 @@ func TestWhatIsWrong(t *testing.T) {
 			h:       history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Read(0, 4, 5)}},
 			reading: checkers.Options{Initial: new(history.Value)},
 			want:    "process 1 read 0, although 1 had been acknowledged 3 ms earlier",
-			because: []string{"1 had ended 3 ms before 2 began", "2 saw the initial value, which 1 replaced, so 2 is before 1"},
+			because: []string{"step 1 had ended 3 ms before step 2 began",
+				"step 2 saw the initial value, which step 1 replaced, so step 2 is before step 1"},
 		},
 		"of unknown outcome, and seen": {
-			h:       history.History{Ops: []history.Op{sample.Write(3, 0, 9, history.Info), sample.Read(3, 1, 2), sample.Write(0, 3, 4, history.OK), sample.Read(3, 6, 7)}},
-			because: []string{"3 had ended 2 ms before 4 began", "4 saw what 1 wrote, which 3 replaced after 2 had seen it, so 4 is before 3"},
+			h: history.History{Ops: []history.Op{sample.Write(3, 0, 9, history.Info), sample.Read(3, 1, 2), sample.Write(0, 3, 4, history.OK), sample.Read(3, 6, 7)}},
+			because: []string{"step 3 had ended 2 ms before step 4 began",
+				"step 4 saw what step 1 wrote, which step 3 replaced after step 2 had seen it, so step 4 is before step 3"},
 		},
 		"written since": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Read(1, 2, 3), sample.Write(2, 4, 9, history.OK), sample.Read(2, 6, 7)}},
 			want: "process 3 read 2",
 		},
 		"a mutex held twice": {
-			h:       history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1), sample.Op(history.Acquire, none, none, none, 3, 4)}},
-			want:    "process 1 acquired, although process 0 had done so 2 ms earlier and no process had released it since",
-			because: []string{"1 had ended 2 ms before 2 began", "2 saw the initial value, which 1 replaced, so 2 is before 1"},
+			h:    history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1), sample.Op(history.Acquire, none, none, none, 3, 4)}},
+			want: "process 1 acquired, although process 0 had done so 2 ms earlier and no process had released it since",
+			because: []string{"step 1 had ended 2 ms before step 2 began",
+				"step 2 saw the initial value, which step 1 replaced, so step 2 is before step 1"},
 		},
 		"a mutex let go twice": {
 			h: history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1),
@@ -138,7 +142,8 @@ func TestLongViolations(t *testing.T) {
 	}
 	require.Equal(t, []int{20, 21, 41}, ops)
 	require.Equal(t, "process 41 read 20, although 21 had been acknowledged 689 ms earlier", got.Steps[2].Text)
-	require.Equal(t, []string{"2 had ended 689 ms before 3 began", "3 saw what 1 wrote, which 2 replaced, so 3 is before 2"}, got.Because)
+	require.Equal(t, []string{"step 2 had ended 689 ms before step 3 began",
+		"step 3 saw what step 1 wrote, which step 2 replaced, so step 3 is before step 2"}, got.Because)
 	text := story.Story(run)
 	require.Contains(t, text, "… and 39 operations that these depend on")
 	_, doc := draw(t, run)

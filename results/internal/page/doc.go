@@ -1,6 +1,13 @@
 // Package page writes self-contained HTML pages. [Page] shows a run, [ExplorePage] adds a movable time
 // window, and [CompareRuns] shows two runs side by side.
 //
+// # The first screen
+//
+// A run's page begins with the verdict, whether it was expected, the command that repeats the run, the contents,
+// and the most serious counterexample beside its faults. Those faults are selected by time and node, so the page
+// does not call them the cause. Claims that one anomaly breaks share a section. A section shows one picture: the
+// cycle of transactions, or else the messages, or else the operations. Other views are folded.
+//
 // # The message diagram
 //
 // A simulated run that breaks a claim is repeated with tracing, and its page shows a space-time

@@ -3,6 +3,7 @@ package page
 import (
 	_ "embed" // the section's template
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -14,6 +15,7 @@ var explanationSource string
 // explanation is the section for the result of assay explain.
 type explanation struct {
 	story.Explained
+	Claim   checkers.Claim
 	Picture *pictures.ChanceCurve
 }
 
@@ -24,5 +26,5 @@ func explanationOf(run *rundir.Run) *explanation {
 	}
 	const occurrences, suspects = 20, 30
 	x := story.Explain(run.Explanation, occurrences, suspects)
-	return &explanation{x, pictures.DrawChance(run, x.Curve)}
+	return &explanation{x, run.Explanation.Claim, pictures.DrawChance(run, x.Curve)}
 }

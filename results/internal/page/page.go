@@ -18,7 +18,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -51,9 +50,11 @@ func parsePage() *template.Template {
 		"add":       func(a, b float64) float64 { return plot.Round1(a + b) },
 		"neg":       func(a float64) float64 { return -a },
 		"inc":       func(i int) int { return i + 1 },
+		"step":      story.StepName,
 		"logAnchor": logAnchor,
 		"fileURL":   func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
-	}).Parse(pageSource + strings.TrimSpace(logsSource) + strings.TrimSpace(explanationSource)))
+	}).Parse(pageSource + strings.TrimSpace(logsSource) + strings.TrimSpace(explanationSource) +
+		strings.TrimSpace(violationsSource)))
 }
 
 // policyFor forbids a page everything but its own style and its own script, so
@@ -72,6 +73,8 @@ type pageModel struct {
 	VerdictWord  string
 	VerdictMark  string
 	VerdictClass string
+	Lead         []string // why the run did not finish, and whether its verdict was expected
+	Intolerable  []string // that the faults exceeded the tolerance
 	Summary      []string
 	Claims       []claimRow
 	Promiser     string // of some claim; "": nobody says what is promised
@@ -86,8 +89,8 @@ type pageModel struct {
 	Errors       []story.ErrorGroup
 	OtherErrors  int // operations with an error that is not listed
 	Faults       []faultRow
-	OtherFaults  []faultRow // folded away
-	MoreFaults   int        // not listed
+	Unverified   int // of Faults
+	MoreFaults   int // not listed
 	Phases       []phaseRow
 	PhaseParts   []phaseRow // of parts of the operations, folded away
 	Replicas     *replicaTable
@@ -113,19 +116,6 @@ type claimRow struct {
 	Breach      bool   // it was promised, and is broken
 }
 
-type violationView struct {
-	Number int
-	story.Telling
-	Sentences []string // why it is one, below the steps
-	Cycle     *pictures.Cycle
-	Diagram   *pictures.Diagram
-	Excerpt   *pictures.Excerpt
-	Space     *pictures.Spacetime
-	Stacks    []story.NodeStacks
-	KeyPage   string
-	File      string // the smallest violation as a history
-}
-
 type faultRow struct {
 	history.Fault
 	Lost string // the files that lost data
@@ -148,7 +138,6 @@ const (
 	mostViolations = 3  // drawn; a page with more says nothing new
 	mostSteps      = 20 // told of each
 	mostFaults     = 6  // named with them
-	openFaults     = 10 // listed at once
 	mostErrors     = 10 // groups of client errors
 	mostLostFiles  = 10 // named with a fault
 )
@@ -172,6 +161,8 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		Script:      template.JS(script),
 		Title:       story.Title(&run.Test),
 		VerdictWord: story.VerdictText(run),
+		Lead:        lead(run),
+		Intolerable: story.Intolerable(run),
 		Summary:     summary(run),
 		Command:     run.Test.ReplayCommand(),
 		Facts:       testFacts(run),
@@ -194,7 +185,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		var drawn []pictures.Marked
 		for _, v := range m.Violations {
 			if v.Excerpt != nil {
-				drawn = append(drawn, v.Excerpt.Marked(fmt.Sprintf("violation %d", v.Number)))
+				drawn = append(drawn, v.Excerpt.Marked(story.ClaimText(v.Result.Claim)))
 			}
 		}
 		if x != nil {
@@ -207,15 +198,19 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		} else if len(drawn) == 0 {
 			m.First = pictures.DrawExcerpt(run, nil, t.TypicalLatency())
 		}
-		m.Overview = pictures.DrawOverview(run, &t, drawn)
-		m.Reach, m.Divergence = pictures.DrawReach(run), pictures.DrawDivergence(run)
+		if h.End() > 0 {
+			m.Overview = pictures.DrawOverview(run, &t, drawn)
+			m.Reach, m.Divergence = pictures.DrawReach(run), pictures.DrawDivergence(run)
+		}
 		m.Errors, m.OtherErrors = story.ClientErrors(h, mostErrors)
 		var listed []faultRow
 		for _, f := range h.Faults[:min(len(h.Faults), pictures.MostFaults)] {
+			if !f.Felt().OK || !f.Recovery.OK {
+				m.Unverified++
+			}
 			listed = append(listed, faultRow{f, story.LostFiles(run, f.ID, mostLostFiles), story.DiskHits(run, f.ID, mostLostFiles)})
 		}
-		open := min(len(listed), openFaults)
-		m.Faults, m.OtherFaults, m.MoreFaults = listed[:open], listed[open:], len(h.Faults)-len(listed)
+		m.Faults, m.MoreFaults = listed, len(h.Faults)-len(listed)
 		if h.Cut != nil {
 			m.Cut = h.Cut.Error()
 		}
@@ -259,51 +254,6 @@ func (m *pageModel) setVerdict(run *rundir.Run) {
 		return
 	}
 	m.VerdictMark, m.VerdictClass = story.MarkOf(v), v.String()
-}
-
-// addViolations adds a section for each violation, and returns the anchors of the results. Claims that the same
-// operations break share a section.
-func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPages map[int32]string) map[*checkers.Result]string {
-	anchors := map[*checkers.Result]string{}
-	byOps := map[string]string{}
-	for _, r := range story.BrokenResults(run) {
-		var ops []int
-		if run.History != nil {
-			ops = violation.Ops(run.History, r)
-		}
-		claim, _ := checkers.Define(r.Claim)
-		same := fmt.Sprint(r.Key, ops, claim.Replicas)
-		if a, ok := byOps[same]; ok && len(ops) > 0 {
-			anchors[r] = a
-			continue
-		}
-		if len(m.Violations) == mostViolations {
-			continue
-		}
-		v := violationView{Number: len(m.Violations) + 1, Telling: story.Tell(run, r, mostSteps, mostFaults), KeyPage: keyPages[r.Key]}
-		v.Stacks = story.StacksOf(run, r.Claim)
-		if len(v.Steps) > 0 {
-			v.Excerpt = pictures.DrawExcerpt(run, &v.Telling, t.TypicalLatency())
-			v.Space = pictures.DrawSpacetime(run, &v.Telling)
-			v.Cycle = pictures.DrawCycle(run.History, &v.Telling)
-			// A diagram adds nothing unless there are contradictory orderings.
-			if v.Space == nil || len(v.Because) > 0 {
-				v.Diagram = pictures.DrawDiagram(run, &v.Telling, v.Number)
-			}
-		}
-		if v.Ending != "" && v.Ending != textfmt.Printable(r.Reason) {
-			v.Sentences = append(v.Sentences, v.Ending)
-		}
-		for _, name := range run.Counterexamples {
-			if strings.HasPrefix(name, rundir.CounterexamplePrefix+rundir.FileWord(string(r.Claim))+".") {
-				v.File = name
-			}
-		}
-		anchors[r] = fmt.Sprintf("violation-%d", v.Number)
-		byOps[same] = anchors[r]
-		m.Violations = append(m.Violations, v)
-	}
-	return anchors
 }
 
 func (m *pageModel) addClaims(run *rundir.Run, keyPages map[int32]string, anchors map[*checkers.Result]string) {
@@ -489,9 +439,18 @@ func nodeList(nodes []int) string {
 	return s[1 : len(s)-1]
 }
 
-// summary returns the sentences below the title.
+// lead returns the sentences below the title.
+func lead(run *rundir.Run) []string {
+	lines := story.Incomplete(run)
+	if s := story.Expectation(run); s != "" {
+		lines = append(lines, s)
+	}
+	return lines
+}
+
+// summary returns the facts of a run that are not in its [lead].
 func summary(run *rundir.Run) []string {
-	lines := story.Facts(run)
+	lines := story.Facts(run)[len(story.Incomplete(run)):]
 	if v := run.Verdicts; v != nil && v.Verdict == checkers.Held && v.Error == "" && run.Test.World != "" {
 		lines = append(lines, story.Thoroughness(v.Verdict))
 	}

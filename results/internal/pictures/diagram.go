@@ -98,13 +98,13 @@ func ends(o *history.Op) (int64, int64) {
 }
 
 func drawnLabel(h *history.History, o *history.Op, number int) string {
-	label := fmt.Sprintf("%d  %s", number, optext.Brief(h, o))
+	label := story.StepName(number) + ": " + optext.Brief(h, o)
 	if o.F == history.Transact {
 		v := o.Arg
 		if o.Out != history.Nil {
 			v = o.Out
 		}
-		label = fmt.Sprintf("%d  %s", number, textfmt.Clip(optext.Txn(h, v), 30))
+		label = story.StepName(number) + ": " + textfmt.Clip(optext.Txn(h, v), 30)
 	}
 	return label
 }
@@ -224,8 +224,8 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 	b := bar{X: plot.Round1(x0), Y: y + (diagramLane-diagramBar)/2, W: plot.Round1(x1 - x0), H: diagramBar, Number: number,
 		Class: functionClass(o.F) + " " + o.Outcome.String(), Outcome: o.Outcome.String(), Label: label}
 	b.LabelX, b.LabelY = plot.Round1(b.X+7), b.Y+16
-	b.Title = fmt.Sprintf("%d: process %d %s\n%s–%s s",
-		number, o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
+	b.Title = fmt.Sprintf("%s: process %d %s\n%s–%s s", story.StepName(number),
+		o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
 	return b
 }
 
@@ -337,7 +337,7 @@ func (d *Diagram) describe(t *story.Telling) {
 	d.Title = fmt.Sprintf("The %s of the violation of %s", textfmt.Plural(len(d.Bars), "operation"), story.ClaimText(t.Result.Claim))
 	var steps []string
 	for i, s := range t.Steps {
-		steps = append(steps, fmt.Sprintf("%d: %s", i+1, s.Text))
+		steps = append(steps, story.StepName(i+1)+": "+s.Text)
 	}
 	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.",
 		textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))

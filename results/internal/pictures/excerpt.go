@@ -61,8 +61,24 @@ type bar struct {
 	LabelX     float64
 	LabelY     float64
 	Title      string
-	Beside     bool // the label stands beside the bar, for want of room
-	Number     int  // of the step in the telling; 0 if not involved
+	Beside     bool    // the label stands beside the bar, for want of room
+	Number     int     // of the step in the telling; 0 if not involved
+	BadgeX     float64 // the left edge of the step's name, above the bar
+}
+
+// The size of a step's name.
+const badgeWidth, badgeHeight = 42.0, 12.0
+
+// placeBadges puts the name of each step above its bar, or as far to the right as earlier names require.
+// The bars are in the order of their calls.
+func placeBadges(bars []bar) {
+	free := map[float64]float64{} // by lane
+	for i := range bars {
+		if b := &bars[i]; b.Number > 0 {
+			b.BadgeX = max(b.X, free[b.Y])
+			free[b.Y] = plot.Round1(b.BadgeX + badgeWidth)
+		}
+	}
 }
 
 // timeBreak is where time was left out.
@@ -135,7 +151,7 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 	e.first, e.last = slices.Min(points), slices.Max(points)
 	stretches := stretchesAround(points, latency)
 	e.draw(run, stretches, involved, key)
-	e.Caption = "The operations around the violation, numbered as in the list above."
+	e.Caption = "The operations around the violation, with its steps marked."
 	if t.HasKey {
 		e.Caption += " Operations on other keys are dimmed."
 	}
@@ -232,6 +248,7 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 		}
 	}
 	e.keepApart()
+	placeBadges(e.Bars)
 	if len(e.Bars) < seen {
 		e.Caption += fmt.Sprintf(" %s of the %s in this interval are shown.", textfmt.Count(len(e.Bars)), textfmt.Plural(seen, "operation"))
 	}
@@ -245,11 +262,7 @@ func (e *Excerpt) keepApart() {
 	var room plot.Room
 	for i := range e.Bars {
 		b := &e.Bars[i]
-		left := b.X
-		if b.Number > 0 {
-			left -= 19 // its number
-		}
-		room.Take(left, b.Y, b.X+b.W-left, b.H)
+		room.Take(b.X, b.Y, b.W, b.H)
 	}
 	for i := range e.Bars {
 		if b := &e.Bars[i]; b.Beside && !room.Take(b.LabelX, b.Y, plot.Bold(b.Label), b.H) {

@@ -111,8 +111,12 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	for i, st := range steps {
 		o := &h.Ops[st.Op]
 		b := (&Excerpt{end: h.End()}).drawBar(h, st.Op, p.scale, p.lanes[o.Process]-laneHeight/2, numbers[i], o.Key, 6)
-		p.room.Take(b.X-20, b.Y, b.W+20, b.H)
+		p.room.Take(b.X, b.Y, b.W, b.H)
 		p.Bars = append(p.Bars, b)
+	}
+	placeBadges(p.Bars)
+	for _, b := range p.Bars {
+		p.room.Take(b.BadgeX, b.Y-badgeHeight, badgeWidth, badgeHeight-1)
 	}
 	p.draw(h, events)
 	p.ByClock = p.HasVersion && p.versions.byClock

@@ -395,7 +395,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 		if op == checkers.Initially {
 			return "the start"
 		}
-		return fmt.Sprint(number[op])
+		return StepName(number[op])
 	}
 	seen := func() string {
 		if o.Writer == checkers.Initially {
@@ -421,7 +421,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 	case checkers.Replaced:
 		after := ""
 		if by := seenBefore(h, o, number); by > 0 {
-			after = fmt.Sprintf(" after %d had seen it", by)
+			after = " after " + StepName(by) + " had seen it"
 		}
 		return fmt.Sprintf("%s saw %s, which %s replaced%s, so %[1]s is before %[3]s", name(o.Before), seen(), name(o.After), after)
 	}

@@ -185,10 +185,10 @@ func (s scene) suspects(h *history.History, node int) []*history.Fault {
 	return slices.DeleteFunc(append(harmful[:], last, lastOwn, atWrite), func(f *history.Fault) bool { return f == nil })
 }
 
-// earlier describes the faults that precede a violation on the nodes involved, in order of time and
+// addEarlier describes the faults that precede a violation on the nodes involved, in order of time and
 // without those that are shown already. If these nodes had none, it takes the last ones of the run.
-// Faults that began after the last step, and before the violation showed, are returned apart.
-func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, decimals int) (before, after []string) {
+// Faults that began after the last step, and before the violation showed, go to Later.
+func (t *Telling) addEarlier(run *rundir.Run, s scene, lastStep int64, decimals int) {
 	involved := map[*history.Fault][]int{}
 	for _, n := range s.nodes {
 		for _, f := range s.suspects(run.History, n) {
@@ -205,9 +205,10 @@ func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, d
 	}
 	byTime := func(a, b *history.Fault) int { return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.ID, b.ID)) }
 	for _, f := range slices.SortedFunc(maps.Keys(involved), byTime) {
-		if slices.Contains(shown, f) {
+		if slices.Contains(t.faults, f) {
 			continue
 		}
+		t.faults = append(t.faults, f)
 		where := ""
 		if nodes := involved[f]; nodes != nil {
 			where = ", on " + nodesText(nodes)
@@ -215,12 +216,11 @@ func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, d
 			where = ", not on " + nodesText(s.nodes)
 		}
 		if line := faultLine(run, f, where, decimals); f.Start > lastStep {
-			after = append(after, line)
+			t.Later = append(t.Later, line)
 		} else {
-			before = append(before, line)
+			t.Earlier = append(t.Earlier, line)
 		}
 	}
-	return before, after
 }
 
 // faultLine is a fault with its time, and the files that it took data from.

@@ -7,9 +7,9 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// roles returns the line that says which node has which role, if the system has roles.
+// roles returns the line that says which node has which role, if the system has several.
 func roles(a *harness.Account) []string {
-	if a == nil {
+	if a == nil || len(a.Roles) < 2 {
 		return nil
 	}
 	var parts []string

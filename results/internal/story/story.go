@@ -77,21 +77,24 @@ func In(run *rundir.Run, width int) string {
 	return textfmt.Terminal(b.String())
 }
 
-// storyViolations reports the gravest violation. Of the other ones it reports those that are about
-// a lagging node, by that node's faults alone.
+// storyViolations reports the most serious violation. Of the other ones it reports those that are about
+// a lagging node, by that node's faults alone, unless the report already has all of those faults.
 func storyViolations(b *text, run *rundir.Run) {
 	reported := false
+	var listed []*history.Fault
 	for _, r := range BrokenResults(run) {
 		if reported && r.Claim != checkers.Converges && r.Claim != checkers.Recovers {
 			continue
 		}
-		switch t := Tell(run, r, mostStorySteps, 2); {
+		t := Tell(run, r, mostStorySteps, 2)
+		switch {
 		case !reported && (t.Steps != nil || t.Ending != ""):
 			storyViolation(b, t)
 			reported = true
-		default:
+		case slices.ContainsFunc(t.faults, func(f *history.Fault) bool { return !slices.Contains(listed, f) }):
 			storyFaultsAlone(b, t)
 		}
+		listed = append(listed, t.faults...)
 	}
 }
 
@@ -181,16 +184,22 @@ func tallyOf(h *history.History) tally {
 	return t
 }
 
-// Facts are the lines about what was done.
+// Incomplete returns the line that says why a run did not finish, or nil if it finished.
+func Incomplete(run *rundir.Run) []string {
+	switch v := run.Verdicts; {
+	case v.Interrupted():
+		return []string{"The run was interrupted. This report covers the part that ran."}
+	case v != nil && v.Error != "":
+		return []string{"The run failed: " + textfmt.Printable(v.Error)}
+	}
+	return nil
+}
+
+// Facts are the lines about what was done. They begin with [Incomplete].
 func Facts(run *rundir.Run) []string {
-	var lines []string
+	lines := Incomplete(run)
 	t, h := &run.Test, run.History
 	cut := run.Verdicts.Interrupted()
-	if v := run.Verdicts; cut {
-		lines = append(lines, "The run was interrupted. This report covers the part that ran.")
-	} else if v != nil && v.Error != "" {
-		lines = append(lines, "The run failed: "+textfmt.Printable(v.Error))
-	}
 	if h == nil {
 		return append(lines, "No history was recorded.")
 	}
@@ -204,16 +213,7 @@ func Facts(run *rundir.Run) []string {
 	if t.Emulated != "" {
 		lines = append(lines, textfmt.Printable(t.Emulated.Note(t.Workload)))
 	}
-	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())), textfmt.Plural(t.Nodes, "node"),
-		textfmt.Plural(t.Clients, "client"), textfmt.Plural(usedKeys(h), "key"))
-	if len(h.Phases) > 0 {
-		var phases []string
-		for _, p := range h.Phases {
-			phases = append(phases, textfmt.Printable(p.Name)+" "+textfmt.Span(time.Duration(min(p.End, h.End())-p.Start)))
-		}
-		ran += ": " + strings.Join(phases, ", ")
-	}
-	lines = append(lines, ran+".")
+	lines = append(lines, load(t, h))
 	lines = append(lines, roles(run.Account)...)
 	if a := run.Account; a != nil && a.EndedEarly != "" {
 		lines = append(lines, "The run ended early, because "+textfmt.Printable(a.EndedEarly)+".")
@@ -223,7 +223,9 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, "The load stopped at the first violation, as requested.")
 	}
 	n := tallyOf(h)
-	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
+	if len(h.Ops) > 0 {
+		lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
+	}
 	lines = append(lines, n.faults(len(h.Faults), cut, faultsRejected(run)))
 	if leader != nil && !leadership.Unchanged(leader) {
 		lines = append(lines, leadership.Describe(leader))
@@ -233,7 +235,7 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, fileSystemNotes(run)...)
 	lines = append(lines, allDiskHits(run.Account)...)
-	lines = append(lines, Severity(run)...)
+	lines = append(lines, Intolerable(run)...)
 	lines = append(lines, crossCheck(run)...)
 	lines = append(lines, expectedLogs(run.Account)...)
 	lines = append(lines, assertions(run.Account)...)
@@ -249,6 +251,24 @@ func Facts(run *rundir.Run) []string {
 	return lines
 }
 
+// load describes the size and the phases of a run.
+func load(t *rundir.Test, h *history.History) string {
+	if len(h.Ops) == 0 {
+		return "The run ended before its first operation."
+	}
+	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())),
+		textfmt.Plural(t.Nodes, "node"), textfmt.Plural(t.Clients, "client"), textfmt.Plural(usedKeys(h), "key"))
+	if len(h.Phases) > 0 {
+		var phases []string
+		for _, p := range h.Phases {
+			length := time.Duration(min(p.End, h.End()) - p.Start)
+			phases = append(phases, textfmt.Printable(p.Name)+" "+textfmt.Span(length))
+		}
+		ran += ": " + strings.Join(phases, ", ")
+	}
+	return ran + "."
+}
+
 // crossCheck returns the line that counts the keys on which Porcupine agrees, if it checked any.
 func crossCheck(run *rundir.Run) []string {
 	if run.Verdicts != nil {
@@ -259,17 +279,25 @@ func crossCheck(run *rundir.Run) []string {
 	return nil
 }
 
-// Severity is the line that says whether the faults were survivable, if that is known.
+// Severity is the line that says whether the setting tolerates the faults, if that is known.
 func Severity(run *rundir.Run) []string {
 	if run.Verdicts == nil || run.Verdicts.Severity == nil || run.Test.Survives == nil {
 		return nil
 	}
-	s, word := run.Verdicts.Severity, "Beyond survivable"
+	s, relation := run.Verdicts.Severity, "more than"
 	if s.Survivable {
-		word = "Survivable"
+		relation = "no more than"
 	}
-	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.",
-		word, textfmt.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
+	return []string{fmt.Sprintf("Up to %s faulty at once, %s this setting tolerates (%d).",
+		textfmt.Counted(len(s.Faulty), "node was", "nodes were"), relation, *run.Test.Survives)}
+}
+
+// Intolerable is [Severity] if the setting does not tolerate the faults, and nil otherwise.
+func Intolerable(run *rundir.Run) []string {
+	if line := Severity(run); line != nil && !run.Verdicts.Severity.Survivable {
+		return line
+	}
+	return nil
 }
 
 // elsewhere is what is known of a history that another tool recorded.

@@ -45,7 +45,8 @@ type Telling struct {
 	FinalReads []FinalRead
 	Unsent     string
 
-	summary string // the anomaly in one clause, if a step or its definition shows it
+	faults  []*history.Fault // those that Meanwhile, Earlier and Later describe
+	summary string           // the anomaly in one clause, if a step or its definition shows it
 }
 
 // Step is one operation of a story.
@@ -54,6 +55,9 @@ type Step struct {
 	When string `json:"when"` // "1.204–1.209 s"
 	Text string `json:"text"` // "process 3 read 7 through node 1, although …"
 }
+
+// StepName is how text and pictures refer to step n, counted from 1. A bare number could be a process or a value.
+func StepName(n int) string { return fmt.Sprintf("step %d", n) }
 
 // Violation returns the steps of a broken result, and the orderings that contradict each other. Both are empty if
 // no operations show the violation.
@@ -85,7 +89,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		return t
 	}
 	if claim.Told {
-		t.Earlier, _ = earlier(run, sceneOf(run, r), nil, history.Never, clockDecimals)
+		t.addEarlier(run, sceneOf(run, r), history.Never, clockDecimals)
 		return t
 	}
 	if r.Key >= 0 && int(r.Key) < len(h.Keys) {
@@ -125,16 +129,15 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	} else {
 		t.explain(h)
 	}
-	var shown []*history.Fault
 	lastStep := history.Never
 	if len(ops) > 0 {
 		from, to := extent(h, ops)
 		lastStep = to
-		t.Meanwhile, shown = inForce(run, from, to, mostFaults, decimals)
+		t.Meanwhile, t.faults = inForce(run, from, to, mostFaults, decimals)
 	} else {
 		decimals = clockDecimals
 	}
-	t.Earlier, t.Later = earlier(run, sceneOf(run, r), shown, lastStep, decimals)
+	t.addEarlier(run, sceneOf(run, r), lastStep, decimals)
 	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
 	}
