@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/symptom"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -23,7 +24,7 @@ type executed struct {
 	dir   *results.Dir // nil if it has none
 
 	promised []checkers.Result // the results of promised claims
-	broken   []checkers.Result // those that were broken, ordered by bySeverity
+	broken   []checkers.Result // those that were broken, ordered by symptom.BySeverity
 	known    *campaign.Known   // the known failure that it repeats, if any
 }
 
@@ -51,21 +52,8 @@ func newExecuted(s experiment.Spec, out *trial.Outcome, runErr error) executed {
 			}
 		}
 	}
-	slices.SortStableFunc(r.broken, bySeverity)
+	slices.SortStableFunc(r.broken, symptom.BySeverity)
 	return r
-}
-
-// bySeverity orders causes before their consequences. Crashes and failed assertions come first,
-// because they identify a bug most precisely.
-func bySeverity(a, b checkers.Result) int {
-	rank := func(c checkers.Claim) int {
-		d, _ := checkers.Define(c)
-		if d.Told {
-			return -1
-		}
-		return d.Symptom
-	}
-	return rank(a.Claim) - rank(b.Claim)
 }
 
 func (r *executed) command() string { return results.JoinCommand(r.spec.Command()) }

@@ -6,14 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/symptom"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -42,34 +41,17 @@ type Failure struct {
 	unsaved *executed       // the simulated run, until it has a directory
 }
 
-// symptom is what failures are grouped by.
-type symptom struct {
-	setting string
-	claims  []checkers.Claim
-	detail  string
+func (f *Failure) symptom() symptom.Symptom {
+	return symptom.Symptom{Setting: f.Test.Setting, Claims: f.Claims, Detail: f.Detail}
 }
 
-func (f *Failure) symptom() symptom { return symptom{f.Test.Setting, f.Claims, f.Detail} }
-
-func symptomOf(k *campaign.Known) symptom { return symptom{k.Test.Setting, k.Claims, k.Detail} }
-
-// same reports whether two failures count as one. A crash, an assertion or an error is identified by
-// its detail, in any setting. Other failures are the same if they have the same setting, and one of
-// them also broke the other's most serious claim. Earlier releases recorded no details.
-func (a symptom) same(b symptom) bool {
-	switch {
-	case len(a.claims) == 0 || len(b.claims) == 0:
-		return len(a.claims) == len(b.claims) && a.detail == b.detail
-	case a.detail != "" && b.detail != "":
-		return a.claims[0] == b.claims[0] && a.detail == b.detail
-	}
-	covers := func(x, y symptom) bool { return x.detail == "" && slices.Contains(x.claims, y.claims[0]) }
-	return a.setting == b.setting && (covers(a, b) || covers(b, a))
+func symptomOf(k *campaign.Known) symptom.Symptom {
+	return symptom.Symptom{Setting: k.Test.Setting, Claims: k.Claims, Detail: k.Detail}
 }
 
 // findFailure returns the first failure with a symptom, or nil.
-func findFailure(all []Failure, s symptom) *Failure {
-	if at := slices.IndexFunc(all, func(f Failure) bool { return s.same(f.symptom()) }); at >= 0 {
+func findFailure(all []Failure, s symptom.Symptom) *Failure {
+	if at := slices.IndexFunc(all, func(f Failure) bool { return s.Same(f.symptom()) }); at >= 0 {
 		return &all[at]
 	}
 	return nil
@@ -108,30 +90,20 @@ func (s *Summary) distinct() (all []Failure) {
 	return all
 }
 
-// variable matches the words of an error that differ between runs.
-var variable = regexp.MustCompile(`\S*\d\S*`)
-
-// detail returns the [Failure.Detail] of a run.
-func (r *executed) detail() string {
-	if len(r.broken) > 0 {
-		if d, _ := checkers.Define(r.broken[0].Claim); d.Told {
-			return r.broken[0].Detail
-		}
-	} else if r.err != nil {
-		line, _, _ := strings.Cut(r.err.Error(), "\n")
-		return variable.ReplaceAllString(line, "#")
+func (r *executed) symptom() symptom.Symptom {
+	message := ""
+	if r.err != nil {
+		message = r.err.Error()
 	}
-	return ""
+	return symptom.Of(r.spec.Setting, r.broken, message)
 }
 
 // addFailure records a run that broke a promise or failed. Simulated runs are saved by saveFailures.
 func (n *night) addFailure(stage *Stage, r *executed) {
+	s := r.symptom()
 	f := Failure{
 		Stage: stage.Name, Cell: r.scope.label(), Test: hunt.Record(r.spec), Settings: []string{r.spec.Setting},
-		Detail: r.detail(), known: r.known,
-	}
-	for _, result := range r.broken {
-		f.Claims = append(f.Claims, result.Claim)
+		Claims: s.Claims, Detail: s.Detail, known: r.known,
 	}
 	if k := r.known; k != nil && len(f.Claims) == 1 && len(k.Claims) > 1 && k.Claims[0] == f.Claims[0] {
 		f.Claims = k.Claims // A shrunk run checks only the first of the claims that its original broke.
@@ -212,7 +184,7 @@ func (n *night) save(ctx context.Context, f *Failure, shrinkFor time.Duration) e
 		return fmt.Errorf("running %s again for its counterexample: %w", s.Name(), err)
 	}
 	again := newExecuted(saved.Spec, saved.Outcome, err)
-	if saved.Runs > 1 && f.Detail != "" && again.detail() != f.Detail { // Shrinking led to a different crash.
+	if saved.Runs > 1 && f.Detail != "" && again.symptom().Detail != f.Detail { // Shrinking led to a different crash.
 		return errors.Join(os.RemoveAll(saved.Dir.Path()), n.save(ctx, f, 0))
 	}
 	again.dir, f.unsaved = saved.Dir, nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/symptom"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -92,9 +93,9 @@ func (n *night) replayOne(ctx context.Context, stage *Stage, k *campaign.Known) 
 
 // knownSince returns the date on which an earlier nightly run found a failure. It returns "" for a
 // new failure, and for one that returns after it had passed.
-func (n *night) knownSince(s symptom) string {
+func (n *night) knownSince(s symptom.Symptom) string {
 	for i := range n.listed {
-		if k := &n.listed[i]; k.Passed == "" && n.isOwn(&k.Test) && s.same(symptomOf(k)) {
+		if k := &n.listed[i]; k.Passed == "" && n.isOwn(&k.Test) && s.Same(symptomOf(k)) {
 			return k.First
 		}
 	}
@@ -148,7 +149,7 @@ func (n *night) remember(listed []campaign.Known, f *Failure) []campaign.Known {
 			k.Test.HistoryHash = f.Test.HistoryHash
 			return listed
 		}
-		if n.isOwn(&k.Test) && f.symptom().same(symptomOf(k)) {
+		if n.isOwn(&k.Test) && f.symptom().Same(symptomOf(k)) {
 			alike = append(alike, i)
 		}
 	}
