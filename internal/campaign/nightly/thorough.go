@@ -3,6 +3,7 @@ package nightly
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -19,17 +20,23 @@ type Thoroughness struct {
 	Rate    float64 `json:"rate,omitempty"` // of runs that break a promise; 0: no bound, since the night did not hold
 }
 
-// sentence describes the bounds. It returns "" for nil.
+// sentence describes the informative bounds. It returns "" if there are none.
 func (t *Thoroughness) sentence() string {
 	if t == nil {
 		return ""
 	}
-	text := fmt.Sprintf(" After %s, the probability that another shows new behaviour is at most %s",
-		textfmt.Plural(t.Runs, "fresh simulated run"), confidence.Percent(t.Novelty))
-	if t.Rate > 0 {
-		text += ", and that it breaks a promise at most " + confidence.Percent(t.Rate)
+	var bounds []string
+	if t.Rate > 0 && confidence.Informative(t.Rate) {
+		bounds = append(bounds, "breaks a promise at most "+confidence.Percent(t.Rate))
 	}
-	return text + " (95 % confidence)."
+	if t.Novelty > 0 && confidence.Informative(t.Novelty) {
+		bounds = append(bounds, "shows new behaviour at most "+confidence.Percent(t.Novelty))
+	}
+	if bounds == nil {
+		return ""
+	}
+	return fmt.Sprintf(" After %s with new seeds, another such run %s of the time (95 %% confidence).",
+		textfmt.Plural(t.Runs, "simulated run"), strings.Join(bounds, " of the time, and "))
 }
 
 // survey collects the behaviours and results of the fresh runs.

@@ -21,3 +21,9 @@ func TestBoundsRestOnTestedRuns(t *testing.T) {
 	require.Contains(t, s.bounds(Cell{}).sentence(), "breaks a promise at most 3.0 %")
 	require.NotContains(t, s.bounds(Cell{Broken: 1}).sentence(), "promise")
 }
+
+func TestWeakBoundsAreOmitted(t *testing.T) {
+	require.Empty(t, (&Thoroughness{Runs: 1, Novelty: 1, Rate: 0.95}).sentence())
+	require.Equal(t, " After 300 simulated runs with new seeds, another such run breaks a promise at most 1.0 % "+
+		"of the time (95 % confidence).", (&Thoroughness{Runs: 300, Novelty: 1, Rate: 0.01}).sentence())
+}
