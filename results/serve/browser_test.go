@@ -123,15 +123,16 @@ func TestBrowser(t *testing.T) {
 	}
 	var title, text string
 	var n int
-	run(chromedp.Navigate(web.URL+"/"),
+	run(chromedp.Navigate(web.URL+"/?expected=show"),
 		into(&title, chromedp.Text("h1")),
 		evaluate(`document.querySelectorAll("tbody tr").length`, &n))
-	require.Equal(t, "Runs", title)
+	require.Equal(t, "Failures", title)
 	require.Equal(t, 2, n)
 	run(chromedp.Click(".compare button"), chromedp.WaitVisible(chromedp.CSS("svg.picture")),
 		evaluate(`document.querySelectorAll("svg.picture").length`, &n))
 	require.Equal(t, 2, n, "the two that were marked, above each other")
-	run(chromedp.Navigate(web.URL+"/"), chromedp.SetValue(`select[name=verdict]`, "broken"), chromedp.Click("form.filter button"), chromedp.WaitReady("option[selected]"), // in the page that answers
+	run(chromedp.Navigate(web.URL+"/"), chromedp.Click("form.filter summary"),
+		chromedp.SetValue(`select[name=verdict]`, "broken"), chromedp.Click("form.filter button"), chromedp.WaitReady("option[selected]"), // in the page that answers
 		evaluate(`document.querySelectorAll("tbody tr").length`, &n))
 	require.Equal(t, 1, n, "the filter")
 	run(chromedp.Click("tbody a"), chromedp.WaitVisible("#explore-view svg"), into(&title, chromedp.Text("h1")))

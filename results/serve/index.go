@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"html/template"
-	"maps"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
 
 // mostListed limits the runs that are listed. Filters find the others.
@@ -20,23 +21,35 @@ const mostListed = 500
 
 // index is what the page of the folder shows.
 type index struct {
-	Style    template.CSS
-	Filters  []filter
-	Columns  []column
-	Sort     string
-	Text     string
-	Rows     []indexRow
-	All      int // runs in the folder
-	Matching int
-	Matrices []indexLink
-	Nights   []indexLink
+	Style                template.CSS
+	Query                query
+	Filters, MoreFilters []filter
+	MoreChosen           bool // one of the folded filters is in use
+
+	Sections  [triage.Expected]section // by status
+	Expected  []*card
+	Undecided []undecided
+	Lists     []reportList
+
+	Columns       []column
+	Rows          []indexRow
+	All, Matching int    // runs
+	Hidden        int    // matching runs that have only expected breaks
+	ShowHidden    string // the address that lists them
 }
 
-// filter is a choice among the values that occur.
-type filter struct {
-	Name, Label string
-	Values      []string
-	Chosen      string
+// section is the failures of one status.
+type section struct {
+	Name, Title, Class string
+	Cards              []*card
+}
+
+// undecided counts runs or reports that have neither held nor shown a failure.
+type undecided struct{ Link, Text string }
+
+type reportList struct {
+	ID, Title, noun string
+	Reports         []report
 }
 
 // column is a heading that sorts the runs.
@@ -48,45 +61,59 @@ type column struct {
 
 type indexRow struct {
 	Link, Name, Started, World, Setting, Workload, Nemesis, Seed string
-	Verdict, Class, Mark                                         string
+	Verdict                                                      string
 	Claims                                                       []string
+	Expected                                                     bool
 }
 
-type indexLink struct{ Link, Name, When string }
+// pill is the presentation of a verdict.
+type pill struct{ Verdict, Class, Mark string }
 
-// columns are what is known of a run, in the order of the table. Those with a name can be
-// filtered by.
+func pillOf(verdict string) pill {
+	switch verdict {
+	case "held":
+		return pill{verdict, "held", "✓"}
+	case "broken":
+		return pill{verdict, "broken", "✗"}
+	case "failed", damaged:
+		return pill{verdict, "broken", "!"}
+	}
+	return pill{verdict, "unknown", "?"}
+}
+
+func minute(t time.Time) string { return t.UTC().Format("2006-01-02 15:04") }
+
+// columns are what is known of a run, in the order of the table.
 var columns = []struct {
-	label, filter string
-	wide          bool
-	of            func(*found) string
+	label string
+	wide  bool
+	of    func(*found) string
 }{
-	{"run", "", false, func(f *found) string { return f.Path }},
-	{"verdict", "verdict", false, verdictOf},
-	{"broken claims", "", false, (*found).claims},
-	{"setting", "setting", true, func(f *found) string { return f.Test.Setting }},
-	{"workload", "workload", true, func(f *found) string { return f.Test.Workload }},
-	{"faults", "nemesis", true, faultsOf},
-	{"seed", "", true, func(f *found) string { return fmt.Sprintf("%020d", f.Test.Seed) }},
-	{"world", "world", true, func(f *found) string { return f.Test.World }},
-	{"started", "", true, func(f *found) string { return f.Test.Started.UTC().Format(time.RFC3339Nano) }},
+	{"run", false, func(f *found) string { return f.Path }},
+	{"verdict", false, verdictOf},
+	{"broken claims", false, (*found).claims},
+	{"setting", true, func(f *found) string { return f.Test.Setting }},
+	{"workload", true, func(f *found) string { return f.Test.Workload }},
+	{"faults", true, faultsOf},
+	{"seed", true, func(f *found) string { return fmt.Sprintf("%020d", f.Test.Seed) }},
+	{"world", true, func(f *found) string { return f.Test.World }},
+	{"started", true, func(f *found) string { return f.Test.Started.UTC().Format(time.RFC3339Nano) }},
 }
 
 // sorted sorts runs by a column's label, descending if it starts with "-", and returns the headings. The default is
 // newest first.
-func sorted(runs []found, q url.Values) []column {
+func sorted(runs []found, q query) []column {
 	by, down := strings.CutPrefix(q.Get("sort"), "-")
 	var heads []column
 	for _, c := range columns {
 		head := column{Label: c.label, Wide: c.wide}
-		next := maps.Clone(q)
-		next.Set("sort", c.label)
+		next := c.label
 		if c.label == by {
 			head.Order = "ascending"
 			if down {
 				head.Order = "descending"
 			} else {
-				next.Set("sort", "-"+c.label)
+				next = "-" + c.label
 			}
 			slices.SortStableFunc(runs, func(a, b found) int {
 				if down {
@@ -95,13 +122,15 @@ func sorted(runs []found, q url.Values) []column {
 				return cmp.Compare(c.of(&a), c.of(&b))
 			})
 		}
-		head.Link = "/?" + next.Encode()
+		head.Link = q.with("sort", next) + "#runs"
 		heads = append(heads, head)
 	}
 	return heads
 }
 
-func verdictOf(f *found) string { return cmp.Or(f.Verdict, "not checked") }
+const notChecked = "not checked"
+
+func verdictOf(f *found) string { return cmp.Or(f.Verdict, notChecked) }
 func faultsOf(f *found) string  { return cmp.Or(f.Test.Plan.Nemesis, "none") }
 
 // runLink is the address of a run's page. The folder may be a run directory itself.
@@ -112,59 +141,97 @@ func runLink(rel string) string {
 	return "/run/" + escape(rel) + "/"
 }
 
-func newIndex(c contents, q url.Values) *index {
-	m := &index{Style: template.CSS(plot.Style), All: len(c.Runs), Text: q.Get("text"), Sort: q.Get("sort")}
-	shown := slices.Clone(c.Runs)
-	for _, x := range columns {
-		if x.filter == "" {
-			continue
-		}
-		f := filter{Name: x.filter, Label: x.label, Chosen: q.Get(x.filter)}
-		for i := range c.Runs {
-			if v := x.of(&c.Runs[i]); v != "" && !slices.Contains(f.Values, v) {
-				f.Values = append(f.Values, v)
-			}
-		}
-		slices.Sort(f.Values)
-		m.Filters = append(m.Filters, f)
-		if f.Chosen != "" {
-			shown = slices.DeleteFunc(shown, func(r found) bool { return x.of(&r) != f.Chosen })
+func newIndex(c contents, q query) *index {
+	m := &index{Style: template.CSS(plot.Style), Query: q}
+	m.addFilters(c)
+	m.addFailures(c.Failures)
+	m.addRuns(c.Runs)
+	m.addReports(reportList{"nights", "Nightly runs", "nightly run", c.Nights})
+	m.addReports(reportList{"hunts", "Hunts", "hunt", c.Hunts})
+	m.addReports(reportList{"matrices", "Matrices", "matrix", c.Matrices})
+	return m
+}
+
+func (m *index) addFilters(c contents) {
+	runs := slices.Clone(c.Runs)
+	for _, f := range c.Failures { // Not every failure has a run directory.
+		for _, o := range f.Occurrences {
+			runs = append(runs, asRuns(o)...)
 		}
 	}
-	if words := strings.ToLower(m.Text); words != "" {
-		shown = slices.DeleteFunc(shown, func(r found) bool {
-			return !strings.Contains(strings.ToLower(strings.Join([]string{r.Path, r.Test.Name, r.Test.System,
-				r.claims(), fmt.Sprint(r.Test.Seed)}, " ")), words)
-		})
+	all := m.Query.filters(runs)
+	m.Filters, m.MoreFilters = all[:mainFacets], all[mainFacets:]
+	m.MoreChosen = m.Query.Get("text") != "" || m.Query.showsExpected() ||
+		slices.ContainsFunc(m.MoreFilters, func(f filter) bool { return f.Chosen != "" })
+}
+
+func (m *index) addFailures(all []*triage.Failure) {
+	m.Sections = [...]section{
+		triage.New:     {Name: "new", Title: "New failures", Class: "broken"},
+		triage.Ongoing: {Name: "ongoing", Title: "Ongoing failures", Class: "broken"},
+		triage.Fixed:   {Name: "fixed", Title: "Fixed failures", Class: "held"},
 	}
+	for _, f := range all {
+		switch c := newCard(f, m.Query); {
+		case c == nil:
+		case f.Status == triage.Expected:
+			m.Expected = append(m.Expected, c)
+		default:
+			m.Sections[f.Status].Cards = append(m.Sections[f.Status].Cards, c)
+		}
+	}
+}
+
+func (m *index) addRuns(all []found) {
+	var shown []found
+	q, verdicts := m.Query, map[string]int{}
+	for _, r := range all {
+		matches := q.matches(&r)
+		if matches || r.Verdict == damaged { // No filter can rule out a run that cannot be read.
+			verdicts[verdictOf(&r)]++
+		}
+		if matches && r.onlyExpected && !q.showsExpected() {
+			m.Hidden++
+		} else if matches {
+			shown = append(shown, r)
+		}
+	}
+	for _, verdict := range []string{"unknown", results.Interrupted, notChecked} {
+		m.addUndecided(verdicts[verdict], "run", verdict, q.with("verdict", verdict)+"#runs")
+	}
+	m.addUndecided(verdicts[damaged], "run", damaged, "/?verdict=damaged#runs")
+	m.All, m.Matching, m.ShowHidden = len(all), len(shown), q.with("expected", "show")
 	m.Columns = sorted(shown, q)
-	m.Matching = len(shown)
 	for _, r := range shown[:min(len(shown), mostListed)] {
-		row := indexRow{
-			Link: runLink(r.Path), Name: r.Path, Started: r.Test.Started.UTC().Format("2006-01-02 15:04"),
+		m.Rows = append(m.Rows, indexRow{
+			Link: runLink(r.Path), Name: r.Path, Started: minute(r.When),
 			World: r.Test.World, Setting: r.label(), Workload: r.Test.Workload,
 			Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
-			Verdict: verdictOf(&r), Class: "unknown", Mark: "?", Claims: r.Broken,
-		}
-		switch r.Verdict {
-		case "held":
-			row.Class, row.Mark = "held", "✓"
-		case "broken":
-			row.Class, row.Mark = "broken", "✗"
-		case "failed", "damaged":
-			row.Class, row.Mark = "broken", "!"
-		}
-		m.Rows = append(m.Rows, row)
+			Verdict: verdictOf(&r), Claims: r.Broken, Expected: r.onlyExpected,
+		})
 	}
-	for _, x := range []struct {
-		from []found
-		to   *[]indexLink
-	}{{c.Matrices, &m.Matrices}, {c.Nights, &m.Nights}} {
-		for _, f := range x.from {
-			*x.to = append(*x.to, indexLink{"/file/" + escape(f.Path), f.Path, f.When.UTC().Format("2006-01-02 15:04")})
-		}
+}
+
+// addReports applies only the dates of the query, because a report may cover many settings and worlds.
+func (m *index) addReports(list reportList) {
+	list.Reports = slices.DeleteFunc(list.Reports, func(r report) bool { return !m.Query.during(r.When) })
+	if len(list.Reports) == 0 {
+		return
 	}
-	return m
+	m.Lists = append(m.Lists, list)
+	verdicts := map[string]int{}
+	for _, r := range list.Reports {
+		verdicts[r.Verdict]++
+	}
+	for _, verdict := range []string{"unknown", damaged} {
+		m.addUndecided(verdicts[verdict], list.noun, verdict, "#"+list.ID)
+	}
+}
+
+func (m *index) addUndecided(count int, noun, verdict, link string) {
+	if count > 0 {
+		m.Undecided = append(m.Undecided, undecided{link, textfmt.Plural(count, noun) + " " + verdict})
+	}
 }
 
 // word matches up to the next place at which a name or a list may be broken.
@@ -177,6 +244,6 @@ func unbroken(text string) template.HTML {
 }
 
 // label returns the run's setting with its N, R and W.
-func (f *found) label() string {
-	return quorum.Sizes{N: f.Test.N, R: f.Test.R, W: f.Test.W}.Label(f.Test.Setting)
-}
+func (f *found) label() string { return f.quorums().Label(f.Test.Setting) }
+
+func (f *found) quorums() quorum.Sizes { return quorum.Sizes{N: f.Test.N, R: f.Test.R, W: f.Test.W} }

@@ -48,6 +48,9 @@ func TestIndexIsTrueToTheRuns(t *testing.T) {
 
 	for _, path := range []string{"/", "/compare?first=good&second=full"} {
 		_, body, _ := get(t, web, path)
+		if path == "/" {
+			body = body[strings.Index(body, "<tbody>"):]
+		}
 		links := regexp.MustCompile(`href="/run/([^"]+)/">(.+?)</a>`).FindAllStringSubmatch(body, -1)
 		require.Len(t, links, 2, path)
 		for _, l := range links {

@@ -7,12 +7,10 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // errOutside is for paths that would lead out of the folder.
@@ -101,91 +99,4 @@ func (c *runs) inside(rel string) (when time.Time, err error) {
 		return err
 	})
 	return when, err
-}
-
-// found is an entry of the index.
-type found struct {
-	Path    string // of its directory or file, below the folder
-	When    time.Time
-	Test    results.Test
-	Verdict string   // "" if it was not judged
-	Broken  []string // claims
-}
-
-// judged copies the fields that the index shows from the verdicts, which may be nil.
-func (f *found) judged(v *results.Verdicts) {
-	if v == nil {
-		return
-	}
-	f.Verdict = v.Verdict.String()
-	switch {
-	case f.Verdict == "broken" || v.Error == "":
-	case v.Interrupted():
-		f.Verdict = results.Interrupted
-	default:
-		f.Verdict = "failed"
-	}
-	for _, r := range v.Results {
-		if r.Verdict.String() == "broken" {
-			f.Broken = append(f.Broken, string(r.Claim))
-		}
-	}
-}
-
-func (f *found) claims() string { return strings.Join(f.Broken, ", ") }
-
-type contents struct {
-	Runs     []found
-	Matrices []found
-	Nights   []found
-}
-
-// deepest is how far down the folder is searched.
-const deepest = 6
-
-// find looks through the folder.
-func (s *Server) find() (contents, error) {
-	var c contents
-	err := fs.WalkDir(s.root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return nil // what cannot be read is not there
-		}
-		if d.IsDir() {
-			if strings.Count(name, "/") >= deepest || name != "." && strings.HasPrefix(d.Name(), ".") {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		info, err := d.Info()
-		if err != nil || !info.Mode().IsRegular() {
-			return nil
-		}
-		f := found{Path: path.Dir(name), When: info.ModTime()}
-		switch d.Name() {
-		case "test.json":
-			switch run, err := results.Peek(filepath.Join(s.dir, filepath.FromSlash(f.Path))); {
-			case err == nil:
-				f.Test, f.When = run.Test, run.Test.Started
-				f.judged(run.Verdicts)
-			case s.runs.isFile(f.Path + "/" + rundir.HistoryFile): // its page says what is wrong
-				f.Verdict = "damaged"
-			default: // somebody else's file
-				return nil
-			}
-			c.Runs = append(c.Runs, f)
-		case "matrix.html":
-			f.Path = name
-			c.Matrices = append(c.Matrices, f)
-		case "summary.md":
-			if f.Path = name; s.runs.isFile(path.Dir(name) + "/index.html") { // older nights have none
-				f.Path = path.Dir(name) + "/index.html"
-			}
-			c.Nights = append(c.Nights, f)
-		}
-		return nil
-	})
-	for _, list := range [][]found{c.Runs, c.Matrices, c.Nights} {
-		slices.SortStableFunc(list, func(a, b found) int { return b.When.Compare(a.When) })
-	}
-	return c, err
 }

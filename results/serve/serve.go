@@ -1,6 +1,10 @@
-// Package serve serves a results directory over HTTP: its runs, matrices and nightly runs, with an
+// Package serve serves a results directory over HTTP: its failures, runs, hunts, matrices and nightly runs, with an
 // interactive view of each run's operations. The server is read-only, executes nothing, and serves no
 // file outside the directory.
+//
+// The index groups failures as package [github.com/assay-chaos/assay/results/serve/internal/triage] describes.
+// Its query parameters are setting, quorums (such as 3/2/2), world, from and to (inclusive dates in UTC), verdict,
+// workload, nemesis, text, sort, and expected=show.
 //
 // This package is part of assay's implementation. It keeps working for existing programs, but new code
 // should not use it; see docs/reference/packages.md.
@@ -23,7 +27,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/sameorigin"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -103,16 +109,23 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, make func(io.Write
 var (
 	//go:embed assets/index.html
 	indexSource   string
-	indexTemplate = template.Must(template.New("index").Funcs(template.FuncMap{"unbroken": unbroken}).Parse(indexSource))
+	indexTemplate = template.Must(template.New("index").Funcs(template.FuncMap{
+		"unbroken": unbroken, "pill": pillOf, "minute": minute, "code": plot.Code, "plural": textfmt.Plural,
+	}).Parse(indexSource))
 )
 
 func (s *Server) index(w http.ResponseWriter, r *http.Request) {
+	q := query{r.URL.Query()}
+	if err := q.validate(); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
 	found, err := s.find()
 	if err != nil {
 		s.fail(w, r, err)
 		return
 	}
-	m := newIndex(found, r.URL.Query())
+	m := newIndex(found, q)
 	s.send(w, r, func(w io.Writer) error { return indexTemplate.Execute(w, m) })
 }
 

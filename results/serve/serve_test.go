@@ -59,7 +59,8 @@ func get(t *testing.T, web *httptest.Server, path string) (status int, body stri
 func TestPages(t *testing.T) {
 	web := start(t, folder(t))
 	for path, want := range map[string]string{
-		"/":                  "2 of 2 runs",
+		"/":                  "Hidden: 1 run with only expected breaks",
+		"/?expected=show":    "2 of 2 runs",
 		"/?verdict=broken":   "1 of 2 runs",
 		"/?text=KILL":        "1 of 2 runs",
 		"/?setting=nonesuch": "0 of 2 runs",
@@ -78,11 +79,12 @@ func TestPages(t *testing.T) {
 		require.Contains(t, body, want, path)
 		require.Equal(t, "nosniff", h.Get("X-Content-Type-Options"))
 	}
-	_, body, _ := get(t, web, "/")
+	_, body, _ := get(t, web, "/?expected=show")
 	require.Contains(t, body, `href="/file/reference/matrix.html"`)
+	_, body, _ = strings.Cut(body, "<tbody>")
 	require.Less(t, strings.Index(body, heldRun), strings.Index(body, brokenRun), "the newest first")
 	for sort, first := range map[string]string{"verdict": brokenRun, "-verdict": heldRun, "run": heldRun, "-run": brokenRun} {
-		_, body, _ := get(t, web, "/?sort="+sort)
+		_, body, _ := get(t, web, "/?expected=show&sort="+sort)
 		rows := body[strings.Index(body, "<tbody>"):]
 		require.Contains(t, rows[:strings.Index(rows, "</tr>")], first, "sorted by %s", sort)
 	}
@@ -150,7 +152,7 @@ func TestHostileFolder(t *testing.T) {
 	require.NoError(t, os.MkdirAll(evil, 0o755))
 	require.NoError(t, os.WriteFile(filepath.Join(evil, "test.json"), []byte(`{"schema":1,"profile":"<img src=x>"}`), 0o644))
 	web := start(t, dir)
-	status, body, _ := get(t, web, "/")
+	status, body, _ := get(t, web, "/?expected=show")
 	require.Equal(t, http.StatusOK, status)
 	require.Contains(t, body, "3 of 3 runs")
 	require.NotContains(t, body, "<img")

@@ -42,7 +42,7 @@ var layers = [][]string{
 	{"results", "store/sut"},
 	{"internal/run"},
 	{"internal/campaign"},
-	{"internal/diagnose"},
+	{"internal/diagnose", "results/serve"},
 	{"internal/cli", "internal/gotest"},
 	{"."},
 }

@@ -1,0 +1,125 @@
+package serve
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/results/serve/internal/triage"
+)
+
+// The most links, and the most names of one kind, on the card of a failure.
+const mostLinks, mostNames = 20, 4
+
+// card shows a failure by the latest of its occurrences that match the query.
+type card struct {
+	Link, Title, Where, Reason, Facts, Note, Command string
+	Evidence                                         []evidenceLine
+	Examples                                         []triage.Source
+	More                                             int // examples that are left out
+}
+
+type evidenceLine struct {
+	Text string
+	triage.Source
+}
+
+// asRuns describes an occurrence to the filters, once for each of its settings.
+func asRuns(o *triage.Occurrence) []found {
+	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed"}
+	for _, c := range o.Claims {
+		f.Verdict, f.Broken = "broken", append(f.Broken, string(c))
+	}
+	if f.Test.R == 0 || f.Test.W == 0 { // A failure without a run directory has an unresolved plan.
+		f.Test.N = 0
+	}
+	all := []found{f}
+	f.Test.N = 0 // The quorums of the other settings were not recorded.
+	for _, f.Test.Setting = range o.Settings {
+		if f.Test.Setting != o.Test.Setting {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// newCard returns nil if no occurrence matches. The status and the dates never depend on the query.
+func newCard(f *triage.Failure, q query) *card {
+	var (
+		c              *card
+		places, claims []string
+		runs           int
+	)
+	for _, o := range slices.Backward(f.Occurrences) {
+		matching := slices.DeleteFunc(asRuns(o), func(r found) bool { return !q.matches(&r) })
+		if len(matching) == 0 {
+			continue
+		}
+		if c == nil {
+			c = &card{Link: o.Link, Title: cmp.Or(string(o.Claim()), "the run failed"), Note: note(f),
+				Reason: textfmt.Printable(textfmt.Clip(o.Reason, 300))}
+			if f.Status < triage.Fixed {
+				c.Command = o.Test.ReplayCommand()
+			}
+		}
+		for _, r := range matching {
+			places, claims = append(places, r.label()+" ("+r.Test.World+")"), append(claims, r.Broken...)
+		}
+		if runs += o.Runs; len(c.Examples) < mostLinks {
+			c.Examples = append(c.Examples, o.Source)
+		} else {
+			c.More++
+		}
+	}
+	if c == nil {
+		return nil
+	}
+	if c.Where = fewNames(places); f.Occurrences[0].Test.Subject != "" {
+		c.Where = f.Occurrences[0].Test.Subject + ": " + c.Where
+	}
+	first, last := minute(f.Occurrences[0].When), minute(f.Occurrences[len(f.Occurrences)-1].When)
+	if c.Facts = textfmt.Plural(runs, "run") + "; first seen " + first; last != first {
+		c.Facts += ", last " + last
+	}
+	if claims = slices.DeleteFunc(claims, func(s string) bool { return s == c.Title }); len(claims) > 0 {
+		c.Facts += "; also broke " + fewNames(claims)
+	}
+	for _, e := range f.Evidence[:min(len(f.Evidence), mostLinks)] {
+		c.Evidence = append(c.Evidence, evidenceLine{describeEvidence(e), e.Latest})
+	}
+	c.Evidence, c.Examples = slices.Compact(c.Evidence), slices.Compact(c.Examples)
+	return c
+}
+
+func fewNames(names []string) string {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if more := len(names) - mostNames; more > 1 {
+		names = append(names[:mostNames], fmt.Sprint(more, " more"))
+	}
+	return textfmt.List(names)
+}
+
+// note explains the status of a failure that is not fixed.
+func note(f *triage.Failure) string {
+	switch {
+	case f.Status >= triage.Fixed:
+	case slices.ContainsFunc(f.Evidence, triage.Evidence.Suffices):
+		return "It has not yet passed in every world, setting and N/R/W in which it failed."
+	case f.Evidence != nil:
+		return "The passes since then may be chance."
+	case f.Returned:
+		return "It returned after it had passed."
+	case f.Status == triage.Ongoing:
+		return "No later pass of a comparable test is recorded."
+	}
+	return ""
+}
+
+func describeEvidence(e triage.Evidence) string {
+	if e.Simulated {
+		return "A test that had failed passed with the same seed and faults in"
+	}
+	return fmt.Sprintf("A test that had failed in %d of %s then held in %s, most recently in",
+		e.Failed, textfmt.Plural(e.Runs, "saved run"), textfmt.Plural(e.Passes, "run"))
+}

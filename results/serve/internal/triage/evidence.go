@@ -1,0 +1,112 @@
+package triage
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+)
+
+const (
+	// risk bounds the probability that a series of passes in real time is chance.
+	risk = 0.05
+	// fewestPasses is the shortest such series. Campaigns save only failing runs, which overstates the failure rate.
+	fewestPasses = 20
+)
+
+// A recipe is equal for comparable tests.
+type recipe [sha256.Size]byte
+
+func recipeOf(t *results.Test) recipe {
+	plan, schedule := t.Plan, t.Schedule
+	plan.Claims, plan.Checker = nil, ""
+	if !experiment.Simulated(t.World) {
+		if plan.Seed = 0; !t.Small {
+			schedule = nil
+		}
+	}
+	text, _ := json.Marshal([]any{t.Subject, t.World, plan, schedule}) // All of it was read from JSON.
+	return sha256.Sum256(text)
+}
+
+// A pass is a run in which claims held. The claim "" means that the whole run held.
+type pass struct {
+	Source
+	claims []checkers.Claim
+}
+
+// Evidence is the later passes of a test that had failed.
+type Evidence struct {
+	Latest Source
+	Passes int
+	// Simulated means that the passes had the seed and the schedule of the failing run.
+	Simulated bool
+	// Before the passes, Failed of Runs recorded runs of the test failed.
+	Failed, Runs int
+}
+
+// Suffices reports whether the test would have failed again without a change.
+func (e Evidence) Suffices() bool {
+	if e.Simulated {
+		return e.Passes > 0
+	}
+	return e.Passes >= fewestPasses && confidence.AsFew(0, e.Passes, e.Failed, e.Runs) < risk
+}
+
+// A deployment needs its own evidence.
+type deployment struct {
+	world, setting string
+	n, r, w        int
+}
+
+type failingTest struct {
+	deployment
+	recipe recipe
+	claim  checkers.Claim
+	failed int
+	passes []pass
+}
+
+// failingTests are the distinct tests in which a failure has occurred.
+type failingTests []*failingTest
+
+func (all *failingTests) add(o *Occurrence, passes map[recipe][]pass) {
+	t, key := o.Test, recipeOf(o.Test)
+	for _, x := range *all {
+		if x.recipe == key && x.claim == o.Claim() {
+			x.failed++
+			return
+		}
+	}
+	*all = append(*all, &failingTest{deployment{t.World, t.Setting, t.N, t.R, t.W}, key, o.Claim(), 1, passes[key]})
+}
+
+// evidence returns the passes in a period without failures, and whether they suffice for every deployment.
+func (all failingTests) evidence(after, until time.Time) (found []Evidence, fixed bool) {
+	cleared := map[deployment]bool{}
+	for _, t := range all {
+		e := Evidence{Failed: t.failed, Runs: t.failed}
+		for _, p := range t.passes {
+			switch {
+			case !slices.Contains(p.claims, t.claim) || p.When.After(until):
+			case !p.When.After(after):
+				e.Runs++
+			default:
+				if e.Passes++; p.When.After(e.Latest.When) {
+					e.Latest = p.Source
+				}
+			}
+		}
+		if e.Passes > 0 {
+			e.Simulated = experiment.Simulated(t.world)
+			found = append(found, e)
+			cleared[t.deployment] = cleared[t.deployment] || e.Suffices()
+		}
+	}
+	return found, !slices.ContainsFunc(all, func(t *failingTest) bool { return !cleared[t.deployment] })
+}

@@ -1,0 +1,144 @@
+// Package triage groups the failures of a results directory, and decides which are new, ongoing or fixed.
+//
+// Runs of one subject belong together if they have the same [symptom.Symptom], or if a hunt found that they
+// probably have one cause. A break is expected only if its run recorded that the claim was not promised.
+//
+// A failure is new if it appeared, or returned, within a day of the latest result, and no nightly run or hunt has
+// since reported it as known. It is fixed if each world, setting and N/R/W in which a run of it was recorded has
+// [Evidence] from after its last occurrence. Every other failure is ongoing, including one that was not tested again.
+//
+// In a simulator, the evidence is a repetition of a failing test with its seed and schedule. A change of the code
+// can also move a bug to other seeds; the failure is new again when one of them is found. In real time a seed repeats
+// nothing, so the evidence is a series of passes of one plan that chance does not explain. A test with another
+// release, option or workload is never evidence. A hunt records no time, so it is dated by its report file.
+package triage
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/symptom"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Status is the state of a failure.
+type Status int
+
+// The states, the most urgent first.
+const (
+	New Status = iota
+	Ongoing
+	Fixed
+	Expected
+)
+
+// newFor is how long a failure is new. It is measured up to the latest result, so an archive does not age.
+const newFor = 24 * time.Hour
+
+// Source is a run, a nightly run or a hunt.
+type Source struct {
+	Path string // its directory, with slashes
+	Link string // the address of its page
+	When time.Time
+}
+
+// An Occurrence is a failing run. In a nightly run or a hunt, it stands for all runs that failed in the same way.
+type Occurrence struct {
+	Source
+	symptom.Symptom
+	Test     *results.Test
+	Reason   string
+	Runs     int
+	Settings []string // of all its runs, if a nightly run recorded them
+
+	expected     bool
+	fresh, known bool      // what its nightly run or hunt reported, if anything
+	cause        huntCause // zero outside hunts
+}
+
+// huntCause identifies a group of violations in the report of a hunt.
+type huntCause struct {
+	hunt  string
+	group int
+}
+
+// Claim returns the most serious broken claim, or "" if the run itself failed.
+func (o *Occurrence) Claim() checkers.Claim { return cmp.Or(o.Claims...) }
+
+// A Failure is the occurrences that have one claim and cause.
+type Failure struct {
+	Status      Status
+	Occurrences []*Occurrence // the oldest first
+	Returned    bool          // it occurred again after it had counted as fixed
+	Evidence    []Evidence    // the passes since the last occurrence, whether or not they suffice
+}
+
+func (f *Failure) last() time.Time { return f.Occurrences[len(f.Occurrences)-1].When }
+
+func (f *Failure) includes(o *Occurrence) bool {
+	first := f.Occurrences[0]
+	a, b := first.Test.Subject, o.Test.Subject // The first release recorded none.
+	if first.expected != o.expected || a != b && a != "" && b != "" {
+		return false
+	}
+	return first.Same(o.Symptom) || o.cause != huntCause{} &&
+		slices.ContainsFunc(f.Occurrences, func(x *Occurrence) bool { return x.cause == o.cause })
+}
+
+// Log collects what failed and what passed. The zero value is empty.
+type Log struct {
+	occurrences []*Occurrence
+	passes      map[recipe][]pass
+	latest      time.Time
+}
+
+// Failures returns the failures by status, and within a status the latest first.
+func (l *Log) Failures() (all []*Failure) {
+	slices.SortStableFunc(l.occurrences, func(a, b *Occurrence) int { return a.When.Compare(b.When) })
+	for _, o := range l.occurrences {
+		at := slices.IndexFunc(all, func(f *Failure) bool { return f.includes(o) })
+		if at < 0 {
+			at, all = len(all), append(all, new(Failure))
+		}
+		all[at].Occurrences = append(all[at].Occurrences, o)
+	}
+	for _, f := range all {
+		l.classify(f)
+	}
+	slices.SortStableFunc(all, func(a, b *Failure) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), b.last().Compare(a.last()))
+	})
+	return all
+}
+
+func (l *Log) classify(f *Failure) {
+	if f.Occurrences[0].expected {
+		f.Status = Expected
+		return
+	}
+	var (
+		tests        failingTests
+		since        time.Time
+		known, fixed bool
+	)
+	for i, o := range f.Occurrences {
+		known = !fixed && !o.fresh && (known || o.known)
+		if i == 0 || fixed || o.fresh {
+			since, f.Returned = o.When, fixed
+		}
+		until := l.latest
+		if i+1 < len(f.Occurrences) {
+			until = f.Occurrences[i+1].When
+		}
+		tests.add(o, l.passes)
+		f.Evidence, fixed = tests.evidence(o.When, until)
+	}
+	switch {
+	case fixed:
+		f.Status = Fixed
+	case known || l.latest.Sub(since) >= newFor:
+		f.Status = Ongoing
+	}
+}
