@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,7 +22,6 @@ import (
 // generators produce the tables that pages include between the lines <!-- generated: NAME --> and
 // <!-- end generated -->. The first row of a table is its header.
 var generators = map[string]func(*testing.T) [][]string{
-	"commands":  commandRows,
 	"faults":    faultRows,
 	"claims":    claimRows,
 	"workloads": workloadRows,
@@ -60,20 +57,6 @@ func codeList[S ~string](names ...S) string {
 		spans[i] = "`" + string(name) + "`"
 	}
 	return strings.Join(spans, ", ")
-}
-
-// commandRows reads the command tree from the shell completions, because only the binary has the
-// commands of the reference store.
-func commandRows(t *testing.T) [][]string {
-	out, err := exec.Command(filepath.Join(built(t), "assay"), "__complete", "").Output()
-	require.NoError(t, err)
-	rows := [][]string{{"command", "purpose"}}
-	for line := range strings.Lines(string(out)) {
-		if name, purpose, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
-			rows = append(rows, []string{codeList(name), purpose})
-		}
-	}
-	return rows
 }
 
 // faultRows has one row for the variants of a kind that the same worlds support.

@@ -26,12 +26,11 @@ import (
 	"github.com/assay-chaos/assay/store/trust"
 )
 
-const clusterHelp = `Run a cluster of the reference store on this machine, to play with.
+const clusterHelp = `Run a cluster of the reference store on this machine, until Ctrl-C.
 
-Every node is a process of its own, so one can be killed (kill -9 PID, as it
-prints) or stopped (kill -STOP PID) to see what the others answer. It runs until
-Ctrl-C. Without --dir the data is removed at the end; with it the same command
-goes on with what is there.`
+Each node is a separate process, whose ID is printed. Use kill -9 PID or
+kill -STOP PID to see how the others respond. The data is removed at the end
+unless you give --dir, with which the same command resumes the cluster.`
 
 // localCluster is what the flags of the command say.
 type localCluster struct {
@@ -51,10 +50,11 @@ type localCluster struct {
 func clusterCommand() *cobra.Command {
 	l := localCluster{nodes: 3, setting: "abd", port: 7800, gossip: 500 * time.Millisecond, collect: time.Minute}
 	c := &cobra.Command{
-		Use:   "cluster",
-		Short: "run a local cluster of the reference store",
-		Long:  clusterHelp,
-		Args:  cobra.NoArgs,
+		Use:     "cluster",
+		Short:   "run a local cluster of the reference store",
+		Long:    clusterHelp,
+		Example: "  assay cluster\n  assay cluster --nodes 5 --setting caspaxos --dir data",
+		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return l.run(c.Context(), os.Stdout)
 		},

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 )
 
 func TestHelpIsShortAndStartsWithUsage(t *testing.T) {
 	dir := t.TempDir()
-	root, _, _ := assay(t, dir, "--help")
-	_, list, _ := strings.Cut(root, "\nCommands:\n")
+	root, _, _ := assay(t, dir, "help", "all")
+	_, list, _ := strings.Cut(root, "\nTest a store:\n")
 	commands, topics, found := strings.Cut(list, "\nTopics")
 	require.True(t, found)
 	topics, _, _ = strings.Cut(topics, "\nFlags:")
@@ -21,7 +22,8 @@ func TestHelpIsShortAndStartsWithUsage(t *testing.T) {
 		help, _, code := assay(t, dir, m[1], "--help")
 		require.Zero(t, code)
 		require.True(t, strings.HasPrefix(help, "Usage:\n"), help)
-		require.LessOrEqual(t, strings.Count(help, "\n"), 80, help)
+		require.LessOrEqual(t, strings.Count(help, "\n"), 60, help)
+		require.Contains(t, help, "\nExamples:\n")
 	}
 	for _, m := range names.FindAllStringSubmatch(topics, -1) {
 		help, _, code := assay(t, dir, "help", m[1])
@@ -40,4 +42,30 @@ func TestReplicationFlagsOfNodeHaveATopic(t *testing.T) {
 	require.Zero(t, code)
 	require.Contains(t, topic, "--write-back")
 	require.NotContains(t, topic, "--listen-peer")
+}
+
+func TestRareCommandsAndFlagsCanBeFound(t *testing.T) {
+	help := func(args ...string) string {
+		out, stderr, code := assay(t, t.TempDir(), args...)
+		require.Zero(t, code, stderr)
+		return out
+	}
+	short, full := help("--help"), help("help", "all")
+	require.Regexp(t, `^(.*\n){1,12}  run .*\n  matrix .*\n  nightly .*\n  hunt `, short)
+	require.NotContains(t, help("run", "--help"), "--start-timeout")
+	require.Contains(t, help("help", "hunt", "all"), "--keys")
+	for _, c := range program().Root().Commands() {
+		if !c.IsAvailableCommand() {
+			continue
+		}
+		require.Contains(t, short, " "+c.Name())
+		require.Contains(t, full, c.Short)
+		common, all := help(c.Name(), "--help"), help("help", c.Name(), "all")
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				require.Contains(t, all, " --"+f.Name+" ")
+				require.Regexp(t, " --"+f.Name+" |help "+c.Name()+" all", common)
+			}
+		})
+	}
 }

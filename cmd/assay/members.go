@@ -22,17 +22,12 @@ import (
 
 const membersHelp = `Show or change the members of a running cluster of the reference store.
 
-The nodes must gossip (--gossip). One that is to be added runs already, with an
-empty directory and --join, and has a number that no node of the cluster ever had:
-  assay node --join --id 3 --n 3 --gossip 1s …
-  assay members add 3=10.0.0.4:7800
-  assay members remove 1
-  assay members replace 1 3=10.0.0.4:7800 --lost
+The nodes must run with --gossip. Before you add a node, start it with --join,
+an empty directory, and an --id that the cluster has never used.
 
-While a change is under way the cluster serves, with quorums of both the old and
-the new members, and the records move. add, remove and replace wait until it is
-through. --lost says that the disks of the removed nodes are gone, so that nobody
-waits for what only they had.`
+During a change the cluster serves with quorums of both the old and the new
+members. add, remove and replace wait until the records have moved. With --lost,
+they do not wait for records that only the removed nodes had.`
 
 // membersFlags are how to reach a cluster.
 type membersFlags struct {
@@ -50,7 +45,10 @@ func membersCommand() *cobra.Command {
 		Use:   "members",
 		Short: "show or change the members of a running cluster",
 		Long:  membersHelp,
-		Args:  cobra.NoArgs,
+		Example: `  assay members
+  assay members add 3=10.0.0.4:7800
+  assay members replace 1 3=10.0.0.4:7800 --lost`,
+		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return m.show(c.Context(), c.OutOrStdout())
 		},
@@ -61,7 +59,7 @@ func membersCommand() *cobra.Command {
 	f.StringVar(&m.tls.CA, "tls-ca", "", "PEM file of the CA that the cluster trusts; empty: no TLS")
 	f.StringVar(&m.tls.Cert, "tls-cert", "", "PEM file of a client certificate")
 	f.StringVar(&m.tls.Key, "tls-key", "", "PEM file of the certificate's private key")
-	show.Flags().BoolVar(&m.asJSON, "json", false, "print the node's response as JSON")
+	f.BoolVar(&m.asJSON, "json", false, "print the members as JSON")
 	change := func(use, short string, args cobra.PositionalArgs, parse func(args []string) (httpapi.Change, error)) *cobra.Command {
 		c := &cobra.Command{
 			Use: use, Short: short, Args: args,
@@ -145,10 +143,14 @@ func (m *membersFlags) show(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	return m.print(out, &members)
+}
+
+func (m *membersFlags) print(out io.Writer, members *httpapi.Members) error {
 	if m.asJSON {
 		return json.NewEncoder(out).Encode(members)
 	}
-	return printMembers(out, &members)
+	return printMembers(out, members)
 }
 
 func printMembers(out io.Writer, members *httpapi.Members) error {
@@ -195,7 +197,7 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 	if err := c.Change(ctx, change); err != nil {
 		return err
 	}
-	if m.noWait {
+	if m.noWait && !m.asJSON {
 		fmt.Fprintln(out, "the change is committed; see assay members")
 		return nil
 	}
@@ -205,8 +207,8 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 		if err != nil {
 			return fmt.Errorf("members: the change is committed, but may not be complete: %w", err)
 		}
-		if changed(&members, change) {
-			return printMembers(out, &members)
+		if m.noWait || changed(&members, change) {
+			return m.print(out, &members)
 		}
 		if text := waitingFor(&members); text != told {
 			fmt.Fprintln(os.Stderr, "assay:", text)

@@ -31,10 +31,11 @@ func nodeCommand() *cobra.Command {
 	line := node.NewCommandLine()
 	attached := false
 	c := &cobra.Command{
-		Use:   "node",
-		Short: "run one node of the reference store",
-		Long:  nodeHelp,
-		Args:  cobra.NoArgs,
+		Use:     "node",
+		Short:   "run one node of the reference store",
+		Long:    nodeHelp,
+		Example: "  assay node --data data\n  assay node --id 0 --peers a:7800,b:7800,c:7800 --listen-peer :7800",
+		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx := c.Context()
 			if attached {
@@ -45,7 +46,7 @@ func nodeCommand() *cobra.Command {
 	}
 	line.RegisterFlags(c.Flags())
 	c.Flags().BoolVar(&attached, attachedFlag, false, "exit when stdin is closed, as it is when the parent process exits")
-	cli.MoveFlagsToTopic(c, "replication", "Flags of node that configure replication:", "protocol", "n", "r", "w", "stamps",
+	cli.AddFlagTopic(c, "replication", "Flags of node that configure replication:", "protocol", "n", "r", "w", "stamps",
 		"write-back", "read-repair", "sloppy", "keyspace", "anti-entropy", "collect", "scrub", "retry")
 	return c
 }

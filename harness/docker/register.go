@@ -31,7 +31,9 @@ func (registration) Cleanup(ctx context.Context, dry bool) (linked.Leftovers, er
 	dead, alive, err := Cleanup(ctx, dry)
 	found := linked.Leftovers{Alive: alive, Lease: agent.RunLease}
 	for _, l := range dead {
-		found.Dead = append(found.Dead, l)
+		found.Dead = append(found.Dead, linked.Leftover{
+			Stringer: l, Run: l.Run, Containers: l.Containers, Networks: l.Networks, Volumes: l.Volumes,
+		})
 	}
 	return found, err
 }

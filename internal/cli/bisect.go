@@ -38,6 +38,14 @@ type bisection struct {
 	args           []string // of the hunt
 	claim          checkers.Claim
 	failure        results.Test
+	asJSON         bool
+}
+
+// bisectResult is the output of bisect --json.
+type bisectResult struct {
+	Claim checkers.Claim `json:"claim"`
+	// Commits has the first bad commit, or several candidates if some were skipped.
+	Commits []string `json:"commits"`
 }
 
 func bisectCommand() *cobra.Command {
@@ -53,6 +61,7 @@ func bisectCommand() *cobra.Command {
 	c.Flags().StringVar(&b.good, "good", "", "a commit without the failure")
 	c.Flags().StringVar(&b.bad, "bad", "HEAD", "a later commit with the failure")
 	c.Flags().StringVar(&b.pkg, "package", "", "the main package to build (default: that of this program)")
+	c.Flags().BoolVar(&b.asJSON, "json", false, "print the result as JSON, and no progress")
 	return c
 }
 
@@ -70,7 +79,7 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 	}
 	b.args, b.claim, b.failure = r.Args, found[0].Claim, found[0].Test
 	b.failure.Claims = []checkers.Claim{b.claim}
-	say := newTeller(ctx, os.Stderr, false)
+	say := newTeller(ctx, os.Stderr, b.asJSON)
 	suspects, err := bisect.Run(ctx, ".", b.good, b.bad, func(commit, dir string) bisect.Answer {
 		say.update("hunting at " + textfmt.Printable(commit))
 		is, err := b.judge(ctx, dir)
@@ -80,14 +89,18 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 		return is
 	})
 	say.end()
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case len(suspects) > 1:
-		text := fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; "))
-		return ended(results.ExitUnknown, answer(os.Stdout, textfmt.Printable(text)))
 	}
-	return answer(os.Stdout, textfmt.Printable(fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])))
+	code, text := results.ExitHeld, fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])
+	if len(suspects) > 1 {
+		code = results.ExitUnknown
+		text = fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; "))
+	}
+	if b.asJSON {
+		return ended(code, printIndented(os.Stdout, bisectResult{b.claim, suspects}))
+	}
+	return ended(code, answer(os.Stdout, textfmt.Printable(text)))
 }
 
 // judge runs the hunt in a checkout. An error is the reason to skip the commit.

@@ -74,13 +74,13 @@ func (p *Program) checkCommand() *cobra.Command {
 			}
 			bytes, err := parseBytes(memory)
 			if err == nil {
-				err = rangecheck.Range[time.Duration]{Flag: "time", Most: rangecheck.Longest, Or: "0: no limit"}.Check(k.budget.Time)
+				err = rangecheck.Range[time.Duration]{Flag: "for", Most: rangecheck.Longest, Or: "0: no limit"}.Check(k.budget.Time)
 			}
 			recovery := rangecheck.Range[time.Duration]{Flag: "recover-within", Most: rangecheck.Longest}
 			if err = cmp.Or(err, recovery.Check(k.recoverWithin)); err != nil {
 				return err
 			}
-			k.budget.Memory, k.timed = bytes, c.Flags().Changed("time")
+			k.budget.Memory, k.timed = bytes, c.Flags().Changed("for")
 			k.claims, k.listed = defaultClaims(k.opts.Model), claimed != ""
 			if k.listed {
 				if k.claims, err = checkers.ParseClaims(claimed, checkers.Claims()); err != nil {
@@ -110,7 +110,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.Var(&k.engine, "checker", "checker of linearizability: both, assay or porcupine (default both)")
 	importFlags(f, &k.how)
 	f.DurationVar(&k.recoverWithin, "recover-within", 0, "time limit of the claim recovers (default: that of the run, or 1m)")
-	f.DurationVar(&k.budget.Time, "time", time.Minute, "time limit per file, after which the verdict is unknown; 0: no limit")
+	f.DurationVar(&k.budget.Time, "for", time.Minute, "time limit per file, after which the verdict is unknown; 0: no limit")
 	f.StringVar(&memory, "memory", "4GiB", "memory limit per file, after which the verdict is unknown; 0: no limit")
 	f.StringVar(&k.out, "out", "", "save each file's history, verdicts, page and minimal violation under this directory")
 	f.StringVar(&k.witness, "witness", "", "print an order that explains a history that holds; --witness=FILE saves it as JSON lines")
@@ -132,7 +132,7 @@ type check struct {
 	claims          []checkers.Claim
 	of              *experiment.Spec // the run that is checked again; nil for a history from another tool
 	record          results.Test     // of that run
-	timed           bool             // --time was given
+	timed           bool             // --for was given
 	listed          bool             // the claims were named
 	unnamed         bool             // neither the model nor the claims were named
 	every           bool             // check every claim that applies to the history
@@ -411,7 +411,7 @@ func (k *check) keepViolations(name string, read func(history.Sink) (cut, err er
 	}
 	h, err := inTime(k, func(*check) (*history.History, error) { return checkers.PartOfStream(read, broken) })
 	if errors.Is(err, errLate) {
-		complain(fmt.Errorf("%s: nothing was saved: the time ran out while rereading the violations; use a longer --time", name))
+		complain(fmt.Errorf("%s: nothing was saved: the time ran out while rereading the violations; use a longer --for", name))
 		return "", nil
 	} else if err != nil {
 		return "", err

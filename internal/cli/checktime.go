@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// --time bounds reading, judging and minimizing one file together. Without the flag, the size of a
+// --for bounds reading, judging and minimizing one file together. Without the flag, the size of a
 // file alone must not make the verdict unknown: the default minute then begins after reading, and
 // grows with a file that is read as a stream.
 
@@ -75,7 +75,7 @@ func (k *check) advise(found []checkers.Result) {
 	for i := range found {
 		switch r := &found[i]; r.RanOut {
 		case verdict.TimeLimit:
-			r.Reason += fmt.Sprintf("; try a --time above %s (0: no limit)", k.budget.Time)
+			r.Reason += fmt.Sprintf("; try a --for above %s (0: no limit)", k.budget.Time)
 			if len(found) > 1 {
 				r.Reason += ", or fewer --claims"
 			}

@@ -17,7 +17,7 @@ removes them, and this command does so at once. It touches only containers,
 networks and volumes with the label assay.run, and never those of a live run.`
 
 func cleanupCommand() *cobra.Command {
-	var dry bool
+	var dry, asJSON bool
 	c := &cobra.Command{
 		Use:     "cleanup",
 		Aliases: []string{"prune"},
@@ -26,13 +26,21 @@ func cleanupCommand() *cobra.Command {
 		Example: "  assay cleanup --dry-run\n  assay cleanup",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			result := cleanupResult{DryRun: dry, Dead: []linked.Leftover{}}
 			if linked.Docker == nil {
+				if asJSON {
+					return printIndented(c.OutOrStdout(), result)
+				}
 				fmt.Fprintln(c.OutOrStdout(), "nothing to remove: this program was built without the docker world")
 				return nil
 			}
 			found, err := linked.Docker.Cleanup(c.Context(), dry)
 			if err != nil {
 				return fmt.Errorf("cleanup: %w", err)
+			}
+			if asJSON {
+				result.Dead, result.Skipped = append(result.Dead, found.Dead...), found.Alive
+				return printIndented(c.OutOrStdout(), result)
 			}
 			out, did := c.OutOrStdout(), "removed"
 			if dry {
@@ -52,5 +60,13 @@ func cleanupCommand() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&dry, "dry-run", "n", false, "only list what would be removed")
+	c.Flags().BoolVar(&asJSON, "json", false, "print the runs as JSON")
 	return c
+}
+
+// cleanupResult is the output of cleanup --json.
+type cleanupResult struct {
+	DryRun  bool              `json:"dry_run"`
+	Dead    []linked.Leftover `json:"dead"`
+	Skipped int               `json:"skipped"` // runs that may be live
 }

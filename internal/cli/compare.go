@@ -21,6 +21,7 @@ whose verdict changed, and changes in availability that chance does not explain.
 
 func compareCommand() *cobra.Command {
 	var page string
+	var asJSON bool
 	c := &cobra.Command{
 		Use:   "compare FIRST SECOND",
 		Short: "compare two runs or two nightly runs",
@@ -38,6 +39,9 @@ func compareCommand() *cobra.Command {
 					return err
 				}
 			}
+			if asJSON {
+				return printIndented(c.OutOrStdout(), compareResultOf(cmp))
+			}
 			width, _ := columns(c.OutOrStdout())
 			var text strings.Builder
 			if err := cmp.Text(&text, width); err != nil {
@@ -54,7 +58,40 @@ func compareCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&page, "html", "", "also write the comparison to this file as a page")
+	c.Flags().BoolVar(&asJSON, "json", false, "print the tables as JSON")
 	return c
+}
+
+// compareResult is the output of compare --json.
+type compareResult struct {
+	First   string         `json:"first"`
+	Second  string         `json:"second"`
+	Differs bool           `json:"differs"`
+	Tables  []compareTable `json:"tables"`
+}
+
+type compareTable struct {
+	Heading string       `json:"heading"`
+	Columns []string     `json:"columns"`
+	Rows    []compareRow `json:"rows"`
+}
+
+type compareRow struct {
+	Cells   []string `json:"cells"`
+	Differs bool     `json:"differs"` // significantly
+}
+
+func compareResultOf(c *results.Comparison) compareResult {
+	r := compareResult{First: c.Names[0], Second: c.Names[1]}
+	for _, p := range c.Parts {
+		table := compareTable{p.Heading, p.Columns, []compareRow{}}
+		for _, row := range p.Rows {
+			table.Rows = append(table.Rows, compareRow{row.Cells, row.Changed})
+			r.Differs = r.Differs || row.Changed
+		}
+		r.Tables = append(r.Tables, table)
+	}
+	return r
 }
 
 // differ summarizes the significant differences of a comparison.

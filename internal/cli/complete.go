@@ -23,30 +23,36 @@ type offer struct {
 	words   func(*subject.Subject) []string
 }
 
+var oneClaim = offer{"", func(*subject.Subject) []string { return claimNames() }}
+
 // completions is keyed by flag name, or by command and flag if that command accepts different values.
 var completions = map[string]offer{
-	"setting":        {"", (*subject.Subject).Names},
-	"settings":       {",", (*subject.Subject).Names},
-	"workload":       {"", workloadNames},
-	"workloads":      {",", workloadNames},
-	"nemesis":        {",", nemesisNames},
-	"matrix nemesis": {",+", nemesisNames},
-	"docker-nemesis": {",", nemesisNames},
-	"claims":         {",", func(*subject.Subject) []string { return claimNames(experiment.AllClaims) }},
-	"claim":          {"", func(*subject.Subject) []string { return claimNames() }},
-	"world":          {"", experiment.Worlds},
-	"nightly world":  {",", experiment.Worlds},
-	"assume":         {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
-	"model":          {"", func(*subject.Subject) []string { return checkers.Models() }},
-	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
-	"checker":        {"", some(checkers.BothEngines, checkers.AssayEngine, checkers.PorcupineEngine)},
-	"nil-read":       {"", some(checkers.NilAbsent, checkers.NilAny)},
-	"order":          {"", some(exchange.OrderLines, exchange.OrderTime)},
-	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
-	"to":             {"", some(exchange.Assay, exchange.JSONL, exchange.EDN)},
-	"logs from":      {},
-	"logs to":        {},
-	"format":         {"", some(formats...)},
+	"setting":         {"", (*subject.Subject).Names},
+	"matrix setting":  {",", (*subject.Subject).Names},
+	"nightly setting": {",", (*subject.Subject).Names},
+	"workload":        {"", workloadNames},
+	"matrix workload": {",", workloadNames},
+	"nemesis":         {",", nemesisNames},
+	"matrix nemesis":  {",+", nemesisNames},
+	"docker-nemesis":  {",", nemesisNames},
+	"claims":          {",", func(*subject.Subject) []string { return claimNames(experiment.AllClaims) }},
+	"explain claims":  oneClaim,
+	"logs claims":     oneClaim,
+	"rerun claims":    oneClaim,
+	"shrink claims":   oneClaim,
+	"world":           {"", experiment.Worlds},
+	"nightly world":   {",", experiment.Worlds},
+	"assume":          {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
+	"model":           {"", func(*subject.Subject) []string { return checkers.Models() }},
+	"failed-cas":      {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
+	"checker":         {"", some(checkers.BothEngines, checkers.AssayEngine, checkers.PorcupineEngine)},
+	"nil-read":        {"", some(checkers.NilAbsent, checkers.NilAny)},
+	"order":           {"", some(exchange.OrderLines, exchange.OrderTime)},
+	"from":            {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
+	"to":              {"", some(exchange.Assay, exchange.JSONL, exchange.EDN)},
+	"logs from":       {},
+	"logs to":         {},
+	"format":          {"", some(formats...)},
 }
 
 // offers returns the completions of a flag, or the zero offer.

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -61,7 +60,7 @@ func (p *Program) explainCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&k.claim, "claim", "", "the broken claim to explain (default: the most serious)")
+	f.StringVar(&k.claim, "claims", "", "the one broken `claim` to explain (default: the most serious)")
 	f.DurationVar(&k.Time, "for", explain.DefaultTime, "time limit, without the time to build programs")
 	f.IntVar(&k.Runs, "runs", 0, "limit the number of continuations instead of the time")
 	f.IntVar(&k.Jobs, "jobs", 0, "runs at a time (default: one per processor)")
@@ -157,9 +156,7 @@ func (k *explanation) recordAgain(ctx context.Context, old *results.Run, spec ex
 
 func (k *explanation) print(run *results.Run, saved bool) error {
 	if k.asJSON {
-		out := json.NewEncoder(os.Stdout)
-		out.SetIndent("", "  ")
-		return out.Encode(run.Explanation)
+		return printIndented(os.Stdout, run.Explanation)
 	}
 	if err := show(os.Stdout, results.ExplanationStory(run.Explanation)+"\n"); err != nil {
 		return err

@@ -34,6 +34,7 @@ func (p *Program) faultsCommand() *cobra.Command {
 	name := p.subjectFlag(c.Flags())
 	world := c.Flags().String("world", "", "sim, program, docker or local (default: the first that the subject runs in)")
 	setting := c.Flags().String("setting", "", "the subject's setting (default: the strongest)")
+	asJSON := c.Flags().Bool("json", false, "print the list as JSON, and no progress")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		of, err := subject.Named(p.Subjects, *name)
 		if err != nil {
@@ -42,16 +43,44 @@ func (p *Program) faultsCommand() *cobra.Command {
 		s := experiment.Default(of, cmp.Or(*world, experiment.Worlds(of)[0]))
 		s.Setting = cmp.Or(*setting, of.For(s.Workload))
 		s.Adjust(experiment.DefaultNodes | experiment.AddNodes)
-		say := newTeller(c.Context(), os.Stderr, false)
+		say := newTeller(c.Context(), os.Stderr, *asJSON)
 		say.update("probing the faults")
 		all, err := s.Abilities(c.Context())
 		say.end()
 		if err != nil {
 			return err
 		}
+		if *asJSON {
+			return printIndented(c.OutOrStdout(), faultsResultOf(&s, all))
+		}
 		return listFaults(c.OutOrStdout(), &s, all)
 	}
 	return c
+}
+
+// faultsResult is the output of faults --json.
+type faultsResult struct {
+	Setting string         `json:"setting"`
+	World   string         `json:"world"`
+	Faults  []faultSupport `json:"faults"`
+}
+
+type faultSupport struct {
+	Kind      string `json:"kind"`
+	Variant   string `json:"variant,omitempty"`
+	Supported bool   `json:"supported"`
+	Reason    string `json:"reason,omitempty"` // why it is not supported
+	Mechanism string `json:"mechanism,omitempty"`
+	Needs     string `json:"needs,omitempty"` // of a real kernel
+}
+
+func faultsResultOf(s *experiment.Spec, all []experiment.Ability) faultsResult {
+	r := faultsResult{Setting: s.Setting, World: s.World}
+	for _, a := range all {
+		r.Faults = append(r.Faults, faultSupport{Kind: a.Fault.Kind, Variant: a.Fault.Variant,
+			Supported: a.Refusal == nil, Reason: a.Reason(), Mechanism: a.Mechanism, Needs: a.Requirement()})
+	}
+	return r
 }
 
 // faultsWidth is the maximum width of the list.

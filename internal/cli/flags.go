@@ -31,6 +31,10 @@ func (s strict) Set(text string) error {
 		if _, err := textfmt.Names(text); err != nil {
 			return err
 		}
+	default:
+		if err := checkOneName(s.command, s.flag, text); err != nil {
+			return err
+		}
 	}
 	if err := s.Value.Set(text); err != nil {
 		return err
@@ -60,6 +64,9 @@ func flagError(c *cobra.Command, err error) error {
 	)
 	switch {
 	case errors.As(err, &unknown):
+		if advice, ok := absentFlags[c.Name()+" "+unknown.GetSpecifiedName()]; ok {
+			return fmt.Errorf("%w: %s", err, advice)
+		}
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
 		if meant := textfmt.Nearest(unknown.GetSpecifiedName(), names); meant != "" && unknown.GetSpecifiedShortnames() == "" {

@@ -1,10 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,11 +52,11 @@ means one of its nodes, and a size counts within it: kill:sentinel:majority. A
 state, such as follower, is looked up when the fault begins.
 
 One word of the list may limit how many nodes are faulty at a time: faulty=2,
-survivable (as many as the setting claims to survive) or beyond (more).
+survivable (as many as the setting tolerates) or beyond (more).
 
 A comma in --nemesis means:
   run     every listed fault is injected into the same run
-  hunt    each run draws some of the listed faults
+  hunt    each run has a random choice of the listed faults
   matrix  each entry is a separate mix; join the faults of one mix with +
 `
 
@@ -92,7 +92,7 @@ func defaultCluster(of *subject.Subject, setting string) nemesis.Cluster {
 	return set.Cluster(s.DefaultNodes())
 }
 
-// tuningFlags are the flags of run that its own help omits.
+// tuningFlags are the flags of run for the load and the simulator.
 var tuningFlags = []string{"burst", "max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",
 	"large-values", "freeze", "quiet-checks", "plain-delays", "tail-delay", "faster", "backlog", "preempt", "settle",
 	"stop-on-violation", "stop-on", "brief"}
@@ -107,14 +107,19 @@ func (p *Program) tuningHelp() string {
 
 func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {
 	kept := pflag.NewFlagSet("", pflag.ContinueOnError)
+	kept.SortFlags = all.SortFlags
 	all.VisitAll(func(f *pflag.Flag) {
 		if keep(f) {
 			kept.AddFlag(f)
 		}
 	})
 	// pflag does not recognize the zero values of our own flag types.
-	return strings.NewReplacer(") (default 0s)", ")", " (default [])", "").Replace(kept.FlagUsages())
+	text := strings.NewReplacer(" (default 0s)", "", " (default [])", "").Replace(kept.FlagUsages())
+	return secondDefault.ReplaceAllString(text, "$1")
 }
+
+// secondDefault matches the default that pflag appends to a usage that describes its own.
+var secondDefault = regexp.MustCompile(`(\(default: .*\)) \(default .*\)`)
 
 // perSubject joins a catalogue of each subject.
 func (p *Program) perSubject(heading string, list func(*strings.Builder, *subject.Subject)) string {
@@ -163,7 +168,7 @@ func (p *Program) settingHelp() string {
 			fmt.Fprintf(b, "  %-18s  %s\n", v.Name, v.Doc)
 		}
 		if len(s.Options) > 0 {
-			b.WriteString("\nOptions for --with NAME=VALUE, with the values that a hunt draws:\n")
+			b.WriteString("\nOptions for --with NAME=VALUE, with the values that a hunt tries:\n")
 		}
 		for _, o := range s.Options {
 			fmt.Fprintf(b, "  %-18s  %s", o.Name, oneLine(o.Doc))
@@ -194,65 +199,6 @@ func (p *Program) workloadHelp() string {
 	})
 }
 
-// usage writes a command's help: usage and examples first, then the description and the flags.
-func usage(c *cobra.Command) string {
-	var b strings.Builder
-	if c.IsAdditionalHelpTopicCommand() {
-		return strings.TrimSpace(c.Long) + "\n"
-	}
-	b.WriteString("Usage:\n")
-	if c.Runnable() {
-		fmt.Fprintf(&b, "  %s\n", c.UseLine())
-	}
-	if c.HasAvailableSubCommands() {
-		fmt.Fprintf(&b, "  %s COMMAND\n", c.CommandPath())
-	}
-	if c.HasExample() {
-		fmt.Fprintf(&b, "\nExamples:\n%s\n", c.Example)
-	}
-	fmt.Fprintf(&b, "\n%s\n", strings.TrimSpace(cmp.Or(c.Long, c.Short)))
-	if c.HasAvailableSubCommands() {
-		b.WriteString("\nCommands:\n")
-		for _, sub := range c.Commands() {
-			if sub.IsAvailableCommand() {
-				fmt.Fprintf(&b, "  %-11s  %s\n", sub.Name(), sub.Short)
-			}
-		}
-	}
-	if !c.HasParent() {
-		b.WriteString("\nTopics for the command help:\n")
-		for _, name := range slices.Sorted(maps.Keys(topics)) {
-			fmt.Fprintf(&b, "  %-11s  %s\n", name, topics[name].about)
-		}
-		for _, sub := range c.Commands() {
-			if sub.IsAdditionalHelpTopicCommand() {
-				fmt.Fprintf(&b, "  %-11s  %s\n", sub.Name(), sub.Short)
-			}
-		}
-	}
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.AddFlagSet(c.LocalFlags())
-	flags.AddFlagSet(c.InheritedFlags())
-	return b.String() + "\nFlags:\n" + flagUsages(flags, func(f *pflag.Flag) bool {
-		return f.Annotations[inTopic] == nil && (c.Name() != "run" || !slices.Contains(tuningFlags, f.Name))
-	})
-}
-
-// inTopic annotates a flag that a topic lists in place of its command's help.
-const inTopic = "assay_help_topic"
-
-// MoveFlagsToTopic moves the named flags from the help of c to "help COMMAND TOPIC". It panics if
-// c lacks one of them.
-func MoveFlagsToTopic(c *cobra.Command, topic, heading string, names ...string) {
-	for _, name := range names {
-		if err := c.Flags().SetAnnotation(name, inTopic, []string{topic}); err != nil {
-			panic(err)
-		}
-	}
-	list := flagUsages(c.Flags(), func(f *pflag.Flag) bool { return slices.Contains(names, f.Name) })
-	c.AddCommand(&cobra.Command{Use: topic, Long: heading + "\n\n" + list})
-}
-
 // oneLine returns a subject's own text for a row of a list.
 func oneLine(text string) string { return textfmt.Printable(strings.TrimSpace(text)) }
 
@@ -264,21 +210,25 @@ func printHelp(w io.Writer, text string) error {
 
 // installHelp replaces Cobra's help.
 func (p *Program) installHelp(root *cobra.Command) {
-	root.SetUsageFunc(func(c *cobra.Command) error { return printHelp(c.OutOrStderr(), usage(c)) })
-	root.SetHelpFunc(func(c *cobra.Command, _ []string) { _ = printHelp(c.OutOrStdout(), usage(c)) }) // Cobra takes no error
+	root.SetUsageFunc(func(c *cobra.Command) error { return printHelp(c.OutOrStderr(), usage(c, false)) })
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) { _ = printHelp(c.OutOrStdout(), usage(c, false)) }) // Cobra takes no error
 	root.SetHelpCommand(&cobra.Command{
-		Use:       "help [COMMAND | TOPIC]",
+		Use:       "help [COMMAND | TOPIC] [all]",
 		Short:     "explain a command or a topic",
-		ValidArgs: slices.Concat(commandNames(root), slices.Sorted(maps.Keys(topics))),
+		ValidArgs: slices.Concat(commandNames(root), slices.Sorted(maps.Keys(topics)), []string{everything}),
 		RunE: func(c *cobra.Command, args []string) error {
 			if t, ok := topics[strings.Join(args, " ")]; ok {
 				return printHelp(c.OutOrStdout(), t.text(p))
+			}
+			all := len(args) > 0 && args[len(args)-1] == everything
+			if all {
+				args = args[:len(args)-1]
 			}
 			found, _, err := root.Find(args)
 			if err != nil || len(args) > 0 && found == root {
 				return textfmt.Unknown("command", args[0], c.ValidArgs)
 			}
-			return printHelp(c.OutOrStdout(), usage(found))
+			return printHelp(c.OutOrStdout(), usage(found, all))
 		},
 	})
 	root.InitDefaultHelpCmd()

@@ -24,15 +24,18 @@ default is the moment of the violation, or the end of a run that has none.
 node-N/durable, the files after a power loss that takes all that it can. A
 write or a change of a name is durable once a sync of it has succeeded, or
 after 5 s. node-N/reordered also lacks the changes of names whose directory was
-not synced. Symbolic links are changed to point into the export.
+not synced. Symbolic links are changed to point into the export. Secrets in
+exported files are not redacted.
+
+A run of go test is inspected with -assay.inspect; its report has the command.
 
 Exit status: 0, or 3 if the replay failed or differs from the stored history
 before that instant.`
 
 func (p *Program) inspectCommand() *cobra.Command {
 	var (
-		r     inspect.Request
-		quiet bool
+		r             inspect.Request
+		quiet, asJSON bool
 	)
 	c := &cobra.Command{
 		Use:   "inspect DIR",
@@ -57,13 +60,17 @@ func (p *Program) inspectCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			say := newTeller(c.Context(), os.Stderr, quiet)
+			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			in, err := inspect.Run(c.Context(), run, spec, experiment.Options{Progress: say.snapshot, Building: say.doing}, r)
 			say.end()
 			if err != nil {
 				return sameAgain(run, err)
 			}
-			_, err = io.WriteString(os.Stdout, in.Text(lineWidth(os.Stdout)))
+			if asJSON {
+				err = printIndented(os.Stdout, in.Report())
+			} else {
+				_, err = io.WriteString(os.Stdout, in.Text(lineWidth(os.Stdout)))
+			}
 			if err = errors.Join(err, in.Err()); !in.Matches() {
 				return ended(results.ExitFailed, err)
 			}
@@ -76,6 +83,7 @@ func (p *Program) inspectCommand() *cobra.Command {
 	f.Lookup("node").DefValue = "" // The help would add "(default [])".
 	f.BoolVar(&r.Goroutines, "goroutines", false, "print the stack of every goroutine")
 	f.StringVar(&r.Disk, "disk", "", "export the nodes' files to this new `directory`")
+	f.BoolVar(&asJSON, "json", false, "print the nodes as JSON, and no progress")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
 }

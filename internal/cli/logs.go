@@ -64,7 +64,7 @@ func (p *Program) logsCommand() *cobra.Command {
 	flags.StringVar(&f.from, "from", "", "start at this `time`, as in 3.2 or -500ms; without --to, continue to the end")
 	flags.StringVar(&f.to, "to", "", "stop at this `time`; without --from, start at boot")
 	flags.StringVar(&f.grep, "grep", "", "only log entries that match this `regexp`; faults and steps remain")
-	flags.StringVar(&f.claim, "claim", "", "show the violation of this `claim` (default: the first in the report)")
+	flags.StringVar(&f.claim, "claims", "", "show the violation of this `claim` (default: the first in the report)")
 	flags.BoolVar(&f.all, "all", false, "show the whole run")
 	flags.BoolVar(&f.asJSON, "json", false, "print one JSON object per entry")
 	f.trace.define(p, flags)
@@ -172,13 +172,13 @@ func (f *logsFlags) filter() (filter timeline.Filter, err error) {
 	return filter, nil
 }
 
-// violation returns the violation that --claim selects, or none if no claim is broken.
+// violation returns the violation that --claims selects, or none if no claim is broken.
 func (f *logsFlags) violation(run *results.Run) ([]timeline.Violation, error) {
 	broken := results.Broken(run)
 	if f.claim != "" {
 		r, err := brokenResult(run, f.claim)
 		if err != nil {
-			return nil, fmt.Errorf("--claim: %w", err)
+			return nil, fmt.Errorf("--claims: %w", err)
 		}
 		broken = []*checkers.Result{r}
 	}

@@ -22,7 +22,13 @@ const traceHelp = `
 
 --trace replays a run of the program world, and adds the calls of the functions
 whose names match. Names are those of stack traces, as in main.(*server).put.
-The server's dependencies can be traced, and the standard library cannot.`
+The server's dependencies can be traced, and the standard library cannot.
+Use the program and the directory that recorded the run. Runs of go test with a
+Go subject cannot be traced.
+
+With --json, an entry has at_ns, kind, text and, where they apply, node, nodes,
+claim, step and call. The kinds are log, phase, fault, heal, crash, restart,
+step, broken, call, and loss for a failure of the test environment.`
 
 // tracing is the flags of assay logs that add calls of functions.
 type tracing struct {

@@ -3,7 +3,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,9 +151,7 @@ func ended(code int, err error) error {
 	return nil
 }
 
-const rootHelp = `assay tests whether a replicated store keeps its promises. It runs the store,
-injects faults, records every operation, and reports each claim as held, broken
-or unknown.
+const rootHelp = `assay runs a replicated store under faults, and checks its claims.
 
 This program tests:
 %s
@@ -170,15 +167,14 @@ func (p *Program) Root() *cobra.Command {
 	}
 	program := results.Program()
 	root := &cobra.Command{
-		Use:         program[len(program)-1],
-		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
-		Short:       "chaos and linearizability tests for replicated stores",
-		Long:        fmt.Sprintf(rootHelp, about.String()),
-		Example: p.example("  assay run --setting SETTING --nemesis partition,kill\n" +
-			"  assay hunt --setting SETTING\n  assay help faults"),
+		Use:           program[len(program)-1],
+		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
+		Short:         "chaos and linearizability tests for replicated stores",
+		Long:          fmt.Sprintf(rootHelp, about.String()),
+		Example:       p.example("  assay run --setting SETTING --nemesis partition,kill\n  assay matrix"),
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Version:       results.ThisBuild().String(),
+		Version:       thisVersion().String(),
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w (see %s --help)", flagError(c, err), c.CommandPath())
@@ -187,13 +183,10 @@ func (p *Program) Root() *cobra.Command {
 	root.Flags().BoolP("version", "v", false, "print the version")
 	root.PersistentFlags().Var(&colorFlag{"auto"}, "color", "use colours; auto honours NO_COLOR")
 	p.offer(root, root.PersistentFlags().Lookup("color"))
-	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
-		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
-	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
-	root.AddCommand(p.logsCommand())
-	root.AddCommand(p.rerunCommand())
-	root.AddCommand(p.inspectCommand())
-	root.AddCommand(p.explainCommand())
+	root.AddCommand(p.runCommand(), p.matrixCommand(), p.nightlyCommand(), p.huntCommand(), p.mergeCommand(),
+		p.logsCommand(), p.shrinkCommand(), p.explainCommand(), p.rerunCommand(), p.replayCommand(),
+		p.inspectCommand(), bisectCommand(), compareCommand(), serveCommand(), p.checkCommand(), convertCommand(),
+		p.faultsCommand(), cleanupCommand(), versionCommand())
 	p.acceptCases(root, "check", "compare", "explain", "inspect", "logs", "rerun", "shrink")
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
@@ -202,20 +195,6 @@ func (p *Program) Root() *cobra.Command {
 	p.addFileFlag(root)
 	addCompletionCommand(root)
 	return root
-}
-
-// formerFlags maps the names that flags had in earlier versions to the present ones. They keep
-// working, and are not listed. A name may be qualified by its command.
-var formerFlags = map[string]string{
-	"profile": "setting", "profiles": "settings",
-	"matrix workers": "jobs", "nightly workers": "jobs", "hunt seeds": "runs",
-	"nightly budget": "for", "shrink time": "for", "nightly dir": "out",
-}
-
-func renamedIn(command string) func(*pflag.FlagSet, string) pflag.NormalizedName {
-	return func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		return pflag.NormalizedName(cmp.Or(formerFlags[command+" "+name], formerFlags[name], name))
-	}
 }
 
 // finish adds the shared behaviour to commands and their subcommands.
@@ -245,6 +224,10 @@ func (p *Program) finish(commands []*cobra.Command) {
 
 // example inserts the program's name and its strongest setting into a command's example.
 func (p *Program) example(text string) string {
+	if p.Load == nil { // the program has no -f
+		needsFile := func(line string) bool { return strings.Contains(line, " -f ") }
+		text = strings.Join(slices.DeleteFunc(strings.Split(text, "\n"), needsFile), "\n")
+	}
 	settings := p.Subjects[0].Names()
 	text = strings.ReplaceAll(text, "SETTING", settings[len(settings)-1])
 	return strings.ReplaceAll(text, "  assay ", "  "+strings.Join(results.Program(), " ")+" ")

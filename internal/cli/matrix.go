@@ -26,18 +26,19 @@ import (
 const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.
 
 In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
-is one claim of one setting under one mix. A --seed repeats the result.
+is one claim of one setting under one mix. The same --seed repeats the result
+of a simulated matrix.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
 
---out receives a page, the matrix as text and JSON, a Markdown summary, and a run
-directory for each broken cell. The page and -v add reasons and all costs.
+--out receives a page, the matrix as text and JSON, a Markdown summary, and a
+run directory for each broken cell. The page and -v add reasons and all costs.
 
 A cell that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
 
-Runs in containers are sequential, one per cell. With --quorums, or if they would
-take over ten minutes, the default mixes are only none and all.
+Runs in containers are sequential, one per cell. With --quorums, or if they
+would take over ten minutes, the default mixes are only none and all.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`
@@ -50,20 +51,26 @@ func (p *Program) matrixCommand() *cobra.Command {
 	var settings, mixes, claimList, workloads, format, save string
 	var quorums []string
 	var duration time.Duration
-	var quiet, quick, verbose bool
+	var quiet, quick, verbose, asJSON bool
 	c := &cobra.Command{
 		Use:   "matrix",
 		Short: "show which claims each setting keeps",
 		Long:  matrixHelp,
 		Example: `  assay matrix
   assay matrix --quorums 3/1/1,3/2/2,5/2/4
-  assay matrix --settings SETTING --nemesis none,clock --runs 200
-  assay matrix --settings SETTING --nemesis partition+kill,pause --runs 1000
+  assay matrix --setting SETTING --nemesis none,clock --runs 200
+  assay matrix --setting SETTING --nemesis partition+kill,pause --runs 1000
   assay matrix --seed 7 --format markdown > matrix.md`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
 			flags := c.Flags()
+			if asJSON {
+				if flags.Changed("format") && format != "json" {
+					return fmt.Errorf("use either --json or --format %s", format)
+				}
+				format, quiet = "json", true
+			}
 			if cfg.Base.Subject, err = subject.Named(p.Subjects, *about); err != nil {
 				return err
 			}
@@ -89,7 +96,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				}
 			}
 			switch {
-			case flags.Changed("settings"):
+			case flags.Changed("setting"):
 			case (cfg.Grid > 0 || cfg.Quorums != nil) && cfg.Base.Subject.Grid != "":
 				cfg.Settings = []string{cfg.Base.Subject.Grid}
 			default:
@@ -153,19 +160,20 @@ func (p *Program) matrixCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	about = p.subjectFlag(f)
-	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
+	f.StringVar(&settings, "setting", "", "`list` of settings (default: all); see help settings")
 	f.StringVar(&mixes, "nemesis", strings.Join(mixNames, ","), "mixes of faults; + joins faults into a mix")
 	f.StringVar(&claimList, "claims", experiment.AllClaims, "claims to check; see help claims")
-	f.IntVar(&cfg.Runs, "runs", cfg.Runs, "runs per cell, each with its own seed")
+	f.IntVar(&cfg.Runs, "runs", cfg.Runs,
+		fmt.Sprintf("runs per cell, each with its own seed (default: %d in %s)", cfg.Runs, p.world()))
 	f.Uint64Var(&cfg.Base.Seed, "seed", cfg.Base.Seed, "seed of the first run; the others count up from it")
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
 	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes, unless a setting has its own")
 	f.StringArrayVar(&quorums, "quorums", nil, "`list` of N/R/W to compare, such as 3/1/1,5/2/4")
 	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
-	f.StringVar(&workloads, "workloads", "", "workloads (default: each setting's)")
+	f.StringVar(&workloads, "workload", "", "`list` of workloads (default: each setting's)")
 	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))
-	f.BoolVar(&cfg.Prices, "prices", cfg.Prices, "measure what the settings cost")
+	f.BoolVar(&cfg.Prices, "prices", cfg.Prices, "measure each setting's cost in latency and availability")
 	ofRun := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cfg.Base.Flags(ofRun)
 	for _, name := range ofRuns {
@@ -174,6 +182,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.IntVar(&cfg.Workers, "jobs", 0, "runs at a time (default: one per processor)")
 	f.StringVar(&cfg.Out, "out", runsDir+"/matrix", "directory for the page and counterexamples; '' saves none")
 	f.StringVar(&format, "format", formats[0], strings.Join(formats, ", "))
+	f.BoolVar(&asJSON, "json", false, "print the matrix as JSON, and no progress")
 	f.StringVar(&save, "save", "", "directory for the matrix files (default: --out)")
 	f.BoolVarP(&verbose, "verbose", "v", false, "also print rates, reasons and costs")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
@@ -277,12 +286,12 @@ func commandLine(c *cobra.Command, of *subject.Subject) string {
 	line := append(strings.Fields(c.CommandPath()), of.FileFlag()...)
 	c.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
-		case "file", "format", "quiet", "save", "jobs", "out", "verbose", "color":
+		case "file", "format", "json", "quiet", "save", "jobs", "out", "verbose", "color":
 			return
 		}
 		value := f.Value.String()
-		if f.Name == "nodes" {
-			value = strings.Trim(value, "[]")
+		if list, ok := f.Value.(strict).Value.(pflag.SliceValue); ok {
+			value = strings.Join(list.GetSlice(), ",")
 		}
 		if f.Value.Type() == "bool" {
 			line = append(line, strings.TrimSuffix("--"+f.Name+"="+value, "=true"))

@@ -38,7 +38,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 		DockerNemesis: "partition,kill,pause,clock,action", DockerDuration: 30 * time.Second,
 	}
 	var worlds, settings string
-	var quiet bool
+	var quiet, asJSON bool
 	var about *string
 	c := &cobra.Command{
 		Use:   "nightly",
@@ -62,7 +62,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			if !c.Flags().Changed("world") {
 				cfg.Worlds = experiment.UsualWorlds(experiment.Worlds(cfg.Subject), true)
 			}
-			if !c.Flags().Changed("settings") {
+			if !c.Flags().Changed("setting") {
 				cfg.Settings = cfg.Subject.Names()
 			}
 			if c.Flags().Changed("docker-nemesis") {
@@ -71,7 +71,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			if c.Flags().Changed("docker-duration") {
 				cfg.DockerOverrides.Duration = cfg.DockerDuration
 			}
-			say := newTeller(c.Context(), os.Stderr, quiet)
+			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			cfg.Progress = say.part
 			s, err := nightly.Run(c.Context(), cfg)
 			say.end()
@@ -81,6 +81,9 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			word := s.Word()
 			if errors.Is(err, context.Canceled) && c.Context().Err() != nil {
 				word, err = results.Interrupted, nil
+			}
+			if asJSON {
+				return ended(s.ExitStatus(), errors.Join(err, printIndented(c.OutOrStdout(), nightlyResult{word, s})))
 			}
 			if _, terminal := columns(c.OutOrStdout()); terminal {
 				return ended(s.ExitStatus(), errors.Join(err, tellNight(c.OutOrStdout(), s, word)))
@@ -98,7 +101,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.StringVar(&cfg.Date, "date", cfg.Date, "the date, which determines the seeds")
 	f.StringVar(&cfg.Dir, "out", cfg.Dir, "directory of all nightly runs")
 	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
-	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
+	f.StringVar(&settings, "setting", "", "`list` of settings (default: all); see help settings")
 	f.StringVar(&cfg.Overrides.Nemesis, "nemesis", "", "faults in every world")
 	f.Float64Var(&cfg.Overrides.Rate, "rate", 0, "operations per second in total")
 	f.DurationVar(&cfg.Overrides.Duration, "duration", 0, "length of a run in every world")
@@ -108,8 +111,15 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, huntUsages["recover-within"])
 	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, huntUsages["start-timeout"])
 	f.IntVar(&cfg.Workers, "jobs", 0, "simulated runs at a time (default: one per processor)")
+	f.BoolVar(&asJSON, "json", false, "print the verdict and the summary as JSON, and no progress")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
+}
+
+// nightlyResult is the output of nightly --json.
+type nightlyResult struct {
+	Verdict string `json:"verdict"`
+	*nightly.Summary
 }
 
 // tellNight prints the result of a nightly run for a terminal.

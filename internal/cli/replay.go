@@ -31,8 +31,22 @@ present programs and prints its report.
 Exit status: 0 held, 1 broken, 2 unknown, 3 if the run failed or one build
 produced two different histories.`
 
+type replayFlags struct{ quiet, asJSON bool }
+
+// replayResult is the output of replay --json.
+type replayResult struct {
+	Path    string           `json:"path"`
+	Verdict checkers.Verdict `json:"verdict"`
+	Hash    string           `json:"history_hash"`
+	// Same reports whether the history is the stored one. It is absent for a regression case.
+	Same *bool `json:"same_history,omitempty"`
+	// Note describes how the history compares with the stored one.
+	Note    string            `json:"note,omitempty"`
+	Results []checkers.Result `json:"results"`
+}
+
 func (p *Program) replayCommand() *cobra.Command {
-	var quiet bool
+	var f replayFlags
 	c := &cobra.Command{
 		Use:     "replay DIR",
 		Short:   "repeat a simulated run and compare the histories",
@@ -41,7 +55,7 @@ func (p *Program) replayCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if isJSONFile(args[0]) {
-				return p.replayCase(c.Context(), args[0], quiet)
+				return p.replayCase(c.Context(), args[0], f)
 			}
 			before, err := results.Load(args[0])
 			if err != nil {
@@ -61,17 +75,18 @@ func (p *Program) replayCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return replay(c.Context(), before, spec, quiet)
+			return replay(c.Context(), before, spec, f)
 		},
 	}
-	c.Flags().BoolVarP(&quiet, "quiet", "q", false, "print no progress")
+	c.Flags().BoolVar(&f.asJSON, "json", false, "print the result as JSON, and no progress")
+	c.Flags().BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
 	return c
 }
 
 // replay runs the spec of a stored run, and reports how the result compares.
-func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quiet bool) error {
+func replay(ctx context.Context, before *results.Run, spec experiment.Spec, f replayFlags) error {
 	sameBuild := before.Test.Assay == results.ThisBuild()
-	say := newTeller(ctx, os.Stderr, quiet)
+	say := newTeller(ctx, os.Stderr, f.quiet || f.asJSON)
 	say.update(fmt.Sprintf("starting %s", textfmt.Plural(spec.Nodes, "node")))
 	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing})
 	if err != nil {
@@ -87,19 +102,25 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 	if err != nil {
 		return err
 	}
+	conclude := func(says string, hints ...hint) error {
+		if f.asJSON {
+			return printIndented(os.Stdout, replayResult{before.Path, out.Verdict, out.Hash, &same, says, out.Results})
+		}
+		return answer(os.Stdout, says, hints...)
+	}
 	ops := textfmt.Plural(len(out.Run.History.Ops), "operation")
 	if same {
 		says := fmt.Sprintf("%s: the same history, %s (%.16s): %s", before.Path, ops, before.Verdicts.HistoryHash, out.Verdict)
-		return exit(out.Verdict, answer(os.Stdout, says, hint{"Page", filepath.Join(before.Path, "index.html")}))
+		return exit(out.Verdict, conclude(says, hint{"Page", filepath.Join(before.Path, "index.html")}))
 	}
 	says := fmt.Sprintf("%s: a different history (%.16s, was %.16s)", before.Path, out.Hash, before.Verdicts.HistoryHash)
 	anew := hint{"Run it again", before.Test.ReplayCommand()}
 	switch {
 	case divergence != "":
 		says += "; two runs of this build also differ, which is a bug in assay, first in " + divergence
-		return ended(results.ExitFailed, answer(os.Stdout, says, anew))
+		return ended(results.ExitFailed, conclude(says, anew))
 	case sameBuild:
-		return ended(results.ExitFailed, answer(os.Stdout, says+" from the build that recorded it", anew))
+		return ended(results.ExitFailed, conclude(says+" from the build that recorded it", anew))
 	}
 	says += fmt.Sprintf(": it was recorded by another build (%s; this is %s). The new history was checked, %s: %s (recorded: %s).",
 		textfmt.Printable(before.Test.Assay.String()), results.ThisBuild(), ops, out.Verdict, before.Verdicts.Verdict)
@@ -112,7 +133,7 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 		hints = append(hints, rerunHint(before.Path))
 	}
 	stored := hint{"Check the stored history", textfmt.Command(results.CommandWith("check", before.Path))}
-	return exit(out.Verdict, answer(os.Stdout, says, append(hints, stored, anew)...))
+	return exit(out.Verdict, conclude(says, append(hints, stored, anew)...))
 }
 
 // sameAgain suggests a remedy for a run that cannot be replayed because its programs have changed.

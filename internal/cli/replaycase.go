@@ -106,7 +106,7 @@ func (p *Program) expandCase(c *cobra.Command, path string) (string, error) {
 }
 
 // replayCase runs a regression case with the programs as they are built now, and prints its report.
-func (p *Program) replayCase(ctx context.Context, file string, quiet bool) error {
+func (p *Program) replayCase(ctx context.Context, file string, f replayFlags) error {
 	known, err := readCase(file)
 	if err != nil {
 		return err
@@ -115,13 +115,17 @@ func (p *Program) replayCase(ctx context.Context, file string, quiet bool) error
 	if err != nil {
 		return err
 	}
-	say := newTeller(ctx, os.Stderr, quiet)
+	say := newTeller(ctx, os.Stderr, f.quiet || f.asJSON)
 	say.update("starting " + textfmt.Plural(spec.Nodes, "node"))
 	again := append(append(results.CommandWith("replay"), spec.Subject.FileFlag()...), file)
 	out, err := experiment.Execute(ctx, spec,
 		experiment.Options{Progress: say.snapshot, Building: say.doing, Reported: true, Replay: again})
 	if say.end(); err != nil {
 		return err
+	}
+	if f.asJSON {
+		result := replayResult{file, out.Verdict, out.Hash, nil, known.Change(out.Hash), out.Results}
+		return exit(out.Verdict, printIndented(os.Stdout, result))
 	}
 	err = show(os.Stdout, out.Story())
 	if change := known.Change(out.Hash); change != "" {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -34,8 +33,22 @@ edited source is detected, and the old programs come from the build cache.
 Elsewhere, run this command once before you edit: it stores the rate in DIR.
 To test an edited subject file, name it with -f.
 
+Without --runs or --for, the number of seeds doubles while they are too few, up
+to 80 for programs, 3,200 in sim, and otherwise 20. A node that never becomes
+ready prolongs a run by --start-timeout. A container without a command of its
+own gets --arg in place of its image's arguments.
+
+The conclusion in --json is one of:
+  gone               no run is broken, and the rate is significantly lower
+  still-occurs       a run with the changes has the failure
+  rarer              the same, but the rate is significantly lower
+  other-failure      a run has a different failure
+  too-few-runs       no run is broken, but that may be chance
+  no-baseline        no run is broken, and the unchanged rate is unknown
+  tested-too-little  over a quarter of the runs are undecided, or one failed
+
 Exit status: 0 the failure is gone, 1 it recurs or another claim is broken,
-2 the runs do not tell, 3 the changed test could not be started.`
+2 the runs are inconclusive, 3 the changed test could not be started.`
 
 // rerunHint is the hint below a failure that names this command.
 func rerunHint(dir string) hint {
@@ -72,7 +85,7 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f.Var(changedDuration{&k.Changes.RecoverWithin, "recover-within"}, "recover-within", "change the time for every node to serve again")
 	f.Var(changedDuration{&k.Changes.StartTimeout, "start-timeout"}, "start-timeout", "change the time for a started node to become ready")
 	f.Var(changedDuration{&k.Changes.Settle, "settle"}, "settle", "change the time for the replicas to converge")
-	f.StringVar(&k.claim, "claim", "", "the broken claim to look for (default: the most serious)")
+	f.StringVar(&k.claim, "claims", "", "the one broken `claim` to look for (default: the most serious)")
 	f.IntVar(&k.Runs, "runs", 0, "seeds to try (default: 20 for programs, 200 in sim, else 5; more if needed)")
 	f.DurationVar(&k.For, "for", 0, "stop after this long, also within a run")
 	f.IntVar(&k.Jobs, "jobs", 0, "simulated runs at a time (default: one per processor)")
@@ -183,9 +196,7 @@ func (k *rerunFlags) loadSpec() (err error) {
 
 func (k *rerunFlags) print(r *rerun.Report) error {
 	if k.asJSON {
-		enc := json.NewEncoder(os.Stdout)
-		enc.SetIndent("", "  ")
-		return enc.Encode(r)
+		return printIndented(os.Stdout, r)
 	}
 	var hints []hint
 	if r.Saved != "" {

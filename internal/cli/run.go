@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -30,14 +29,13 @@ const runsDir = "results/runs"
 
 const runHelp = `Run one test: a store in one setting and one world, under the given faults.
 
-By default it checks what the setting promises under these faults, and what
+By default, run checks what the setting promises under these faults, and what
 people claim of it. The run directory has the history, the verdicts, the nodes'
 logs and a page for the browser. With --runs, only runs that did not hold are
-saved, and the first broken one ends the series.
+saved, and the first broken one ends the series unless you add --keep-going.
+Unlike a hunt, such a series varies nothing but the seed.
 
-In --nemesis, a comma adds faults to the same run. The command help has lists:
-help settings, help worlds, help workloads, help faults, help claims, and
-help tuning for further flags.
+In --nemesis, a comma adds faults to the same run.
 
 Exit status: 0 held, 1 broken, 2 unknown, 3 the run could not be carried out.`
 
@@ -235,9 +233,7 @@ func reportWith(w io.Writer, dir *results.Dir, asJSON bool, shrunk *recipe) erro
 	if run.Account != nil {
 		assertions = run.Account.Assertions
 	}
-	enc := json.NewEncoder(w)
-	enc.SetIndent("", "  ")
-	return enc.Encode(struct {
+	return printIndented(w, struct {
 		Path string       `json:"path"`
 		Page string       `json:"page"`
 		Test results.Test `json:"test"`

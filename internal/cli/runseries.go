@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -74,9 +73,7 @@ func runSeries(ctx context.Context, s experiment.Spec, f runFlags) error {
 
 func (f *runFlags) printSeries(ctx context.Context, r *seeds.Report) error {
 	if f.asJSON {
-		enc := json.NewEncoder(os.Stdout)
-		enc.SetIndent("", "  ")
-		return enc.Encode(r)
+		return printIndented(os.Stdout, r)
 	}
 	var err error
 	if first := r.FirstBroken(); first != nil {

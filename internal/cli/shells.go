@@ -30,6 +30,7 @@ func addCompletionCommand(root *cobra.Command) {
 		panic(err) // it was just added
 	}
 	c.Short, c.Long = "print a shell completion script", "Print a script that lets a shell complete commands, flags and their values."
+	c.Example = strings.ReplaceAll("  "+loading["bash"][0], "assay", root.Name())
 	var shells []string
 	for _, shell := range c.Commands() {
 		shell.Short = "the script for " + shell.Name()

@@ -49,7 +49,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&k.claim, "claim", "", "the claim that must stay broken (default: the most serious)")
+	f.StringVar(&k.claim, "claims", "", "the one `claim` that must stay broken (default: the most serious)")
 	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search; 10m in docker and local")
 	f.IntVar(&k.jobs, "jobs", 0, "runs at a time in the program world (default: one per processor, at most 4)")
 	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")

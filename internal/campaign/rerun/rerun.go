@@ -6,6 +6,13 @@
 //
 // The stored seed is run first, and counts in neither rate. It was selected because it failed, so it
 // would make the baseline too high.
+//
+// Rates count only decided runs. A rate is lower if Fisher's exact test, one-sided, gives p < 0.01. A run is
+// undecided if a restarted node never becomes ready, unless that happened in the stored run too. [Source] lists the
+// origins of the baseline.
+//
+// A shrunk simulated run gets back the clients and rate of a Go test, and some time around its faults. Except in
+// the program world, any code of its claim then counts as a recurrence.
 package rerun
 
 import (

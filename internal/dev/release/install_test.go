@@ -103,6 +103,7 @@ func TestInstall(t *testing.T) {
 		require.NoError(t, err)
 		withoutGo := []string{"PATH=" + filepath.Dir(program)}
 		require.Contains(t, run(t, t.TempDir(), withoutGo, program, "--version"), "v"+version+" ")
+		require.Contains(t, run(t, t.TempDir(), withoutGo, program, "version"), "assay v"+version+" ")
 		runInEmptyDirectory(t, program, withoutGo, "matrix", "local", "docker")
 
 		t.Run("image", func(t *testing.T) { testImage(t, binary) })

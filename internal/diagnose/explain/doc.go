@@ -24,4 +24,13 @@
 //
 // The score shows correlation. Code that reacts to the failure or to its fault scores as high as
 // code that causes it, and a missing statement has no block that could be counted.
+//
+// A fork reseeds the network, the disks, the load and the random bytes that a program reads, but not the Go
+// runtime's own generator.
+//
+// # Statistics
+//
+// The window spans 20 to 70 % of the rise, and is reported only if the 95 % intervals before and after it are
+// disjoint. A line's score is the mean of (f − p) / (f + p) over the pairs of a failing and a passing continuation,
+// which ran it f and p times.
 package explain

@@ -73,6 +73,7 @@ func TestDeadlockedServer(t *testing.T) {
 		require.NoError(t, err)
 		require.True(t, in.Matches())
 		require.Regexp(t, `(?s)the violation of recovers\n.*node 0: up, after 1 restart, .*goroutine \d+ \[sync.Mutex.Lock\]:.*main.put\(\.\.\.\)\n\t\S+main.go:\d+\n`, in.Text(100))
+		require.NotEmpty(t, in.Report().Nodes[0].Goroutines)
 		require.FileExists(t, filepath.Join(disk, "node-0", "written", "data", "started"))
 		require.NoFileExists(t, filepath.Join(disk, "node-0", "durable", "data", "started"))
 
@@ -91,6 +92,8 @@ func TestDeadlockedServer(t *testing.T) {
 		in, err := look(&older, spec, inspect.Request{At: new(-time.Nanosecond)})
 		require.NoError(t, err)
 		require.Regexp(t, `node 0: up, \d+ goroutines\n  /data/started  0 bytes  name not synced\n$`, in.Text(100))
+		require.Equal(t, "/data/started", in.Report().Nodes[0].Written[0].Path)
+		require.Empty(t, in.Report().Nodes[0].Durable)
 	})
 	t.Run("other history", func(t *testing.T) {
 		other := spec
@@ -99,6 +102,7 @@ func TestDeadlockedServer(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, in.Matches())
 		require.Contains(t, in.Text(100), "WARNING: the replay differs")
+		require.False(t, in.Report().Matches)
 	})
 	t.Run("bad requests", func(t *testing.T) {
 		for want, r := range map[string]inspect.Request{

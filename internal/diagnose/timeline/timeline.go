@@ -10,6 +10,22 @@
 //
 // Logs are read as streams, and the start of a window is found by binary search. Time therefore
 // depends on the size of the window, and memory only on the number of nodes.
+//
+// # Entries and windows
+//
+// Blank lines, indented lines and stack traces belong to the entry before them, so a panic is selected as a whole.
+// An entry is split at 1 MiB. Colour codes are removed. Logs of earlier releases that cannot be aligned with the
+// history are printed in full, with a note.
+//
+// The default window starts 3 s before a counterexample, crash, forbidden line or broken invariant, and ends 0.5 s
+// after it. For a lost write or diverged replicas it lasts to the end of the run, and for the claim recovers it
+// spans the last fault and 10 s after its healing. For other claims it starts 3 s before the fault phase.
+//
+// # Calls
+//
+// Calls come from a replay, which must repeat the stored history. It runs a cached variant of the program with
+// counters that do not change the run. The clients cannot be traced. An inlined call is shown unless the compiler
+// left no instruction of it, and a function that go or defer starts may have no caller.
 package timeline
 
 import (

@@ -31,7 +31,16 @@ type ContainerWorld interface {
 
 // Leftovers is the result of [ContainerWorld.Cleanup].
 type Leftovers struct {
-	Dead  []fmt.Stringer // the resources of each dead run
-	Alive int            // the number of runs that are live, or ended less than Lease ago
+	Dead  []Leftover
+	Alive int // the number of runs that are live, or ended less than Lease ago
 	Lease time.Duration
+}
+
+// Leftover has the resources of one dead run; docker.Leftover documents the fields.
+type Leftover struct {
+	fmt.Stringer `json:"-"`
+	Run          string `json:"run"`
+	Containers   int    `json:"containers"`
+	Networks     int    `json:"networks"`
+	Volumes      int    `json:"volumes"`
 }

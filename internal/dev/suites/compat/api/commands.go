@@ -31,15 +31,20 @@ func buildPrograms(t *tree, bin string, reuse bool) error {
 var (
 	flagLine    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?(--\w[\w.-]*)`)
 	commandList = regexp.MustCompile(`(?m)^\S.*:\n((?:  [a-z][\w-]* +\S.*\n)+)`)
+	abridged    = regexp.MustCompile(`"help (\w+ )*all"`)
 	otherList   = regexp.MustCompile(`^(Examples|Aliases|Topics|This program)\b`)
 )
 
-// help is what a command prints for --help.
+// help is what a command prints for --help, or for "help COMMAND all" if the former is abridged.
 type help string
 
 func helpOf(program string, command []string, extra ...string) (help, error) {
 	cmd := exec.Command(program, slices.Concat(command, []string{"--help"}, extra)...)
 	out, err := cmd.CombinedOutput() // assay-node prints its help to standard error.
+	if err == nil && len(extra) == 0 && abridged.Match(out) {
+		cmd = exec.Command(program, slices.Concat([]string{"help"}, command, []string{"all"})...)
+		out, err = cmd.CombinedOutput()
+	}
 	if err != nil {
 		err = fmt.Errorf("%s: %w: %s", cmd, err, out)
 	}
