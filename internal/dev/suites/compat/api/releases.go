@@ -3,6 +3,11 @@
 // history and apidiff, which assay itself does not:
 //
 //	go test -C internal/dev/suites/compat/api -count=1 .
+//
+// Exported names are compared by apidiff, and by a comparison that follows aliases. A release's
+// examples and tutorial are type-checked against the working tree. Every command and flag in its help
+// must be accepted. The -assay.* flags, routes and JSON fields are compared in the source. The
+// release's client library writes to and reads from a current node.
 package api
 
 import (
