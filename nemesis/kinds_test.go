@@ -116,5 +116,5 @@ func TestFaultsHaveToBeStored(t *testing.T) {
 	}
 	require.NoError(t, draw("amnesia", 0))
 	require.ErrorContains(t, draw("amnesia", 1), "changes when it is read back")
-	require.ErrorContains(t, draw("kill", 0), `draws a fault whose Kind method returns "kill"`)
+	require.ErrorContains(t, draw("kill", 0), `creates a fault whose Kind method returns "kill"`)
 }

@@ -79,7 +79,7 @@ func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: "+
 			"set the key survives (in Go, Setting.Survives), or use a number, as in faulty=1", word)
 	case word == survivable && *nodes < 1:
-		return nil, errors.New("no fault is survivable: the setting needs all its replicas to serve")
+		return nil, errors.New("the setting tolerates no fault: it needs all its replicas to serve")
 	}
 	specs = slices.Clone(specs)
 	for i := range specs {

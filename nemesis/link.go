@@ -230,7 +230,7 @@ func (t tally) String() string {
 	}
 	text := fmt.Sprintf("of %s own messages on these links %d of %d %s", t.whose, t.met, t.sent, t.how)
 	if t.healed && t.met < t.sent { // the others are in flight, or have no receiver
-		text = fmt.Sprintf("of %s own %d messages on these links none was struck, and %d %s so far",
+		text = fmt.Sprintf("of %s own %d messages on these links none was affected, and %d %s so far",
 			t.whose, t.sent, t.met, t.how)
 	}
 	if t.overflow > 0 {

@@ -126,5 +126,5 @@ func TestHealedLinkWithMessagesOnTheirWay(t *testing.T) {
 		evidence, err = f.ProveHealed(ctx, w)
 		return evidence, err
 	}))
-	require.Contains(t, evidence, "3 messages on these links none was struck, and 1 arrived unharmed so far")
+	require.Contains(t, evidence, "3 messages on these links none was affected, and 1 arrived unharmed so far")
 }

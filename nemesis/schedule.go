@@ -495,7 +495,7 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 // cases would then be wrong.
 func (k *Kind) keeps(f harness.Fault) error {
 	if f.Kind() != k.Name {
-		return fmt.Errorf("fault kind %q draws a fault whose Kind method returns %q: return the name of the kind",
+		return fmt.Errorf("fault kind %q creates a fault whose Kind method returns %q: return the name of the kind",
 			k.Name, f.Kind())
 	}
 	data, err := json.Marshal(f)

@@ -12,7 +12,8 @@ import (
 	"github.com/assay-chaos/assay/results/serve"
 )
 
-const serveHelp = `Browse a results directory: its runs, their operations, matrices and nightly runs.
+const serveHelp = `Group the failures in a results directory by cause, and browse its runs, hunts,
+matrices and nightly runs.
 
 The server only reads, and only within the directory. It has no password, so it
 listens on loopback unless --listen says otherwise.`
@@ -22,7 +23,7 @@ func serveCommand() *cobra.Command {
 	var log logging.Config
 	c := &cobra.Command{
 		Use:     "serve [DIR]",
-		Short:   "browse results",
+		Short:   "triage failures and browse results",
 		Long:    serveHelp,
 		Example: "  assay serve\n  assay serve results/nightly --listen 127.0.0.1:0",
 		Args:    cobra.MaximumNArgs(1),

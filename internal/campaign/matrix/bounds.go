@@ -23,7 +23,7 @@ const mostRuns = 1_000_000
 // bounds returns an error for a parameter that is out of range.
 func (c *Config) bounds() error {
 	if len(c.Settings) == 0 {
-		return errors.New("no setting was given: choose at least one with --settings")
+		return errors.New("no setting was given: choose at least one with --setting")
 	}
 	if err := rangecheck.First(runsRange.Check(c.Runs), gridRange.Check(c.Grid), experiment.Workers.Check(c.Workers)); err != nil {
 		return err

@@ -58,7 +58,7 @@ func (c *Config) quorumRows(s experiment.Spec, nodes int) ([]row, error) {
 			return nil, err
 		}
 		if r.sizes != q {
-			return nil, fmt.Errorf("--quorums %s: the setting %s uses %s instead: choose another with --settings",
+			return nil, fmt.Errorf("--quorums %s: the setting %s uses %s instead: choose another with --setting",
 				q, s.Setting, r.sizes)
 		}
 		rows = append(rows, r)

@@ -102,7 +102,7 @@ const unwrapped = 1 << 16
 // evidenceIn matches the evidence of the logs and the report in a run directory.
 func (m *measurement) evidenceIn(ctx context.Context, dir string) (quotes []Quote, err error) {
 	if p := m.Evidence.Log; len(p) > 0 {
-		logs, err := m.output(ctx, []string{"logs", dir, "--all", "--claim", string(m.Claim)}, results.ExitHeld)
+		logs, err := m.output(ctx, []string{"logs", dir, "--all", "--claims", string(m.Claim)}, results.ExitHeld)
 		if err != nil {
 			return nil, err
 		}
@@ -127,7 +127,7 @@ const rankedFunctions = 10
 // explained matches the evidence of explain in a run directory.
 func (m *measurement) explained(ctx context.Context, dir string) ([]Quote, error) {
 	var e rundir.Explanation
-	args := append(m.subcommand("explain"), dir, "--claim", string(m.Claim))
+	args := append(m.subcommand("explain"), dir, "--claims", string(m.Claim))
 	if err := m.decode(ctx, args, &e, results.ExitHeld, results.ExitUnknown); err != nil {
 		return nil, err
 	}

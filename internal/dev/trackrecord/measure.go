@@ -194,7 +194,7 @@ func (m *measurement) explain(ctx context.Context) (err error) {
 func (m *measurement) keepCase(ctx context.Context, limit time.Duration) error {
 	for _, find := range m.firstFinds() {
 		var small struct{ Path string }
-		args := append(m.subcommand("shrink"), find, "--claim", string(m.Claim),
+		args := append(m.subcommand("shrink"), find, "--claims", string(m.Claim),
 			"--for", limit.String(), "--out", filepath.Join(m.out, "shrunk"))
 		if err := m.decode(ctx, args, &small, tally.Broken); err != nil {
 			return err

@@ -19,7 +19,7 @@ type SuspectRow struct {
 
 var sourceWords = map[rundir.SourceKind]string{
 	rundir.SameFaults:  "with the same faults",
-	rundir.OtherFaults: "with redrawn faults",
+	rundir.OtherFaults: "with other random faults",
 	rundir.NoFaults:    "without new faults",
 	rundir.AfterWindow: "forked after the window",
 }

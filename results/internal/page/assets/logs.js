@@ -46,7 +46,7 @@
       (whole ? " in the whole run" : usual ? " " + chosen.dataset.why : " in this window") +
       (gaps ? "; more are omitted from this page." : ".");
     var words = [];
-    if (chosen && (chosen.index > 0 || usual && pattern && !whole)) words.push("--claim", chosen.value);
+    if (chosen && (chosen.index > 0 || usual && pattern && !whole)) words.push("--claims", chosen.value);
     if (whole && chosen) words.push("--all");
     if (!usual && f.from.value !== "") words.push("--from", f.from.value);
     if (!usual && f.to.value !== "") words.push("--to", f.to.value);
