@@ -11,24 +11,36 @@ import (
 
 // Text returns the field at a path with dots, such as kvs.0.value. The paths "" and "." select the whole
 // document, which then need not be JSON. A missing field is empty if it is optional, and otherwise the
-// error "no PATH".
+// error "no PATH". The notations of jq and JSONPath, such as $.kvs[0].value, also work.
 func Text(document []byte, path string, optional bool) (string, error) {
 	if path == "" || path == "." {
 		return plain(document), nil
 	}
+	field, err := find(document, path)
+	dotted := strings.TrimPrefix(strings.TrimPrefix(indexesAsNames.Replace(path), "$."), ".")
+	if field == nil && dotted != path { // tried second, because a name may contain brackets
+		field, err = find(document, dotted)
+	}
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("no %s: %w", path, err)
+	case field == nil && !optional:
+		return "", fmt.Errorf("no %s", path)
+	}
+	return plain(field), nil
+}
+
+var indexesAsNames = strings.NewReplacer(".[", ".", "[", ".", "]", "")
+
+// find returns the field at a path with dots, or nil if it is missing.
+func find(document json.RawMessage, path string) (json.RawMessage, error) {
 	for name := range strings.SplitSeq(path, ".") {
 		object, err := members(document)
-		if err != nil {
-			return "", fmt.Errorf("no %s: %w", path, err)
-		}
-		var ok bool
-		if document, ok = object[name]; !ok && optional {
-			return "", nil
-		} else if !ok {
-			return "", fmt.Errorf("no %s", path)
+		if document = object[name]; err != nil || document == nil {
+			return nil, err
 		}
 	}
-	return plain(document), nil
+	return document, nil
 }
 
 // members returns the fields of a JSON object, or the elements of an array by their index.
