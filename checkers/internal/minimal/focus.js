@@ -4,7 +4,7 @@ function focusOn(processes, operations) {
   const svg = document.querySelector("#canvas svg");
   const labels = svg.querySelectorAll(".bg ~ text");
   const names = svg.appendChild(document.createElementNS(svg.namespaceURI, "g"));
-  svg.style.overflow = "visible";
+  svg.style.overflow = document.querySelector("#legend svg").style.overflow = "visible";
   names.append(...labels);
   processes.forEach((process, lane) => { labels[lane].textContent = "process " + process; });
   const box = names.getBBox();
@@ -18,8 +18,12 @@ function focusOn(processes, operations) {
     .map((r) => r.getBoundingClientRect());
   if (boxes.length === 0) return;
   const last = boxes.reduce((a, b) => (b.left >= a.left ? b : a));
+  // Porcupine marks where no order is valid, which can precede the last operation.
+  const invalid = [...svg.querySelectorAll("g:not(.hidden) > .linearization-invalid.linearization-point")]
+    .map((p) => p.getBoundingClientRect()).find((p) => boxes.some((b) => b.left - 5 <= p.left && p.left <= b.right));
+  const { left, top } = invalid || last;
   const { clientWidth, clientHeight } = document.documentElement;
-  // The last operation goes to the right, which leaves room for those that it contradicts.
-  scrollBy(last.left + Math.min(last.width, clientWidth / 2) + 40 - clientWidth, last.bottom + 40 - clientHeight);
+  // That place goes to the right, which leaves room for the operations that it contradicts.
+  scrollBy(left + Math.max(160, clientWidth / 4) - clientWidth, Math.min(last.bottom + 40 - clientHeight, top - 60));
   follow();
 }

@@ -265,11 +265,11 @@ func annotations(h *history.History, shown []models.Step, ops []int, all int, fr
 		}
 	}
 	var list []porcupine.Annotation
-	// Each has a lane of its own: they overlap.
+	// The operations overlap, so each needs a lane, and thus a distinct tag. A number would be mistaken for a step.
 	for n, i := range ops {
 		o := &h.Ops[i]
 		list = append(list, porcupine.Annotation{
-			Tag: fmt.Sprintf("violation %d", n+1), Start: o.Call, End: min(o.End(), max(end, o.Call)),
+			Tag: "in the violation" + textfmt.Spaces(n), Start: o.Call, End: min(o.End(), max(end, o.Call)),
 			Description: optext.Noun(h, o), Details: view.Describe(h, i), BackgroundColor: "#f4b6b0",
 		})
 	}

@@ -35,7 +35,7 @@ func TestVisualizeShowsFaultsAndViolation(t *testing.T) {
 	got := page(t, h, r.Key, r.Ops, VisualizeOptions{})
 	require.Contains(t, got, "partition 0 | 1 2")
 	require.Contains(t, got, "probe 0 to 1 dropped")
-	require.Contains(t, got, `"violation 3"`)
+	require.Contains(t, got, `"in the violation  "`, "the third lane")
 	require.Contains(t, got, "fault 7: partition")
 	require.Contains(t, got, "read of 1")
 	require.NotContains(t, got, "write of 9", "another key")
