@@ -83,6 +83,8 @@ func flagError(c *cobra.Command, err error) error {
 	switch {
 	case !ok: // our own flag types have clear errors
 		return fmt.Errorf("--%s: %w", f.Name, errors.Unwrap(err))
+	case f.Name == "skew":
+		kind += " for the share of the hot key, or --nemesis skew for clock skew"
 	case errors.Is(err, strconv.ErrRange):
 		return fmt.Errorf("--%s %s: the number is too large", f.Name, bad.GetValue())
 	}

@@ -25,9 +25,12 @@ func renamedIn(command string) func(*pflag.FlagSet, string) pflag.NormalizedName
 
 // absentFlags has advice for a shared flag that a command lacks, because its nearest flag means something else.
 var absentFlags = map[string]string{
-	"run for":      "use --duration for the length of the run, or hunt --for to search for that long",
-	"matrix for":   "use --runs and --duration, or nightly --for to search for that long",
-	"nightly seed": "use --date, which determines the seeds",
+	"run for":          "use --duration for the length of the run, or hunt --for to search for that long",
+	"matrix for":       "use --runs and --duration, or nightly --for to search for that long",
+	"nightly seed":     "use --date, which determines the seeds",
+	"nightly claims":   "a nightly run checks the promised claims; use hunt --claims for others",
+	"nightly workload": "use hunt --workload or matrix --workload",
+	"rerun seed":       "rerun tries the seeds after the stored one; use --runs for their number",
 }
 
 // listFlags take a list in some commands and one name in others; see [completions]. Each has the noun for one

@@ -57,9 +57,9 @@ func TestProgresses(t *testing.T) {
 		"waits for healing":      {cut, func(o op) bool { return o.Call < 10*s }, verdict.Broken, "no node except n2"},
 		"serves, then hangs":     {cut, func(o op) bool { return o.Node == 1 && o.Call > 12*s }, verdict.Broken, "node 1 stalled"},
 		"one key takes no write": {cut, func(o op) bool { return o.Key == 4 && o.F == history.Write }, verdict.Broken, "writes was served"},
-		"one end of a bridge":    {bridge, func(o op) bool { return o.Node == 0 && o.Call < 10*s }, verdict.Unknown, "survivable"},
-		"its other end":          {bridge, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Unknown, "survivable"},
-		"no majority":            {kill(10*s, 1, 2), func(o op) bool { return o.Call < 10*s }, verdict.Unknown, "survivable"},
+		"one end of a bridge":    {bridge, func(o op) bool { return o.Node == 0 && o.Call < 10*s }, verdict.Unknown, "tolerated faults"},
+		"its other end":          {bridge, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Unknown, "tolerated faults"},
+		"no majority":            {kill(10*s, 1, 2), func(o op) bool { return o.Call < 10*s }, verdict.Unknown, "tolerated faults"},
 		"healed too soon":        {kill(3*s, 2), func(op) bool { return false }, verdict.Unknown, "--freeze"},
 	}
 	for _, name := range slices.Sorted(maps.Keys(cases)) {

@@ -66,7 +66,8 @@ func Describe(l *harness.Leadership) string {
 	case Unchanged(l):
 		remedy := "Use a longer partition, kill or pause."
 		if l.GaveUp {
-			remedy = "If the system needs longer to fail over, raise --recover-within."
+			remedy = "If the system needs longer to fail over, raise --recover-within. " +
+				"If it has no failover, lower that flag to shorten the wait."
 		}
 		return fmt.Sprintf("THE LEADER NEVER CHANGED despite %s aimed at it, so failover was not tested. %s", faults, remedy)
 	}
