@@ -1,14 +1,20 @@
 package serve
 
 import (
+	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
@@ -16,7 +22,16 @@ import (
 // report is a nightly run, a hunt or a matrix.
 type report struct {
 	triage.Source
-	Verdict, About string // empty for a matrix
+	Verdict, About string
+	scopes         []found // the worlds, settings and quorums that it tested
+}
+
+// expected is shown as the verdict of a hunt that broke only claims that were not promised.
+const expected = "expected"
+
+func (r *report) addScope(world, setting string, q quorum.Sizes) {
+	plan := results.Plan{Setting: setting, N: q.N, R: q.R, W: q.W}
+	r.scopes = append(r.scopes, found{Test: results.Test{World: world, Plan: plan}})
 }
 
 func (s *Server) onDisk(rel string) string { return filepath.Join(s.dir, filepath.FromSlash(rel)) }
@@ -45,6 +60,9 @@ func (s *Server) readNights(nights []report, log *triage.Log) {
 			continue
 		}
 		n.When, n.Verdict, n.About = summary.Started, summary.Word(), summary.Headline()
+		for world, x := range nightly.Scopes(summary) {
+			n.addScope(world, x.Setting, quorum.Sizes{N: x.N, R: x.R, W: x.W})
+		}
 		var known []campaign.Known
 		if all := path.Dir(n.Path); len(summary.Resolved) > 0 && s.runs.isFile(path.Join(all, campaign.ListFile)) {
 			known, _ = campaign.ReadList(s.onDisk(all)) // A damaged list is no evidence.
@@ -64,13 +82,85 @@ func (s *Server) readHunts(hunts []report, log *triage.Log) {
 			h.Verdict, h.About = damaged, err.Error()
 			continue
 		}
-		total := r.Total()
-		h.Verdict = r.Word()
-		h.About = textfmt.Plural(len(total.Failures), "failure") + " in " + textfmt.Plural(total.Runs, "run") + "."
+		h.Verdict, h.About = r.Word(), describeHunt(r)
+		for _, q := range append(r.Total().Quorums, r.Quorums) {
+			h.addScope(r.World, r.Setting, q)
+		}
 		var cases []campaign.Known
 		if len(r.Known) > 0 { // A damaged case is no evidence.
 			cases, _ = campaign.ReadCorpus(s.onDisk(path.Join(path.Dir(h.Path), campaign.CasesDir)))
 		}
-		log.AddHunt(h.Source, r, cases)
+		if log.AddHunt(h.Source, r, cases) {
+			h.Verdict = expected
+		}
 	}
+}
+
+func describeHunt(r *hunt.Report) string {
+	var runs, broken, failed int
+	for _, b := range r.Blocks {
+		runs += b.Runs
+		for _, f := range b.Failures {
+			if f.Claim == "" {
+				failed += f.Runs
+			} else {
+				broken += f.Runs
+			}
+		}
+	}
+	text := fmt.Sprintf("%s of %s broke a claim", textfmt.Count(broken), textfmt.Plural(runs, "run"))
+	if failed > 0 {
+		text += "; " + textfmt.Count(failed) + " could not be carried out"
+	}
+	if len(r.Regressions) > 0 {
+		text += "; " + textfmt.Plural(len(r.Regressions), "known failure") + " recurred"
+	}
+	return text + "."
+}
+
+// readMatrices completes the reports of matrices from the JSON files beside their pages.
+func (s *Server) readMatrices(matrices []report) {
+	for i := range matrices {
+		m := &matrices[i]
+		if file := path.Join(path.Dir(m.Path), "matrix.json"); s.runs.isFile(file) {
+			if err := m.readMatrix(s.onDisk(file)); err != nil {
+				m.Verdict, m.About = damaged, err.Error()
+			}
+		}
+	}
+}
+
+func (r *report) readMatrix(file string) error {
+	var m struct {
+		World  string
+		Exit   int
+		Setups []results.Setup
+		Cells  []struct {
+			Row   string
+			State results.State
+		}
+	}
+	text, err := results.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	if err := formats.Matrix.DecodeJSON(file, text, &m); err != nil {
+		return err
+	}
+	for _, x := range m.Setups {
+		r.addScope(m.World, x.Setting, x.Sizes)
+	}
+	broken := 0
+	for _, c := range m.Cells {
+		if c.State == results.Surprise {
+			broken++
+		}
+		if m.Setups == nil { // Earlier releases recorded only labels, which start with the setting.
+			setting, _, _ := strings.Cut(c.Row, " ")
+			r.addScope(m.World, setting, quorum.Sizes{})
+		}
+	}
+	r.Verdict = tally.Word(m.Exit)
+	r.About = fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "cell"))
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
@@ -14,10 +15,11 @@ const mostLinks, mostNames = 20, 4
 
 // card shows a failure by the latest of its occurrences that match the query.
 type card struct {
-	Link, Title, Where, Reason, Facts, Note, Command string
-	Evidence                                         []evidenceLine
-	Examples                                         []triage.Source
-	More                                             int // examples that are left out
+	Link, Title, Where, Cause, Reason, Facts, Note, Command string
+	Evidence                                                []evidenceLine
+	Examples                                                []triage.Source
+	More                                                    int // examples that are left out
+	runs                                                    int
 }
 
 type evidenceLine struct {
@@ -27,7 +29,7 @@ type evidenceLine struct {
 
 // asRuns describes an occurrence to the filters, once for each of its settings.
 func asRuns(o *triage.Occurrence) []found {
-	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed"}
+	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed", anomalies: []string{o.Code.Name()}}
 	for _, c := range o.Claims {
 		f.Verdict, f.Broken = "broken", append(f.Broken, string(c))
 	}
@@ -47,9 +49,9 @@ func asRuns(o *triage.Occurrence) []found {
 // newCard returns nil if no occurrence matches. The status and the dates never depend on the query.
 func newCard(f *triage.Failure, q query) *card {
 	var (
-		c              *card
-		places, claims []string
-		runs           int
+		c                 *card
+		places, claims    []string
+		faults, anomalies []string
 	)
 	for _, o := range slices.Backward(f.Occurrences) {
 		matching := slices.DeleteFunc(asRuns(o), func(r found) bool { return !q.matches(&r) })
@@ -57,7 +59,7 @@ func newCard(f *triage.Failure, q query) *card {
 			continue
 		}
 		if c == nil {
-			c = &card{Link: o.Link, Title: cmp.Or(string(o.Claim()), "the run failed"), Note: note(f),
+			c = &card{Link: o.Link, Title: title(o), Note: note(f),
 				Reason: textfmt.Printable(textfmt.Clip(o.Reason, 300))}
 			if f.Status < triage.Fixed {
 				c.Command = o.Test.ReplayCommand()
@@ -66,7 +68,11 @@ func newCard(f *triage.Failure, q query) *card {
 		for _, r := range matching {
 			places, claims = append(places, r.label()+" ("+r.Test.World+")"), append(claims, r.Broken...)
 		}
-		if runs += o.Runs; len(c.Examples) < mostLinks {
+		faults = append(faults, strings.FieldsFunc(o.Test.Plan.Nemesis, func(r rune) bool { return r == ',' })...)
+		if o.Code != "" && title(o) != c.Title {
+			anomalies = append(anomalies, o.Code.Name())
+		}
+		if c.runs += o.Runs; len(c.Examples) < mostLinks {
 			c.Examples = append(c.Examples, o.Source)
 		} else {
 			c.More++
@@ -79,17 +85,40 @@ func newCard(f *triage.Failure, q query) *card {
 		c.Where = f.Occurrences[0].Test.Subject + ": " + c.Where
 	}
 	first, last := minute(f.Occurrences[0].When), minute(f.Occurrences[len(f.Occurrences)-1].When)
-	if c.Facts = textfmt.Plural(runs, "run") + "; first seen " + first; last != first {
+	if c.Facts = textfmt.Plural(c.runs, "run") + "; first seen " + first; last != first {
 		c.Facts += ", last " + last
 	}
-	if claims = slices.DeleteFunc(claims, func(s string) bool { return s == c.Title }); len(claims) > 0 {
-		c.Facts += "; also broke " + fewNames(claims)
-	}
+	c.Cause = describeCause(claims, faults, anomalies)
 	for _, e := range f.Evidence[:min(len(f.Evidence), mostLinks)] {
 		c.Evidence = append(c.Evidence, evidenceLine{describeEvidence(e), e.Latest})
 	}
 	c.Evidence, c.Examples = slices.Compact(c.Evidence), slices.Compact(c.Examples)
 	return c
+}
+
+// title names the anomaly as the run's page does. Results without a code are named by their claim.
+func title(o *triage.Occurrence) string {
+	name := []rune(textfmt.Printable(o.Code.Name()))
+	if len(name) == 0 {
+		return cmp.Or(string(o.Claim()), "The run failed")
+	}
+	return strings.ToUpper(string(name[0])) + string(name[1:])
+}
+
+func describeCause(claims, faults, otherAnomalies []string) string {
+	text := "Failed"
+	if len(claims) > 0 {
+		text = "Broke " + fewNames(claims)
+	}
+	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "none" }); len(faults) > 0 {
+		text += " under " + fewNames(faults)
+	} else {
+		text += " without random faults"
+	}
+	if len(otherAnomalies) > 0 {
+		text += "; also seen as " + fewNames(otherAnomalies)
+	}
+	return textfmt.Printable(text) + "."
 }
 
 func fewNames(names []string) string {
@@ -120,6 +149,6 @@ func describeEvidence(e triage.Evidence) string {
 	if e.Simulated {
 		return "A test that had failed passed with the same seed and faults in"
 	}
-	return fmt.Sprintf("A test that had failed in %d of %s then held in %s, most recently in",
-		e.Failed, textfmt.Plural(e.Runs, "saved run"), textfmt.Plural(e.Passes, "run"))
+	return fmt.Sprintf("A test that had failed in %d of %s passed in %s, most recently in",
+		e.Failed, textfmt.Plural(e.Runs, "recorded run"), textfmt.Plural(e.Passes, "later run"))
 }

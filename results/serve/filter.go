@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/url"
@@ -56,8 +57,28 @@ func (q query) matches(f *found) bool {
 			return false
 		}
 	}
-	text := strings.Join([]string{f.Path, f.Test.Name, f.Test.System, f.claims(), fmt.Sprint(f.Test.Seed)}, " ")
+	words := []string{f.Path, f.Test.Name, f.Test.System, f.claims(), fmt.Sprint(f.Test.Seed), f.Test.Plan.Nemesis}
+	text := strings.Join(append(words, f.anomalies...), " ")
 	return q.during(f.When) && strings.Contains(strings.ToLower(text), strings.ToLower(q.Get("text")))
+}
+
+// covers applies the dates and the main facets to a report. No facet rules out a report that cannot be read, and a
+// world that was not recorded matches every world.
+func (q query) covers(r *report) bool {
+	unfiltered := q.inScope(found{})
+	return q.during(r.When) && (unfiltered || r.Verdict == damaged || slices.ContainsFunc(r.scopes, func(f found) bool {
+		f.Test.World = cmp.Or(f.Test.World, q.Get("world"))
+		return q.inScope(f)
+	}))
+}
+
+func (q query) inScope(f found) bool {
+	for _, x := range facets[:mainFacets] {
+		if want := q.Get(x.name); want != "" && x.of(&f) != want {
+			return false
+		}
+	}
+	return true
 }
 
 // showsExpected reports whether expected breaks are listed. Asking for broken runs lists all of them.

@@ -23,6 +23,7 @@ type found struct {
 	Verdict string   // "" if it was not judged
 	Broken  []string // claims
 
+	anomalies    []string // the names of its violations
 	verdicts     *results.Verdicts
 	onlyExpected bool // expected breaks are its only problem
 }
@@ -43,6 +44,7 @@ func (f *found) judged(v *results.Verdicts) {
 	for _, r := range v.Results {
 		if r.Verdict.String() == "broken" {
 			f.Broken = append(f.Broken, string(r.Claim))
+			f.anomalies = append(f.anomalies, r.Code.Name())
 		}
 	}
 }
@@ -114,6 +116,7 @@ func (s *Server) triage(c *contents) {
 		}
 	}
 	s.readNights(c.Nights, &log)
+	s.readMatrices(c.Matrices)
 	s.readHunts(c.Hunts, &log)
 	c.Failures = log.Failures()
 	for _, list := range [][]report{c.Matrices, c.Nights, c.Hunts} {

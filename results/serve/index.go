@@ -26,10 +26,11 @@ type index struct {
 	Filters, MoreFilters []filter
 	MoreChosen           bool // one of the folded filters is in use
 
-	Sections  [triage.Expected]section // by status
-	Expected  []*card
-	Undecided []undecided
-	Lists     []reportList
+	Sections     [triage.Expected]section // by status
+	Expected     []*card
+	ExpectedRuns int // of those cards, including runs that were not saved
+	Undecided    []undecided
+	Lists        []reportList
 
 	Columns       []column
 	Rows          []indexRow
@@ -75,6 +76,8 @@ func pillOf(verdict string) pill {
 		return pill{verdict, "held", "✓"}
 	case "broken":
 		return pill{verdict, "broken", "✗"}
+	case expected:
+		return pill{verdict, "soft", "✗"}
 	case "failed", damaged:
 		return pill{verdict, "broken", "!"}
 	}
@@ -148,7 +151,7 @@ func newIndex(c contents, q query) *index {
 	m.addRuns(c.Runs)
 	m.addReports(reportList{"nights", "Nightly runs", "nightly run", c.Nights})
 	m.addReports(reportList{"hunts", "Hunts", "hunt", c.Hunts})
-	m.addReports(reportList{"matrices", "Matrices", "matrix", c.Matrices})
+	m.addReports(reportList{"matrices", "Matrices", "matrix report", c.Matrices})
 	return m
 }
 
@@ -159,8 +162,11 @@ func (m *index) addFilters(c contents) {
 			runs = append(runs, asRuns(o)...)
 		}
 	}
-	all := m.Query.filters(runs)
-	m.Filters, m.MoreFilters = all[:mainFacets], all[mainFacets:]
+	m.MoreFilters = m.Query.filters(runs)[mainFacets:]
+	for _, r := range slices.Concat(c.Nights, c.Hunts, c.Matrices) {
+		runs = append(runs, r.scopes...)
+	}
+	m.Filters = m.Query.filters(runs)[:mainFacets]
 	m.MoreChosen = m.Query.Get("text") != "" || m.Query.showsExpected() ||
 		slices.ContainsFunc(m.MoreFilters, func(f filter) bool { return f.Chosen != "" })
 }
@@ -176,6 +182,7 @@ func (m *index) addFailures(all []*triage.Failure) {
 		case c == nil:
 		case f.Status == triage.Expected:
 			m.Expected = append(m.Expected, c)
+			m.ExpectedRuns += c.runs
 		default:
 			m.Sections[f.Status].Cards = append(m.Sections[f.Status].Cards, c)
 		}
@@ -212,9 +219,8 @@ func (m *index) addRuns(all []found) {
 	}
 }
 
-// addReports applies only the dates of the query, because a report may cover many settings and worlds.
 func (m *index) addReports(list reportList) {
-	list.Reports = slices.DeleteFunc(list.Reports, func(r report) bool { return !m.Query.during(r.When) })
+	list.Reports = slices.DeleteFunc(list.Reports, func(r report) bool { return !m.Query.covers(&r) })
 	if len(list.Reports) == 0 {
 		return
 	}
@@ -223,7 +229,7 @@ func (m *index) addReports(list reportList) {
 	for _, r := range list.Reports {
 		verdicts[r.Verdict]++
 	}
-	for _, verdict := range []string{"unknown", damaged} {
+	for _, verdict := range []string{"unknown", results.Interrupted, damaged} {
 		m.addUndecided(verdicts[verdict], list.noun, verdict, "#"+list.ID)
 	}
 }

@@ -1,9 +1,11 @@
 package serve
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,8 +13,10 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -27,7 +31,7 @@ func saveRun(t *testing.T, dir string, test results.Test, v checkers.Verdict) {
 	d, err := results.Create(dir, "run")
 	require.NoError(t, err)
 	require.NoError(t, d.WriteTest(test))
-	r := checkers.Result{Claim: checkers.Linearizable, Verdict: v, Reason: "<b>stale"}
+	r := checkers.Result{Claim: checkers.Linearizable, Verdict: v, Code: "stale-read", Reason: "<b>stale"}
 	require.NoError(t, d.WriteVerdicts(results.Verdicts{Verdict: v, Results: []checkers.Result{r}}))
 }
 
@@ -96,4 +100,62 @@ func TestHuntsAreListed(t *testing.T) {
 	}
 	saveFile(t, filepath.Join(dir, "cut"), "hunt.json", report[:20])
 	requirePage(t, dir, "/", "/file/old/hunt.txt", "/file/new/index.html", "/file/cut/hunt.json", "1 hunt damaged")
+}
+
+func TestCardsNameTheCause(t *testing.T) {
+	dir, test := t.TempDir(), testOn(1)
+	test.Plan.Nemesis = "kill,clock"
+	saveRun(t, dir, test, checkers.Broken)
+	for _, text := range []string{"", "Stale+read", "clock"} {
+		requirePage(t, dir, "/?text="+text, ">Stale read</a>", "Broke linearizable under clock and kill", "1 of 1 run")
+	}
+}
+
+func saveNight(t *testing.T, dir string, n int, c nightly.Cell, failures ...nightly.Failure) {
+	dir = filepath.Join(dir, fmt.Sprint(n))
+	c.Scope, c.Promises = nightly.Scope{Setting: "abd", N: 3, R: 2, W: 2}, c.Runs
+	s := nightly.Summary{Schema: formats.Nightly.Current, Started: day(n), Failures: failures,
+		Stages: []*nightly.Stage{{Name: "local", Cells: []*nightly.Cell{&c}}}}
+	saveFile(t, dir, "summary.md", nil)
+	require.NoError(t, results.WriteJSON(filepath.Join(dir, "summary.json"), s))
+}
+
+func TestNightlyPassesInRealTime(t *testing.T) {
+	dir := t.TempDir()
+	f := nightly.Failure{Claims: []checkers.Claim{checkers.Linearizable}, Test: testOn(1), Runs: 1}
+	f.Test.World = "local"
+	saveNight(t, dir, 1, nightly.Cell{Runs: 1, Broken: 1}, f)
+	saveNight(t, dir, 2, nightly.Cell{Runs: 22, Undecided: 2, Failed: 1})
+	saveNight(t, filepath.Join(dir, "other-subject"), 2, nightly.Cell{Runs: 50})
+	requirePage(t, dir, "/", "1 ongoing", "passed in 19 later runs")
+	saveNight(t, dir, 3, nightly.Cell{Runs: 1, Passes: []nightly.Passes{{Claims: f.Claims, Runs: 1}}})
+	requirePage(t, dir, "/", "1 fixed", "passed in 20 later runs")
+}
+
+func TestReportsAreDescribedAndFiltered(t *testing.T) {
+	dir := t.TempDir()
+	saveNight(t, dir, 1, nightly.Cell{})
+	m := results.Matrix{World: "docker", Setups: []results.Setup{{Setting: "m", Sizes: quorum.Sizes{N: 7, R: 4, W: 4}}}}
+	require.NoError(t, results.WriteFile(filepath.Join(dir, "matrix.json"), m.JSON))
+	saveFile(t, dir, "matrix.html", nil)
+	r, err := hunt.Load("../../internal/campaign/hunt/testdata")
+	require.NoError(t, err)
+	r.Blocks[0].Quorums = []quorum.Sizes{{N: 9, R: 5, W: 5}}
+	r.Blocks[0].Failures = []hunt.Failure{{Claim: checkers.Linearizable, Runs: 12, Expected: true, Test: testOn(1)}}
+	require.NoError(t, r.Save(dir))
+	requirePage(t, dir, "/", "12 of 60 runs broke", "</span> expected<", "0 new", "expected breaks in 12 runs",
+		"nothing ran", "0 of 0 cells", "<option>7/4/4", "<option>9/5/5", "<option>local")
+	filters := map[string][]string{
+		"1 nightly run unknown": {"setting=abd", "quorums=3/2/2", "world=local"},
+		`id="matrices"`:         {"setting=m", "quorums=7/4/4", "world=docker"},
+		`id="hunts"`:            {"setting=" + r.Setting, "quorums=9/5/5", "world=sim"},
+	}
+	for want, queries := range filters {
+		for _, q := range queries {
+			_, body, _ := get(t, start(t, dir), "/?"+q)
+			for text := range filters {
+				require.Equal(t, text == want, strings.Contains(body, text), "%s: %s", q, text)
+			}
+		}
+	}
 }

@@ -149,6 +149,9 @@ func (f *Failure) describe() view.Failure {
 		return view.Failure{Title: where + " (" + f.Test.Name + ")", Reason: f.Reason}
 	}
 	title := string(f.Claim) + " in " + where
+	if f.Expected {
+		title += ", as expected"
+	}
 	return view.Failure{Broken: true, Title: title, Reason: f.Reason, Faults: f.Test.Plan.Nemesis}
 }
 

@@ -64,6 +64,8 @@ func (r *Report) answer(t *Tally) string {
 		}
 	}
 	switch {
+	case t.onlyExpected():
+		return "Broken as expected: " + textfmt.List(broken)
 	case broken != nil:
 		return "Broken: " + textfmt.List(broken)
 	case t.Failures != nil:
@@ -85,7 +87,7 @@ func (r *Report) remarks(t *Tally) (sentences []string) {
 		sentences = append(sentences, "No failover was tested: the leader never changed under "+
 			textfmt.Plural(l.Targeted, "fault")+" aimed at it.")
 	}
-	return append(sentences, r.Notes...)
+	return slices.Concat(sentences, t.unpromisedText(), r.Notes)
 }
 
 // methodText returns sentences on how the runs were chosen and checked.

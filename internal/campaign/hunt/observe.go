@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -31,6 +32,8 @@ type observation struct {
 	cause         checkers.Cause // the kind of that reason
 	moot          bool           // claims were named, and it decided none of them
 	answers       []checkers.Result
+	unpromised    map[checkers.Claim]string // the reason for each such claim among the answers
+	quorums       quorum.Sizes
 	crossCheck    checkers.CrossCheck
 	behaviours    []string
 	exposures     []exposure
@@ -164,6 +167,9 @@ func (h *hunter) observeWith(
 			o.failure = &Failure{Claim: r.Claim, Cause: w.causeOf(r, out), Reason: r.Reason, Runs: 1, Test: o.test}
 		}
 	}
+	o.notePromises(w, run)
+	d := run.Deployed()
+	o.quorums = quorum.Sizes{N: d.N, R: d.R, W: d.W}
 	if f := o.failure; o.broken != nil && w.real {
 		o.cutOff, f.Path, f.Test, f.outcome = false, o.path, out.Record(), out
 	}

@@ -83,3 +83,22 @@ func TestForeignTextStaysText(t *testing.T) {
 	require.NotContains(t, page, "<script")
 	require.NotContains(t, page+r.Text(80)+Summary(r, 80), "\x1b")
 }
+
+func TestClaimsThatAreNotPromised(t *testing.T) {
+	hunted := func(setting, faults string) *Report {
+		c := asked(t, "setting", setting, "nemesis", faults, "claims", "linearizable").Config
+		c.Seeds = 2
+		return run(t, c)
+	}
+	r := hunted("abd-nofsync", "power")
+	require.Equal(t, "broken", r.Word())
+	require.Contains(t, Summary(r, 200), ", as expected: ")
+	require.Contains(t, savedPage(t, r, t.TempDir()), "Broken as expected: linearizable")
+	promised := r.Violations()[0]
+	promised.Expected = false
+	r.Blocks[0].add(&Tally{Failures: []Failure{promised}})
+	require.NotContains(t, Summary(r, 200), "as expected", "an expected break hides no bug")
+
+	require.Contains(t, Summary(hunted("majority-query-tag", "clock"), 200), "held, but is not promised: ")
+	require.NotContains(t, Summary(hunted("abd", "power"), 200), "not promised")
+}

@@ -112,7 +112,7 @@ func (r *Report) describeScenarios(v *view.Hunt, t *Tally) {
 // describeFaults adds the faults that the hunt did and did not reach.
 func (r *Report) describeFaults(v *view.Hunt, t *Tally) {
 	if v.Faults.Title = "Counted runs per fault"; len(r.Claims) > 0 {
-		v.Faults.Title += ", among those that decided a requested claim"
+		v.Faults.Title = "Runs that tested your claims under each fault"
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
 		v.Faults.Rows = append(v.Faults.Rows, view.Count{Name: kind, Runs: t.Faults[kind]})

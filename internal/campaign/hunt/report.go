@@ -37,6 +37,8 @@ type Failure struct {
 	Strike string       `json:"strike,omitempty"` // the exposure that it was aimed at, in words
 	Case   string       `json:"case,omitempty"`   // its file, if it was known
 	Test   results.Test `json:"test"`
+	// Expected means that none of these runs broke a promise. Earlier releases did not record it.
+	Expected bool `json:"expected,omitempty"`
 	// Signature has the log lines ("log:…") and the functions with branches ("code:…") that all of these
 	// runs showed, and no passing run of their blocks. Only hunts of servers have it.
 	Signature []string `json:"signature,omitempty"`

@@ -116,7 +116,7 @@ func TestProgressIsNotHuntedUnderFaultsThatNobodySurvives(t *testing.T) {
 		config := asked(t, "setting", c[0], "nemesis", c[1]).Config
 		config.Base.Claims = []checkers.Claim{checkers.Progresses}
 		_, err := newHunter(t.Context(), config)
-		require.ErrorContains(t, err, "surviv", "%v", c)
+		require.ErrorContains(t, err, "tolerate", "%v", c)
 	}
 }
 

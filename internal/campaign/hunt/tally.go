@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
 // Tally counts runs.
@@ -42,6 +43,8 @@ type Tally struct {
 	Episodes int     `json:"episodes,omitempty"`
 	Timings  Timings `json:"timings,omitzero"`
 	Leaders  Leaders `json:"leaders,omitzero"`
+	// Quorums lists the N, R and W of the runs, in order of appearance.
+	Quorums []quorum.Sizes `json:"quorums,omitempty"`
 	// CrashPoints is nil unless a hunt of programs has tested some.
 	CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
 }
@@ -60,6 +63,9 @@ type Answers struct {
 	Broken  int    `json:"broken,omitempty"`
 	Unknown int    `json:"unknown,omitempty"` // although the run tested enough
 	Why     string `json:"why,omitempty"`     // of the first unknown
+	// Unpromised counts the decided runs in which the claim was not promised. Because is the first one's reason.
+	Unpromised int    `json:"unpromised,omitempty"`
+	Because    string `json:"because,omitempty"`
 }
 
 func newTally(first int) *Tally {
@@ -72,6 +78,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
 	t.CrossCheck, t.Timings, t.Leaders = o.crossCheck, o.timings, o.leaders
 	t.CrashPoints = o.crashPoints
+	if o.quorums.N > 0 {
+		t.Quorums = []quorum.Sizes{o.quorums}
+	}
 	if o.idle == "" && o.ops > 0 {
 		t.Tested, t.Episodes = 1, o.episodes
 	} else {
@@ -117,6 +126,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		case t.Tested > 0:
 			a.Unknown, a.Why = 1, r.Reason
 		}
+		if reason, ok := o.unpromised[r.Claim]; ok && a.Held+a.Broken > 0 {
+			a.Unpromised, a.Because = 1, reason
+		}
 		t.Claims[r.Claim] = a
 	}
 	if o.failure != nil {
@@ -148,6 +160,11 @@ func (t *Tally) add(later *Tally) {
 	t.Strikes += later.Strikes
 	t.Mutants += later.Mutants
 	t.Idle = cmp.Or(t.Idle, later.Idle)
+	for _, q := range later.Quorums {
+		if !slices.Contains(t.Quorums, q) {
+			t.Quorums = append(t.Quorums, q)
+		}
+	}
 	for kind, n := range later.Faults {
 		t.Faults[kind] += n
 	}
@@ -162,11 +179,12 @@ func (t *Tally) add(later *Tally) {
 	for c, b := range later.Claims {
 		a := t.Claims[c]
 		t.Claims[c] = Answers{a.Held + b.Held, a.Drawn + b.Drawn, a.Broken + b.Broken,
-			a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
+			a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why), a.Unpromised + b.Unpromised, cmp.Or(a.Because, b.Because)}
 	}
 	for _, f := range later.Failures {
 		if i := slices.IndexFunc(t.Failures, f.sameCause); i >= 0 {
 			t.Failures[i].Runs += f.Runs
+			t.Failures[i].Expected = t.Failures[i].Expected && f.Expected
 			t.Failures[i].Signature = shared(t.Failures[i].Signature, f.Signature)
 		} else {
 			t.Failures = append(t.Failures, f)

@@ -358,6 +358,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 	}
+	m.World = c.Base.World
 	for _, r := range rows {
 		m.Settings = append(m.Settings, r.label)
 		m.Setups = append(m.Setups, r.setup())

@@ -36,6 +36,8 @@ type Cell struct {
 	// Scope and Availability are zero in summaries of earlier releases.
 	Scope        Scope        `json:"scope,omitzero"`
 	Availability Availability `json:"availability,omitzero"`
+	// Passes counts the decided runs in real time that broke no promise, because they are not saved.
+	Passes []Passes `json:"passes,omitempty"`
 }
 
 // undecided assumes the worst of a summary that has no count of undecided runs.
@@ -133,7 +135,12 @@ func (st *Stage) add(r *executed) (bad bool) {
 		}
 		st.specs[r.scope] = r.spec
 	}
-	return r.err != nil || len(r.broken) > 0
+	bad = r.err != nil || len(r.broken) > 0
+	if !bad && !undecided && r.out != nil && !experiment.Simulated(r.spec.World) {
+		test := r.out.Record()
+		c.addPass(&test, r.promised)
+	}
+	return bad
 }
 
 // addHunt enters the hunt of a setting as one cell. The hunt's own demands on coverage do not apply,

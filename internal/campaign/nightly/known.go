@@ -127,8 +127,12 @@ func (n *night) learn() []campaign.Known {
 			k.Last, k.Passed = n.cfg.Date, ""
 		case k.Passed == "" && slices.Contains(n.passed, k.Name):
 			k.Passed = n.cfg.Date
-			s.Resolved = append(s.Resolved, fmt.Sprintf("%s: %s, last broken on %s",
-				scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last))
+			text := fmt.Sprintf("%s: %s, last broken on %s",
+				scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
+			if !experiment.Simulated(k.Test.World) {
+				text += "; a pass in real time may be chance"
+			}
+			s.Resolved = append(s.Resolved, text)
 		}
 	}
 	for i := range s.Failures {

@@ -37,6 +37,9 @@ func (s *Summary) Headline() string {
 		}
 	}
 	t := s.total()
+	if t.Runs+fresh+known == 0 {
+		return "nothing ran, so no promise was tested."
+	}
 	text := "no promise was broken"
 	switch {
 	case known > 0:

@@ -3,10 +3,13 @@ package nightly
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -70,4 +73,27 @@ func (c *Cell) scope() Scope {
 		s.Faults = randomFaults
 	}
 	return s
+}
+
+// Scopes yields the world and the scope of each cell. The world is "" if the summary does not show it.
+func Scopes(s *Summary) iter.Seq2[string, Scope] {
+	return func(yield func(string, Scope) bool) {
+		simulator := ""
+		for _, st := range s.Stages {
+			if st.Name == experiment.Sim || st.Name == experiment.Program {
+				simulator = st.Name
+			}
+		}
+		for _, st := range s.Stages {
+			world := strings.TrimPrefix(st.Name, huntStage+"-")
+			if world == knownStage || world == huntStage || world == matrixStage {
+				world = simulator
+			}
+			for _, c := range st.Cells {
+				if !yield(world, c.scope()) {
+					return
+				}
+			}
+		}
+	}
 }

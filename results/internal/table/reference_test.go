@@ -35,6 +35,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	require.NoError(t, err)
 	var in struct {
 		Title, Command, Tested string
+		World                  string
 		Setups                 []Setup
 		Porcupine              checkers.CrossCheck
 		Priced                 string `json:"prices_title"`
@@ -53,7 +54,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
 	m.CrossCheck = in.Porcupine
-	m.Tested, m.Setups = in.Tested, in.Setups
+	m.Tested, m.Setups, m.World = in.Tested, in.Setups, in.World
 	for _, c := range in.Cells {
 		if !slices.Contains(m.Columns, c.Column) {
 			m.Columns = append(m.Columns, c.Column)

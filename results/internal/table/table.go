@@ -58,6 +58,7 @@ type Matrix struct {
 	Tested  string
 	Prices  *Prices // nil: they were not measured
 	Command string  // what makes it again; "" if nobody knows
+	World   string  // of the runs; "" if it is unknown
 	// Simulated reports that the runs can be replayed.
 	Simulated bool
 	// Interrupted: it ended early, and the cells have the runs that were done by then.
@@ -284,6 +285,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Schema  int     `json:"schema"`
 		Title   string  `json:"title"`
 		Command string  `json:"command,omitempty"`
+		World   string  `json:"world,omitempty"`
 		Exit    int     `json:"exit"`
 		Tested  string  `json:"tested,omitempty"`
 		Setups  []Setup `json:"setups,omitempty"`
@@ -294,7 +296,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 		Notes      []string            `json:"notes,omitempty"`
 	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
-	out.CrossCheck, out.Notes = m.CrossCheck, m.Notes
+	out.CrossCheck, out.Notes, out.World = m.CrossCheck, m.Notes, m.World
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
 			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0,

@@ -3,10 +3,12 @@ package triage
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"path"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -34,10 +36,31 @@ func recipeOf(t *results.Test) recipe {
 	return sha256.Sum256(text)
 }
 
-// A pass is a run in which claims held. The claim "" means that the whole run held.
+// A pass is runs in which claims held. The claim "" means that the whole run held.
 type pass struct {
 	Source
 	claims []checkers.Claim
+	runs   int
+}
+
+type night struct {
+	Source
+	summary *nightly.Summary
+}
+
+// nightlyPasses returns the unsaved passes in real time that are comparable with an occurrence.
+func (l *Log) nightlyPasses(o *Occurrence) (all []pass) {
+	if experiment.Simulated(o.Test.World) {
+		return nil
+	}
+	for _, n := range l.nights {
+		// An inexact count may be of another subject, unless the same series of nightly runs found the failure.
+		runs, exact := nightly.CountPasses(n.summary, o.Test, o.Claim())
+		if runs > 0 && (exact || o.series == path.Dir(n.Path)) {
+			all = append(all, pass{n.Source, []checkers.Claim{o.Claim()}, runs})
+		}
+	}
+	return all
 }
 
 // Evidence is the later passes of a test that had failed.
@@ -66,24 +89,28 @@ type deployment struct {
 
 type failingTest struct {
 	deployment
-	recipe recipe
-	claim  checkers.Claim
-	failed int
-	passes []pass
+	recipe         recipe
+	claim          checkers.Claim
+	failed         int
+	saved, unsaved []pass
 }
 
 // failingTests are the distinct tests in which a failure has occurred.
 type failingTests []*failingTest
 
-func (all *failingTests) add(o *Occurrence, passes map[recipe][]pass) {
+func (all *failingTests) add(o *Occurrence, l *Log) {
 	t, key := o.Test, recipeOf(o.Test)
 	for _, x := range *all {
 		if x.recipe == key && x.claim == o.Claim() {
 			x.failed++
+			if o.series != "" {
+				x.unsaved = l.nightlyPasses(o)
+			}
 			return
 		}
 	}
-	*all = append(*all, &failingTest{deployment{t.World, t.Setting, t.N, t.R, t.W}, key, o.Claim(), 1, passes[key]})
+	*all = append(*all, &failingTest{deployment{t.World, t.Setting, t.N, t.R, t.W}, key, o.Claim(), 1,
+		l.passes[key], l.nightlyPasses(o)})
 }
 
 // evidence returns the passes in a period without failures, and whether they suffice for every deployment.
@@ -91,13 +118,13 @@ func (all failingTests) evidence(after, until time.Time) (found []Evidence, fixe
 	cleared := map[deployment]bool{}
 	for _, t := range all {
 		e := Evidence{Failed: t.failed, Runs: t.failed}
-		for _, p := range t.passes {
+		for _, p := range slices.Concat(t.saved, t.unsaved) {
 			switch {
 			case !slices.Contains(p.claims, t.claim) || p.When.After(until):
 			case !p.When.After(after):
-				e.Runs++
+				e.Runs += p.runs
 			default:
-				if e.Passes++; p.When.After(e.Latest.When) {
+				if e.Passes += p.runs; p.When.After(e.Latest.When) {
 					e.Latest = p.Source
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -54,6 +55,7 @@ func (l *Log) AddRun(from Source, t *results.Test, v *results.Verdicts) (onlyExp
 // AddNightly adds the failures of a nightly run. passed are the known failures that stopped failing with it.
 func (l *Log) AddNightly(from Source, s *nightly.Summary, passed []campaign.Known) {
 	l.advance(from)
+	l.nights = append(l.nights, night{from, s})
 	for _, f := range s.Failures {
 		dir := path.Join(from.Path, "runs", path.Base(f.Path)) // The directory may have been moved.
 		o := l.find(func(o *Occurrence) bool { return o.Path == dir })
@@ -62,7 +64,7 @@ func (l *Log) AddNightly(from Source, s *nightly.Summary, passed []campaign.Know
 			o.Detail = ""
 		}
 		o.Claims, o.Detail, o.expected = f.Claims, cmp.Or(f.Detail, o.Detail), false
-		o.Runs, o.Settings = max(f.Runs, 1), f.Settings
+		o.Runs, o.Settings, o.series = max(f.Runs, 1), f.Settings, path.Dir(from.Path)
 		o.known, o.fresh = f.Since != "", f.Since == "" && f.Runs > 0 // Earlier releases recorded neither field.
 	}
 	for _, k := range passed {
@@ -82,16 +84,23 @@ func decidedNewSeeds(s *nightly.Summary, t *results.Test) bool {
 }
 
 // AddHunt adds the failures of a hunt, and those of the regression cases that it ran without a failure.
-func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) {
+// It reports whether the hunt has failures, and all of them are expected breaks.
+func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) (onlyExpected bool) {
 	l.advance(from)
 	groups, total := r.Groups(), r.Total()
+	onlyExpected = len(total.Failures) > 0
 	for i, f := range r.Violations() {
 		group := slices.IndexFunc(groups, func(g hunt.Group) bool { return slices.Contains(g.Failures, i) })
-		l.addHunted(from, &f, group)
+		o := l.addHunted(from, &f, group)
+		if !f.Expected && total.Claims[f.Claim].Unpromised > 0 { // The saved run does not show every broken promise.
+			o.expected = false
+		}
+		onlyExpected = onlyExpected && o.expected
 	}
 	for i, f := range total.Failures {
 		if f.Claim == "" {
 			l.addHunted(from, &f, len(groups)+i)
+			onlyExpected = false
 		}
 	}
 	for _, k := range cases {
@@ -100,10 +109,11 @@ func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) {
 			l.addRepetition(from, &k)
 		}
 	}
+	return onlyExpected
 }
 
 // addHunted counts a hunt's failure for its saved run, if there is one. Hunts save failures in order.
-func (l *Log) addHunted(from Source, f *hunt.Failure, group int) {
+func (l *Log) addHunted(from Source, f *hunt.Failure, group int) *Occurrence {
 	o := l.find(func(o *Occurrence) bool {
 		saved := path.Dir(o.Path) == from.Path || f.Path != "" && o.When.Equal(f.Test.Started)
 		return saved && o.cause == huntCause{} && (o.Claim() == f.Claim || slices.Contains(o.Claims, f.Claim))
@@ -111,11 +121,14 @@ func (l *Log) addHunted(from Source, f *hunt.Failure, group int) {
 	if o == nil {
 		var broken []checkers.Result
 		if f.Claim != "" {
-			broken = []checkers.Result{{Claim: f.Claim, Reason: f.Reason, Detail: f.Cause}}
+			code, _, _ := strings.Cut(f.Cause, ": ")
+			broken = []checkers.Result{{Claim: f.Claim, Code: checkers.Code(code), Reason: f.Reason, Detail: f.Cause}}
 		}
 		o = l.addOccurrence(from, &f.Test, broken, f.Reason)
+		o.expected = f.Expected
 	}
 	o.Runs, o.known, o.cause = max(f.Runs, 1), f.Case != "", huntCause{from.Path, group}
+	return o
 }
 
 // addRepetition adds a simulated known failure that did not recur. Campaigns do not record whether that run was
@@ -131,13 +144,13 @@ func (l *Log) addPass(from Source, t *results.Test, held []checkers.Claim) {
 		l.passes = map[recipe][]pass{}
 	}
 	key := recipeOf(t)
-	l.passes[key] = append(l.passes[key], pass{from, held})
+	l.passes[key] = append(l.passes[key], pass{from, held, 1})
 }
 
 func (l *Log) addOccurrence(from Source, t *results.Test, broken []checkers.Result, runError string) *Occurrence {
 	o := &Occurrence{Source: from, Symptom: symptom.Of(t.Setting, broken, runError), Test: t, Reason: runError, Runs: 1}
 	if len(broken) > 0 {
-		o.Reason = broken[0].Reason
+		o.Reason, o.Code = broken[0].Reason, broken[0].Code
 	}
 	l.occurrences = append(l.occurrences, o)
 	return o

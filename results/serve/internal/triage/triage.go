@@ -11,6 +11,9 @@
 // can also move a bug to other seeds; the failure is new again when one of them is found. In real time a seed repeats
 // nothing, so the evidence is a series of passes of one plan that chance does not explain. A test with another
 // release, option or workload is never evidence. A hunt records no time, so it is dated by its report file.
+//
+// Nightly runs save no passing run, so their passes in real time come from [nightly.CountPasses]. They may differ from
+// the failing test in load and duration.
 package triage
 
 import (
@@ -50,12 +53,14 @@ type Occurrence struct {
 	symptom.Symptom
 	Test     *results.Test
 	Reason   string
+	Code     checkers.Code // of the most serious violation, if it was recorded
 	Runs     int
 	Settings []string // of all its runs, if a nightly run recorded them
 
 	expected     bool
 	fresh, known bool      // what its nightly run or hunt reported, if anything
 	cause        huntCause // zero outside hunts
+	series       string    // the parent directory of its nightly run, if it has one
 }
 
 // huntCause identifies a group of violations in the report of a hunt.
@@ -91,6 +96,7 @@ func (f *Failure) includes(o *Occurrence) bool {
 type Log struct {
 	occurrences []*Occurrence
 	passes      map[recipe][]pass
+	nights      []night
 	latest      time.Time
 }
 
@@ -132,7 +138,7 @@ func (l *Log) classify(f *Failure) {
 		if i+1 < len(f.Occurrences) {
 			until = f.Occurrences[i+1].When
 		}
-		tests.add(o, l.passes)
+		tests.add(o, l)
 		f.Evidence, fixed = tests.evidence(o.When, until)
 	}
 	switch {

@@ -18,7 +18,7 @@ import (
 	"github.com/assay-chaos/assay/store/sut"
 )
 
-// assay never reads matrix.json, but users' scripts do. The same command has to give them the
+// Users' scripts read matrix.json, as serve does. The same command has to give them the
 // same fields and the same verdicts.
 func TestMatrix(t *testing.T) {
 	type matrix struct {

@@ -1,0 +1,60 @@
+package nightly
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Passes counts the runs of a cell that had one variant, and in which the same promises held.
+type Passes struct {
+	Variant
+	Claims []checkers.Claim `json:"claims"`
+	Runs   int              `json:"runs"`
+}
+
+// Variant is what comparable runs must share besides their world and [Scope].
+type Variant struct {
+	Subject  string `json:"subject"`
+	Workload string `json:"workload"`
+	Release  string `json:"release,omitempty"`
+	With     string `json:"with,omitempty"`
+}
+
+func variantOf(t *results.Test) Variant { return Variant{t.Subject, t.Workload, t.Release, t.With} }
+
+func (c *Cell) addPass(t *results.Test, held []checkers.Result) {
+	next := Passes{Variant: variantOf(t), Runs: 1}
+	for _, r := range held {
+		next.Claims = append(next.Claims, r.Claim)
+	}
+	for i, p := range c.Passes {
+		if p.Variant == next.Variant && slices.Equal(p.Claims, next.Claims) {
+			c.Passes[i].Runs++
+			return
+		}
+	}
+	c.Passes = append(c.Passes, next)
+}
+
+// CountPasses returns how many runs like a real-time test passed and checked a claim; "" stands for any claim.
+// Earlier releases recorded neither variants nor claims, so their count is not exact: it covers the whole scope.
+func CountPasses(s *Summary, t *results.Test, claim checkers.Claim) (runs int, exact bool) {
+	for _, st := range s.Stages {
+		for _, c := range st.Cells {
+			if st.Name != t.World || c.Promises == 0 || c.scope() != scopeOf(t.Plan) {
+				continue
+			}
+			if c.Passes == nil {
+				return max(0, c.Runs-c.undecided()-c.Failed-c.Broken), false
+			}
+			for _, p := range c.Passes {
+				if p.Variant == variantOf(t) && (claim == "" || slices.Contains(p.Claims, claim)) {
+					runs += p.Runs
+				}
+			}
+		}
+	}
+	return runs, true
+}
