@@ -52,6 +52,9 @@ func WriteCase(dir string, t results.Test) (string, error) { return hunt.WriteCa
 //		Broken  int    `json:"broken,omitempty"`
 //		Unknown int    `json:"unknown,omitempty"` // although the run tested enough
 //		Why     string `json:"why,omitempty"`     // of the first unknown
+//		// Unpromised counts the decided runs in which the claim was not promised. Because is the first one's reason.
+//		Unpromised int    `json:"unpromised,omitempty"`
+//		Because    string `json:"because,omitempty"`
 //	}
 type Answers = hunt.Answers
 
@@ -145,6 +148,8 @@ type Expected = hunt.Expected
 //		Strike string       `json:"strike,omitempty"` // the exposure that it was aimed at, in words
 //		Case   string       `json:"case,omitempty"`   // its file, if it was known
 //		Test   results.Test `json:"test"`
+//		// Expected means that none of these runs broke a promise. Earlier releases did not record it.
+//		Expected bool `json:"expected,omitempty"`
 //		// Signature has the log lines ("log:…") and the functions with branches ("code:…") that all of these
 //		// runs showed, and no passing run of their blocks. Only hunts of servers have it.
 //		Signature []string `json:"signature,omitempty"`
@@ -360,6 +365,8 @@ type Shard = hunt.Shard
 //		Episodes int     `json:"episodes,omitempty"`
 //		Timings  Timings `json:"timings,omitzero"`
 //		Leaders  Leaders `json:"leaders,omitzero"`
+//		// Quorums lists the N, R and W of the runs, in order of appearance.
+//		Quorums []quorum.Sizes `json:"quorums,omitempty"`
 //		// CrashPoints is nil unless a hunt of programs has tested some.
 //		CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
 //	}

@@ -51,6 +51,8 @@ type Availability = nightly.Availability
 //		// Scope and Availability are zero in summaries of earlier releases.
 //		Scope        Scope        `json:"scope,omitzero"`
 //		Availability Availability `json:"availability,omitzero"`
+//		// Passes counts the decided runs in real time that broke no promise, because they are not saved.
+//		Passes []Passes `json:"passes,omitempty"`
 //	}
 type Cell = nightly.Cell
 
