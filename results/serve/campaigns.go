@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/internal/table"
 	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
@@ -137,7 +138,7 @@ func (r *report) readMatrix(file string) error {
 		Setups []results.Setup
 		Cells  []struct {
 			Row   string
-			State results.State
+			State table.State
 		}
 	}
 	text, err := results.ReadFile(file)
