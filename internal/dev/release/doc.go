@@ -21,6 +21,6 @@
 // directory; the archive does so without Go, except for the program world. The test also runs a matrix
 // in the image, and checks go mod vendor.
 //
-// goreleaser itself has not been run on this repository. Only its configuration parser (pkg/config of
-// v2.17.0) has, and it accepts .goreleaser.yaml. The action has not been run on GitHub.
+// No test runs goreleaser itself; docs/reference/platforms.md says which of its archives were tried.
+// The action has not been run on GitHub.
 package release
