@@ -51,8 +51,6 @@ type Availability = nightly.Availability
 //		// Scope and Availability are zero in summaries of earlier releases.
 //		Scope        Scope        `json:"scope,omitzero"`
 //		Availability Availability `json:"availability,omitzero"`
-//		// Passes counts the decided runs in real time that broke no promise, because they are not saved.
-//		Passes []Passes `json:"passes,omitempty"`
 //	}
 type Cell = nightly.Cell
 
@@ -156,6 +154,8 @@ type Scope = nightly.Scope
 //		Cells []*Cell       `json:"cells"`
 //		// Undecided has the reasons for all undecided runs.
 //		Undecided []Undecided `json:"undecided,omitempty"`
+//		// Passes counts the decided runs in real time that broke no promise, because they are not saved.
+//		Passes []Passes `json:"passes,omitempty"`
 //		// contains filtered or unexported fields
 //	}
 type Stage = nightly.Stage

@@ -111,11 +111,14 @@ func TestCardsNameTheCause(t *testing.T) {
 	}
 }
 
-func saveNight(t *testing.T, dir string, n int, c nightly.Cell, failures ...nightly.Failure) {
+func saveNight(t *testing.T, dir string, n int, c nightly.Cell, held []checkers.Claim, failures ...nightly.Failure) {
 	dir = filepath.Join(dir, fmt.Sprint(n))
 	c.Scope, c.Promises = nightly.Scope{Setting: "abd", N: 3, R: 2, W: 2}, c.Runs
 	s := nightly.Summary{Schema: formats.Nightly.Current, Started: day(n), Failures: failures,
 		Stages: []*nightly.Stage{{Name: "local", Cells: []*nightly.Cell{&c}}}}
+	if held != nil {
+		s.Stages[0].Passes = []nightly.Passes{{Scope: c.Scope, Claims: held, Runs: c.Runs}}
+	}
 	saveFile(t, dir, "summary.md", nil)
 	require.NoError(t, results.WriteJSON(filepath.Join(dir, "summary.json"), s))
 }
@@ -124,17 +127,17 @@ func TestNightlyPassesInRealTime(t *testing.T) {
 	dir := t.TempDir()
 	f := nightly.Failure{Claims: []checkers.Claim{checkers.Linearizable}, Test: testOn(1), Runs: 1}
 	f.Test.World = "local"
-	saveNight(t, dir, 1, nightly.Cell{Runs: 1, Broken: 1}, f)
-	saveNight(t, dir, 2, nightly.Cell{Runs: 22, Undecided: 2, Failed: 1})
-	saveNight(t, filepath.Join(dir, "other-subject"), 2, nightly.Cell{Runs: 50})
+	saveNight(t, dir, 1, nightly.Cell{Runs: 1, Broken: 1}, nil, f)
+	saveNight(t, dir, 2, nightly.Cell{Runs: 22, Undecided: 2, Failed: 1}, nil)
+	saveNight(t, filepath.Join(dir, "other-subject"), 2, nightly.Cell{Runs: 50}, nil)
 	requirePage(t, dir, "/", "1 ongoing", "passed in 19 later runs")
-	saveNight(t, dir, 3, nightly.Cell{Runs: 1, Passes: []nightly.Passes{{Claims: f.Claims, Runs: 1}}})
+	saveNight(t, dir, 3, nightly.Cell{Runs: 1}, f.Claims)
 	requirePage(t, dir, "/", "1 fixed", "passed in 20 later runs")
 }
 
 func TestReportsAreDescribedAndFiltered(t *testing.T) {
 	dir := t.TempDir()
-	saveNight(t, dir, 1, nightly.Cell{})
+	saveNight(t, dir, 1, nightly.Cell{}, nil)
 	m := results.Matrix{World: "docker", Setups: []results.Setup{{Setting: "m", Sizes: quorum.Sizes{N: 7, R: 4, W: 4}}}}
 	require.NoError(t, results.WriteFile(filepath.Join(dir, "matrix.json"), m.JSON))
 	saveFile(t, dir, "matrix.html", nil)

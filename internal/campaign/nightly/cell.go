@@ -36,8 +36,6 @@ type Cell struct {
 	// Scope and Availability are zero in summaries of earlier releases.
 	Scope        Scope        `json:"scope,omitzero"`
 	Availability Availability `json:"availability,omitzero"`
-	// Passes counts the decided runs in real time that broke no promise, because they are not saved.
-	Passes []Passes `json:"passes,omitempty"`
 }
 
 // undecided assumes the worst of a summary that has no count of undecided runs.
@@ -138,7 +136,7 @@ func (st *Stage) add(r *executed) (bad bool) {
 	bad = r.err != nil || len(r.broken) > 0
 	if !bad && !undecided && r.out != nil && !experiment.Simulated(r.spec.World) {
 		test := r.out.Record()
-		c.addPass(&test, r.promised)
+		st.addPass(r.scope, &test, r.promised)
 	}
 	return bad
 }

@@ -9,6 +9,7 @@ import (
 
 // Passes counts the runs of a cell that had one variant, and in which the same promises held.
 type Passes struct {
+	Scope Scope `json:"scope"`
 	Variant
 	Claims []checkers.Claim `json:"claims"`
 	Runs   int              `json:"runs"`
@@ -24,18 +25,18 @@ type Variant struct {
 
 func variantOf(t *results.Test) Variant { return Variant{t.Subject, t.Workload, t.Release, t.With} }
 
-func (c *Cell) addPass(t *results.Test, held []checkers.Result) {
-	next := Passes{Variant: variantOf(t), Runs: 1}
+func (st *Stage) addPass(scope Scope, t *results.Test, held []checkers.Result) {
+	next := Passes{Scope: scope, Variant: variantOf(t), Runs: 1}
 	for _, r := range held {
 		next.Claims = append(next.Claims, r.Claim)
 	}
-	for i, p := range c.Passes {
-		if p.Variant == next.Variant && slices.Equal(p.Claims, next.Claims) {
-			c.Passes[i].Runs++
+	for i, p := range st.Passes {
+		if p.Scope == scope && p.Variant == next.Variant && slices.Equal(p.Claims, next.Claims) {
+			st.Passes[i].Runs++
 			return
 		}
 	}
-	c.Passes = append(c.Passes, next)
+	st.Passes = append(st.Passes, next)
 }
 
 // CountPasses returns how many runs like a real-time test passed and checked a claim; "" stands for any claim.
@@ -46,11 +47,11 @@ func CountPasses(s *Summary, t *results.Test, claim checkers.Claim) (runs int, e
 			if st.Name != t.World || c.Promises == 0 || c.scope() != scopeOf(t.Plan) {
 				continue
 			}
-			if c.Passes == nil {
+			if st.Passes == nil {
 				return max(0, c.Runs-c.undecided()-c.Failed-c.Broken), false
 			}
-			for _, p := range c.Passes {
-				if p.Variant == variantOf(t) && (claim == "" || slices.Contains(p.Claims, claim)) {
+			for _, p := range st.Passes {
+				if p.Scope == c.Scope && p.Variant == variantOf(t) && (claim == "" || slices.Contains(p.Claims, claim)) {
 					runs += p.Runs
 				}
 			}

@@ -15,7 +15,7 @@ func TestOnlyComparablePassesCount(t *testing.T) {
 	c := s.stage(test.World).cell(scopeOf(test.Plan))
 	for range 2 {
 		c.Promises++
-		c.addPass(&test, []checkers.Result{{Claim: checkers.Linearizable}})
+		s.stage(test.World).addPass(c.Scope, &test, []checkers.Result{{Claim: checkers.Linearizable}})
 	}
 	count := func(test results.Test, claim checkers.Claim) int {
 		runs, _ := CountPasses(&s, &test, claim)

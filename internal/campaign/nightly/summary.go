@@ -56,6 +56,8 @@ type Stage struct {
 	Cells []*Cell       `json:"cells"`
 	// Undecided has the reasons for all undecided runs.
 	Undecided []Undecided `json:"undecided,omitempty"`
+	// Passes counts the decided runs in real time that broke no promise, because they are not saved.
+	Passes []Passes `json:"passes,omitempty"`
 
 	specs map[Scope]experiment.Spec // an undecided run of each cell that has one
 }
