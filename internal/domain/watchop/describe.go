@@ -77,12 +77,12 @@ func describeWrite(in Input, out *Output) Words {
 	for _, c := range in.Applied(out) {
 		done = append(done, strings.Replace(c.String(), "delete", "deleted", 1))
 	}
-	w := Words{Infinitive: textfmt.List(asked), Brief: "w"}
+	w := Words{Past: textfmt.List(done), Infinitive: textfmt.List(asked), Brief: "w"}
 	switch {
 	case done == nil:
 		w.Past = "found nothing to delete at " + textfmt.List(out.Absent)
 	case out.Revision > 0:
-		w.Past, w.Brief = fmt.Sprintf("%s at revision %d", textfmt.List(done), out.Revision), fmt.Sprint("w @", out.Revision)
+		w.Past, w.Brief = fmt.Sprintf("%s at revision %d", w.Past, out.Revision), fmt.Sprint("w @", out.Revision)
 	}
 	return w
 }
