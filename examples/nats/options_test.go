@@ -47,6 +47,9 @@ func TestEveryDrawnValueChangesEverySetting(t *testing.T) {
 		usual := deploy(t, setting, "register", 3, subjects.Configuration{}).System
 		for _, o := range subject.Options {
 			for _, value := range o.Values {
+				if value == subjects.PerOperation { // assay passes it to the clients, and not to Configure
+					continue
+				}
 				if d := deploy(t, setting, "register", 3, with(o.Name, value)); d.Wrong != nil || d.System == usual {
 					t.Errorf("%s with %s=%s: system %+v, error %v", setting, o.Name, value, d.System, d.Wrong)
 				}
