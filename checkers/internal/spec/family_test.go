@@ -1,0 +1,63 @@
+package spec
+
+import (
+	"fmt"
+	"iter"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/internal/view"
+)
+
+// An oracle reports whether an input violates a claim.
+type oracle func(checkers.Input) bool
+
+// A family is a kind of input, with the definitions of the claims that apply to it.
+type family struct {
+	name string
+	// options interpret the operations. The model is empty for claims about the system.
+	options checkers.Options
+	// configure, if not nil, sets further options.
+	configure func(*checkers.JudgeOptions)
+	oracles   map[checkers.Claim]oracle
+	// small yields every input up to a size.
+	small iter.Seq[checkers.Input]
+	// random returns an input of about n operations, which often has a violation. The oracles are given
+	// up to randomSize operations, and the laws hundreds.
+	random     func(r *rand.Rand, n int) checkers.Input
+	randomSize int
+	// approximate gives, for each claim that may be unknown although it is violated, the reason.
+	approximate map[checkers.Claim]string
+}
+
+// families is filled by the init function of each family's file.
+var families []family
+
+func (f *family) claims() []checkers.Claim { return slices.Sorted(maps.Keys(f.oracles)) }
+
+func (f *family) judgeOptions() checkers.JudgeOptions {
+	o := checkers.JudgeOptions{Linearizable: f.options, Fresh: f.options, Values: f.options}
+	o.Durability.Options = f.options
+	o.Sessions.Options = f.options
+	o.Staleness.Options = f.options
+	o.Engine = checkers.AssayEngine
+	if f.configure != nil {
+		f.configure(&o)
+	}
+	return o
+}
+
+// describe formats an input for the message of a failed test.
+func describe(in checkers.Input) string {
+	var text strings.Builder
+	for i, o := range in.History.Ops {
+		fmt.Fprintf(&text, "  [%d, %d] key %d, %s: %s\n", o.Call, o.Return, o.Key, o.Outcome, view.Describe(in.History, i))
+	}
+	if in.Replicas != nil || in.FinalReads != nil {
+		fmt.Fprintf(&text, "  replicas %+v, final reads %+v\n", in.Replicas, in.FinalReads)
+	}
+	return text.String()
+}
