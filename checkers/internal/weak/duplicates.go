@@ -7,7 +7,6 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // NoDuplicatesWith judges whether no operation took effect twice, where that can
@@ -83,53 +82,6 @@ func takenTwice(h *history.History, r *register) tally {
 		t.add(r.Key, func() (code.Code, []int, string) {
 			return code.LostUpdate, r.proof(other, int32(i)), fmt.Sprintf("%s and %s both succeeded on the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
 		})
-	}
-	return t
-}
-
-// seenTwice counts the elements that were seen, and those that stood in a read
-// more often than they were added.
-func seenTwice(h *history.History, k view.KeyView) tally {
-	var t tally
-	type element struct {
-		adds, now int32
-		read      int32 // for which now counts
-		twice     bool
-	}
-	known := make(map[history.Value]*element)
-	get := func(v history.Value) *element {
-		e := known[v]
-		if e == nil {
-			e = &element{read: -1}
-			known[v] = e
-		}
-		return e
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		if o := k.At(i); o.F == history.Add && o.Outcome != history.Fail {
-			get(o.Arg).adds++
-		}
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		list, _ := seenList(h, k.At(i))
-		for _, v := range list {
-			e := get(v)
-			if e.read < 0 {
-				t.checked++
-			}
-			if e.read != int32(i) {
-				e.read, e.now = int32(i), 0
-			}
-			// A stranger may stand once: it is a phantom, not a duplicate.
-			if e.now++; e.now <= max(e.adds, 1) || e.twice {
-				continue
-			}
-			e.twice = true
-			t.add(k.Key, func() (code.Code, []int, string) {
-				at := k.Index(i)
-				return code.Duplicate, []int{at}, fmt.Sprintf("%s saw %s more than once, but it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
-			})
-		}
 	}
 	return t
 }

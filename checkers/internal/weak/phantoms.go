@@ -42,52 +42,6 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 	}
 }
 
-// The kinds of histories that are judged apart.
-type kind uint8
-
-const (
-	ofNeither kind = iota
-	ofRegisters
-	ofCollections // sets and lists
-	ofDeliveries  // containers, logs and identifiers
-)
-
-// kindOf says what a history is of, or why it is of neither.
-func kindOf(h *history.History) (kind, string) {
-	if delivers(h) {
-		return ofDeliveries, ""
-	}
-	why := unfitForRegisters(h)
-	if why == "" {
-		return ofRegisters, ""
-	}
-	for i := range h.Ops {
-		o := &h.Ops[i]
-		switch o.F {
-		case history.Add:
-		case history.ReadAll:
-			if o.Outcome == history.OK && o.Out != history.Nil && (o.Out < 0 || int64(o.Out) >= int64(len(h.Lists))) {
-				return ofNeither, fmt.Sprintf("operation %d refers to list %s of %d: the history is damaged", i, o.Out, len(h.Lists))
-			}
-		default:
-			return ofNeither, why
-		}
-	}
-	return ofCollections, ""
-}
-
-// seenList returns what a read of all saw; false if it was no such read, or did
-// not end well. A key that is absent is an empty list.
-func seenList(h *history.History, o *history.Op) (history.List, bool) {
-	if o.F != history.ReadAll || o.Outcome != history.OK {
-		return nil, false
-	}
-	if o.Out == history.Nil {
-		return nil, true
-	}
-	return h.Lists[o.Out], true
-}
-
 func phantoms(in verdict.Input, index *registerIndex, r *register, opts verdict.Options) tally {
 	var t tally
 	h := index.h
@@ -144,44 +98,4 @@ func (t *tally) heldPhantoms(in verdict.Input, r *register, opts verdict.Options
 			}
 		}
 	}
-}
-
-func phantomElements(h *history.History, k view.KeyView) tally {
-	var t tally
-	called := make(map[history.Value]int64)
-	failed := make(map[history.Value]int32)
-	for i, n := 0, k.Len(); i < n; i++ {
-		o := k.At(i)
-		if o.F != history.Add {
-			continue
-		}
-		if o.Outcome == history.Fail {
-			failed[o.Arg] = int32(i)
-			continue
-		}
-		if at, known := called[o.Arg]; !known || o.Call < at {
-			called[o.Arg] = o.Call
-		}
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		o := k.At(i)
-		list, _ := seenList(h, o)
-		for _, e := range list {
-			t.checked++
-			if at, known := called[e]; known && at <= o.Return {
-				continue
-			}
-			t.add(k.Key, func() (code.Code, []int, string) {
-				at := k.Index(i)
-				if _, known := called[e]; known {
-					return code.FutureRead, []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
-				}
-				if f, known := failed[e]; known {
-					return code.FailedWriteRead, view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as failed", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
-				}
-				return code.UnwrittenValue, []int{at}, fmt.Sprintf("%s saw %s, which was never added", view.Describe(h, at), h.ValueText(e))
-			})
-		}
-	}
-	return t
 }
