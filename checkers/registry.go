@@ -223,6 +223,9 @@ func (o JudgeOptions) checker(c Claim) Checker {
 // holds "".
 func (o JudgeOptions) understood(c Claim, in Input) Input {
 	d, _ := Define(c)
+	if d.Models != nil {
+		in = withoutMisread(in)
+	}
 	if in.History == nil || openmodel.Builtin(o.understanding(c).Model) != ModelKV ||
 		c == Linearizable || d.Models == nil {
 		return in

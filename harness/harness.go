@@ -72,7 +72,8 @@ type Replica struct {
 }
 
 // Agrees reports whether two replicas of a key hold the same values. Stamps are not compared,
-// because clients do not see them.
+// because clients do not see them. Values that could not be parsed are indistinguishable, so the
+// agreement of replicas that are [Replica.Garbled] is no evidence.
 func (r *Replica) Agrees(other *Replica) bool {
 	if !r.Present || !other.Present {
 		return r.Present == other.Present

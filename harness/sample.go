@@ -166,6 +166,9 @@ func sampleOf(replicas [][]Replica, at int64) Sample {
 			s.Unread++
 		}
 	}
+	if AllGarbled(replicas) {
+		return s
+	}
 	for key := range keys {
 		if !agreeOn(replicas, key) {
 			s.Differ++

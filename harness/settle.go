@@ -27,6 +27,10 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 		for node, row := range r.result.Replicas {
 			inspected = inspected || row != nil && !RoleOf(r.roster.roles, node).NoClients
 		}
+		if AllGarbled(r.result.Replicas) {
+			inspected = false
+			r.warn("the replicas are ignored, because none of their values could be parsed: check the driver's local read")
+		}
 		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 {
 			r.readBack(ctx, r.result.Replicas)
 			if r.result.ReadBack, r.result.ReadBackSettled, err = r.watch(ctx, r.now()); err != nil {

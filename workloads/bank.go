@@ -184,7 +184,7 @@ func (l accounts) inspect(_ int, keys []string, read func([]string) ([]harness.R
 		all, found := append(history.List(nil), l.initial...), false
 		for i, r := range parts {
 			if r.Present {
-				all[i], found = r.Value, true
+				all[i], found = numberIn(r), true
 			}
 		}
 		if !found {

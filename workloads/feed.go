@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	values "github.com/assay-chaos/assay/harness/kv"
 )
 
 // FeedOptions are the dials of [Feed]. The zero value is a fair start.
@@ -98,9 +99,14 @@ func (l timelines) open(kv KV, _ place) harness.Lister {
 				if err != nil {
 					return nil, err
 				}
-				if text != "" {
-					seen = append(seen, history.Value(n+1))
+				if text == "" {
+					continue
 				}
+				post, err := values.DecodeNumber(text)
+				if err != nil {
+					return nil, err
+				}
+				seen = append(seen, post)
 			}
 			return seen, nil
 		},
@@ -111,9 +117,9 @@ func (l timelines) open(kv KV, _ place) harness.Lister {
 // see them.
 func (l timelines) inspect(_ int, keys []string, read func([]string) ([]harness.Replica, error)) ([]harness.Replica, error) {
 	return inParts(keys, l.most, read, func(posts []harness.Replica) (seen history.List) {
-		for n, r := range posts {
+		for _, r := range posts {
 			if r.Present {
-				seen = append(seen, history.Value(n+1))
+				seen = append(seen, numberIn(r))
 			}
 		}
 		return seen

@@ -180,6 +180,18 @@ func inParts(keys []string, parts int, read func([]string) ([]harness.Replica, e
 	return out, nil
 }
 
+// numberIn returns the number that a part holds, or [history.Garbage] unless it holds exactly one.
+func numberIn(part harness.Replica) history.Value {
+	if part.Values == nil {
+		return part.Value
+	}
+	siblings := slices.Compact(slices.Clone(part.Values))
+	if len(siblings) != 1 {
+		return history.Garbage
+	}
+	return siblings[0]
+}
+
 // cannot is the answer to a function that is not the workload's.
 func cannot(workload string, f history.F) error {
 	return harness.Definite(fmt.Errorf("the workload %s has no %v", workload, f))

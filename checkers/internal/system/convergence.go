@@ -19,6 +19,8 @@ import (
 // agree on a key when both lack it or both hold the same value; their stamps
 // need not be equal. Nodes that are no replicas of a key do not count for it, nor do
 // keys that nobody used. Its rate is that of keys. A single node agrees with itself.
+//
+// A value that could not be parsed differs from one that could, and is not known to equal any other.
 func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
 	settled, missed := in.Settled, in.Account.MissedWait()
 	if missed != nil && !missed.Loaded {
@@ -49,12 +51,20 @@ func CheckConvergesWhenRead(in verdict.Input, _ verdict.Budget) verdict.Result {
 	return res
 }
 
+// localReadRemedy ends the reason of a verdict about values that could not be parsed.
+const localReadRemedy = "a local read (the driver's `local`, or System.Inspect) must return the value as it was " +
+	"written, without metadata"
+
 // converged judges final states, taken some time after something.
 func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Replica, settled time.Duration, since string) verdict.Result {
 	res := verdict.Result{Claim: claim, Key: -1}
 	silent := view.Unread(replicas)
 	if silent == len(replicas) {
 		res.Code, res.Reason = code.NoEvidence, "no replica was read"
+		return res
+	}
+	if harness.AllGarbled(replicas) {
+		res.Code, res.Reason = code.NoEvidence, "no value of any replica could be parsed: "+localReadRemedy
 		return res
 	}
 	c := comparison{used: usedKeys(in.History, replicas), first: -1}
@@ -75,6 +85,10 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Reason = fmt.Sprintf("replicas differ on %s of %s, first on %s: %s", textfmt.Count(res.Violations), used, nameOf(in.History, res.Key), c.why)
 	case silent > 0:
 		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
+	case len(c.garbled) > 0:
+		res.Code = code.NoEvidence
+		res.Reason = fmt.Sprintf("the values of %s could not be parsed, first of %s: the data may be corrupt; %s",
+			textfmt.Plural(len(c.garbled), "key"), nameOf(in.History, c.garbled[0]), localReadRemedy)
 	case len(c.used) == 0:
 		res.Code, res.Reason = code.NoEvidence, "all replicas are empty, and no key was written"
 	case c.fewest == 0:
@@ -134,6 +148,7 @@ type comparison struct {
 	siblings        []int64 // how many values each replica of a key holds
 	fewest          int     // replicas that were read of the key with the fewest
 	lonely          int32   // that key
+	garbled         []int32 // keys whose first replica could not be parsed
 }
 
 func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
@@ -163,6 +178,9 @@ func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
 	}
 	if key == c.used[0] || n < c.fewest {
 		c.fewest, c.lonely = n, key
+	}
+	if first.Garbled() {
+		c.garbled = append(c.garbled, key)
 	}
 	if held {
 		c.present++

@@ -48,11 +48,14 @@ func replicasOf(run *rundir.Run) *replicaTable {
 		}
 	}
 	var keys []int
-	differing := 0
+	differing, garbled := 0, 0
 	for key := range h.Keys {
+		unparsed := func(row []harness.Replica) bool { return key < len(row) && row[key].Garbled() }
 		if differ(states, key) {
 			differing++
 			keys = append(keys, key)
+		} else if slices.ContainsFunc(states, unparsed) {
+			garbled++
 		}
 	}
 	// The offending keys come first, in the order of their results.
@@ -68,8 +71,12 @@ func replicasOf(run *rundir.Run) *replicaTable {
 		t.Rows = append(t.Rows, replicaRowOf(run, key))
 	}
 	switch settled := run.Replicas.Settled; {
+	case harness.AllGarbled(states):
+		t.Sentence = "No value of any replica could be parsed."
 	case differing > 0:
 		t.Sentence = fmt.Sprintf("The replicas differ on %d of %s.", differing, textfmt.Plural(len(h.Keys), "key"))
+	case garbled > 0:
+		t.Sentence = fmt.Sprintf("The values of %s could not be parsed.", textfmt.Plural(garbled, "key"))
 	case settled < 0:
 		t.Sentence = "The replicas did not converge within the time limit."
 	default:

@@ -2,6 +2,7 @@ package assemble
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -76,19 +77,20 @@ func (a *assembler) invariant(name string, given format.Invariant, system harnes
 
 // parseFacts reads one fact from each line that is not blank. The key ends at the first tab or, in a
 // line without one, at the first space. A line without a value is an error, because output such as
-// "OK" would otherwise agree on all nodes.
+// "OK" would otherwise agree on all nodes. So is a JSON object, such as {"error": "not found"}.
 func parseFacts(text string) (harness.Facts, error) {
 	facts := harness.Facts{}
 	for line := range strings.Lines(text) {
 		if line = strings.TrimRight(strings.TrimLeft(line, " "), "\r\n"); strings.TrimSpace(line) == "" {
 			continue
 		}
+		isObject := strings.HasPrefix(line, "{") && json.Valid([]byte(line))
 		key, value, found := strings.Cut(line, "\t")
 		if !found {
 			key, value, found = strings.Cut(strings.TrimSpace(line), " ")
 		}
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
-		if !found {
+		if !found || isObject {
 			return nil, fmt.Errorf("the line %q is not a fact: print a key, a space or tab, and a value",
 				textfmt.Clip(line, 200))
 		}

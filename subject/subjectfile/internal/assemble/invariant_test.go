@@ -17,6 +17,8 @@ func TestParseFacts(t *testing.T) {
 
 	_, err = parseFacts("OK\n")
 	require.ErrorContains(t, err, `the line "OK" is not a fact`)
+	_, err = parseFacts(`{"error": "not found"}`)
+	require.ErrorContains(t, err, "is not a fact")
 	_, err = parseFacts("k 1\nk 2")
 	require.ErrorContains(t, err, `two values for the key "k"`)
 }
