@@ -78,7 +78,10 @@ func (r *Replica) Agrees(other *Replica) bool {
 	if !r.Present || !other.Present {
 		return r.Present == other.Present
 	}
-	if r.Values != nil || other.Values != nil {
+	if (r.Values == nil) != (other.Values == nil) {
+		return false
+	}
+	if r.Values != nil {
 		return slices.Equal(r.Values, other.Values)
 	}
 	return r.Value == other.Value
