@@ -7,6 +7,12 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 )
 
+// implies reports whether the registry derives one claim from another, in any number of steps.
+func implies(stronger, weaker Claim) bool {
+	d, _ := Define(stronger)
+	return slices.ContainsFunc(d.Implies, func(c Claim) bool { return c == weaker || implies(c, weaker) })
+}
+
 // settle marks an undecided linearizability result as broken if an implied claim is broken. It uses the
 // results in judged, and checks the other implied claims if they are cheap.
 func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {

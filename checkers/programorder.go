@@ -11,15 +11,14 @@ import (
 
 // comparesIntervals reports whether a claim's checker orders operations by their timestamps alone.
 // The checkers of linearizability, of sequential consistency and of isolation levels know program
-// order themselves, and staleness is a length of time.
+// order themselves.
 func comparesIntervals(d Definition) bool {
-	return d.Models != nil && d.Claim != Linearizable && d.Claim != Sequential && d.Claim != BoundedStaleness &&
-		!IsLevel(d.Claim) && !d.bracketed
+	return d.Models != nil && d.Claim != Linearizable && d.Claim != Sequential && !IsLevel(d.Claim) && !d.bracketed
 }
 
 // withProgramOrder makes a checker of intervals find the violations that rest on the order of one
 // process's operations with equal timestamps; see [view.Ties].
-func withProgramOrder(check Checker) Checker {
+func (o JudgeOptions) withProgramOrder(check Checker) Checker {
 	type key struct{ h *history.History }
 	type tied struct {
 		*view.Ties
@@ -46,9 +45,12 @@ func withProgramOrder(check Checker) Checker {
 		if ties.Ties == nil {
 			return res
 		}
-		switch tight := check(ties.tightened, b); {
+		tight := check(ties.tightened, b)
+		switch {
 		case tight.Verdict == Held && res.Verdict == Unknown && !ties.Contested && len(tight.Ops) == 0:
 			return tight // program order shows that a read came after the last write
+		case tight.Verdict == Unknown && res.Verdict == Held && tight.Checked > 0 && len(tight.Ops) == 0:
+			return tight
 		case tight.Verdict != Broken:
 			return res
 		}
@@ -63,6 +65,17 @@ func withProgramOrder(check Checker) Checker {
 				return linear.ByProgramOrder(linear.Restored(found, relaxed))
 			}
 		}
+		// Each relaxed history has the order of one process per tick, and a violation may need several.
+		if res.Verdict == Held && !o.followsFromLinearizability(res.Claim, in, b) {
+			res.Verdict, res.Code = Unknown, code.NoEvidence
+			res.Reason = "the verdict depends on the order of several processes' operations with equal timestamps: " +
+				"record finer times; in the order of the history, " + tight.Reason
+		}
 		return res
 	}
+}
+
+// followsFromLinearizability reports whether linearizability implies a claim, and holds.
+func (o JudgeOptions) followsFromLinearizability(c Claim, in Input, b Budget) bool {
+	return implies(Linearizable, c) && LinearizableWith(o.understanding(c))(in, b).Verdict == Held
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
@@ -214,7 +215,7 @@ func (o JudgeOptions) checker(c Claim) Checker {
 	case !known:
 		return nil
 	case comparesIntervals(d):
-		return withProgramOrder(d.Checker(o))
+		return o.withProgramOrder(d.Checker(o))
 	}
 	return d.Checker(o)
 }
@@ -230,5 +231,6 @@ func (o JudgeOptions) understood(c Claim, in Input) Input {
 		c == Linearizable || d.Models == nil {
 		return in
 	}
-	return withoutEmpty(in)
+	type key struct{ h *history.History }
+	return in.Common(key{in.History}, func() any { return withoutEmpty(in) }).(Input)
 }

@@ -97,7 +97,7 @@ func TestOnePromiseAtATime(t *testing.T) {
 		{name: "from nowhere", history: "w1@1-2:0 r7@3-4:1",
 			broken: []Claim{Linearizable, FreshReads, Sequential, NoPhantoms}},
 		{name: "from the future", history: "r1@1-2:0 w1@3-4:1",
-			broken: []Claim{Linearizable, FreshReads, NoPhantoms}},
+			broken: []Claim{Linearizable, FreshReads, Sequential, NoPhantoms}},
 		{name: "of a failed write", history: "w1@1-2!:0 r1@3-4:1",
 			broken: []Claim{Linearizable, FreshReads, Sequential, NoPhantoms}},
 		{name: "stale, though nobody had seen the newer value", history: "w1@1-2:0 w2@3-4:1 r1@5-6:2",

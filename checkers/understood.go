@@ -3,6 +3,7 @@ package checkers
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -21,22 +22,33 @@ func withoutEmpty(in Input) Input {
 	h := *in.History
 	h.Ops = slices.Clone(h.Ops)
 	for i := range h.Ops {
-		absent(&h.Ops[i].Arg)
-		absent(&h.Ops[i].Arg2)
-		absent(&h.Ops[i].Out)
+		o := &h.Ops[i]
+		if o.F == history.CAS && o.Out == empty {
+			o.Out = history.Absent // Nil would mean that it reported no value
+		}
+		absent(&o.Arg)
+		absent(&o.Arg2)
+		absent(&o.Out)
 	}
 	in.History = &h
-	in.Replicas = slices.Clone(in.Replicas)
-	for node, row := range in.Replicas {
+	in.Replicas = mapValues(in.Replicas, absent)
+	in.FinalReads = mapValues(in.FinalReads, absent)
+	return in
+}
+
+// mapValues returns a copy of the final states, with change applied to each value.
+func mapValues(states [][]harness.Replica, change func(*history.Value)) [][]harness.Replica {
+	states = slices.Clone(states)
+	for node, row := range states {
 		row = slices.Clone(row)
 		for k := range row {
-			absent(&row[k].Value)
+			change(&row[k].Value)
 			row[k].Values = slices.Clone(row[k].Values)
 			for i := range row[k].Values {
-				absent(&row[k].Values[i])
+				change(&row[k].Values[i])
 			}
 		}
-		in.Replicas[node] = row
+		states[node] = row
 	}
-	return in
+	return states
 }

@@ -137,7 +137,11 @@ func (m *minimizer) run(r verdict.Result) (Minimal, error) {
 		}
 	}
 	m.grounds = newGrounds(h, all, m.opts.Options)
+	m.grounds.overwrittenToo = r.Claim == verdict.Sequential
 	m.pin(r.Key, all)
+	if namesItsSources(r.Claim) {
+		m.pinned = union(m.pinned, m.named)
+	}
 	set, ok := m.start(all)
 	if !ok {
 		return Minimal{}, fmt.Errorf("minimize %s: no subset of the %d operations was found broken within the budget", r.Claim, len(all))
@@ -254,7 +258,15 @@ func (m *minimizer) start(all opSet) (opSet, bool) {
 
 // provedByParts says that a closed part which breaks the claim shows that the
 // whole history does.
-func provedByParts(c verdict.Claim) bool { return c == verdict.Linearizable || c == verdict.FreshReads }
+func provedByParts(c verdict.Claim) bool {
+	return c == verdict.Linearizable || c == verdict.FreshReads || c == verdict.Sequential
+}
+
+// namesItsSources reports whether a claim's result names the operations that determine which write of a
+// repeated value was observed. A part without them may be broken too, but would not show that the whole is.
+func namesItsSources(c verdict.Claim) bool {
+	return c == verdict.MonotonicReads || c == verdict.NoDuplicates
+}
 
 // scan looks at short stretches of the history, then at longer ones.
 func (m *minimizer) scan(all opSet) (opSet, bool) {

@@ -136,6 +136,8 @@ type grounds struct {
 	texts   bool
 	ledgers map[int32]*ledger
 	needs   map[int32][]need
+	// overwrittenToo means that the claim lets a read observe a write that was overwritten in real time.
+	overwrittenToo bool
 	// monitored says, by key, what the operations of a model with a monitor rest on.
 	monitored map[int32]monitor.Needs
 }
@@ -330,6 +332,9 @@ func (g *grounds) need(op int32, t touch) need {
 // seen by then is part of it.
 func (g *grounds) collect(l *ledger, call, until int64, t touch, found map[int32]bool) {
 	least := l.overwritten(call)
+	if g.overwrittenToo {
+		least = view.Beginning
+	}
 	add := func(e *entry) {
 		if e.call > until || found[e.op] {
 			return

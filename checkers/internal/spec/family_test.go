@@ -38,6 +38,13 @@ var families []family
 
 func (f *family) claims() []checkers.Claim { return slices.Sorted(maps.Keys(f.oracles)) }
 
+// mayBeUnknown reports whether a checker may leave a violation undecided. Any may if several processes have
+// consecutive operations in one tick.
+func (f *family) mayBeUnknown(c checkers.Claim, in checkers.Input) bool {
+	ties := view.TiesOf(in.History)
+	return f.approximate[c] != "" || (ties != nil && ties.Contested)
+}
+
 func (f *family) judgeOptions() checkers.JudgeOptions {
 	o := checkers.JudgeOptions{Linearizable: f.options, Fresh: f.options, Values: f.options}
 	o.Durability.Options = f.options

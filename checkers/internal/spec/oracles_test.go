@@ -48,7 +48,7 @@ type comparison struct {
 func (c *comparison) compare(t *testing.T, in checkers.Input) {
 	for _, r := range checkers.Check(in, c.claims, checkers.Budget{}, c.family.judgeOptions()) {
 		c.seen[outcome{r.Claim, r.Verdict}]++
-		if r.Verdict == checkers.Unknown && c.family.approximate[r.Claim] != "" {
+		if r.Verdict == checkers.Unknown && c.family.mayBeUnknown(r.Claim, in) {
 			continue
 		}
 		violated := c.family.oracles[r.Claim](in)

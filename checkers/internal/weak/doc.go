@@ -2,9 +2,18 @@
 // staleness, and values that are lost, reappear or were never written. Each claim has a function that
 // returns its checker, such as [FreshReadsWith] or [ReadYourWritesWith].
 //
-// The register checkers share one index of the history (register.go), which records the version that
-// each operation wrote or read, and its session. weakoracle_test.go compares each checker with an
-// oracle that follows its definition.
+// Package spec compares each checker with an oracle that follows its definition.
+//
+// # Sources
+//
+// An operation precedes another if it returned before the other was called, or earlier in the same process.
+// A write of unknown outcome precedes nothing. A delete is a write of the absent value, a successful
+// compare-and-set is a write, and a failed one that reports the current value is a read.
+//
+// The sources of a read are the writes of its value that did not fail and that it does not precede. The
+// initial value is a write that precedes everything. A claim is broken if no choice of sources satisfies it.
+// The register checkers share one index of sources and sessions (register.go). A read without a source
+// breaks no-phantom, no-stale-read and sequential-per-key, and is no evidence for the other claims.
 //
 // # Regular registers and sessions
 //
@@ -16,7 +25,8 @@
 // A session is a process. The session guarantees (Terry et al., "Session guarantees for weakly
 // consistent replicated data", 1994) need an order of versions, which a history lacks. The checkers
 // use real time: of two writes that do not overlap, the later one is newer. A read is a violation only
-// if its version is older in every order that agrees with real time. Sequential consistency ignores
+// if its version is older in every order that agrees with real time. A session that alternates between
+// two concurrent writes therefore breaks only sequential-per-key. That claim does not order writes by
 // real time, so it implies the session guarantees only where sessions alone determine the order.
 //
 // # Staleness

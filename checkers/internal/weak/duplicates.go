@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // NoDuplicatesWith judges whether no operation took effect twice, where that can
@@ -15,10 +16,7 @@ import (
 //   - in a list (or a set that is told as one), an element stands in one read
 //     more often than it was added. Adds that failed do not count, those of
 //     unknown outcome count once each;
-//   - of a register, two compare-and-sets took effect that both started from one
-//     value, which was written once: it was taken twice. (Two locks were given,
-//     one seat was sold to two.) One takes effect if it is ok or if its new
-//     value was seen.
+//   - in a register, more compare-and-sets have replaced a value than writes of it had been called.
 //
 // A value of a register that is in force again without a new write is the matter
 // of [NoComebacks]. Jepsen's set-full reports duplicates of elements the same
@@ -32,9 +30,7 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 		kind, why := kindOf(h)
 		switch kind {
 		case ofRegisters:
-			index := registersOf(in, opts)
-			found := make([]tally, len(index.keys))
-			view.InParallel(len(found), view.Shares, func(i int) { found[i] = takenTwice(h, &index.keys[i]) })
+			found := registersOf(in, opts).tally(replacedTwice)
 			return together(h, verdict.NoDuplicates, found, "compare-and-set", "no two with the same expected value", "no compare-and-set took effect")
 		case ofDeliveries:
 			return together(h, verdict.NoDuplicates, tallyKeys(h, repeatedDeliveries), "element", "no duplicates", "no element was seen")
@@ -46,42 +42,86 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 	}
 }
 
-// takenTwice counts the compare-and-sets that took effect, and those of them
-// that started where another one had.
-func takenTwice(h *history.History, r *register) tally {
-	var t tally
-	var first map[history.Value]int32 // by what it started from
-	var written map[history.Value]int32
-	seen := make([]bool, len(r.versions))
-	for i, n := 0, r.Len(); i < n; i++ {
-		if ver, saw := r.read(i); saw {
-			seen[ver] = true
+// swap is a compare-and-set that certainly changed the value.
+type swap struct {
+	place    int32
+	witness  int32 // the operation that shows it: itself if it succeeded, or a read that has no other source
+	deadline int64 // when the witness returned
+}
+
+// keepsValue reports whether an operation is a compare-and-set that neither replaces nor adds a value.
+func keepsValue(o *history.Op) bool { return o.F == history.CAS && o.Arg == o.Arg2 }
+
+// swapsOf lists the swaps of a register by deadline.
+func swapsOf(r *register) []swap {
+	var all []swap
+	for i := range r.places() {
+		place := i
+		if from := r.sources(i); len(from) == 1 && from[0].end == history.Never {
+			place = from[0].place
+		} else if !r.acknowledged(i) {
+			continue
+		}
+		if o := r.op(place); o.F == history.CAS && !keepsValue(o) {
+			all = append(all, swap{place: place, witness: i, deadline: r.op(i).Return})
 		}
 	}
-	for i, n := 0, r.Len(); i < n; i++ {
-		o := r.At(i)
-		if !r.wrote(i) || o.F != history.CAS || o.Outcome != history.OK && (!seen[r.ver[i]] || r.versions[r.ver[i]].writes > 1) {
-			continue
+	sortByTime(all, func(s swap) int64 { return s.deadline })
+	listed := make([]bool, r.Len())
+	first := all[:0]
+	for _, s := range all {
+		if !listed[s.place] {
+			listed[s.place] = true
+			first = append(first, s)
 		}
-		if first == nil {
-			first, written = make(map[history.Value]int32), make(map[history.Value]int32)
-			for v := range r.versions {
-				written[r.versions[v].value] = r.versions[v].writes
-			}
-			written[r.versions[initially].value]++
-		}
+	}
+	return first
+}
+
+// replacedTwice checks that each swap can be given a write of its own: one of its expected value, called
+// before its deadline. The first swap of a value needs none, because it would be a phantom, not a duplicate.
+func replacedTwice(r *register) (t tally) {
+	type supply struct{ examined, writes, swaps int32 }
+	supplies := make(map[history.Value]supply)
+	swaps := swapsOf(r)
+	for i, s := range swaps {
 		t.checked++
-		if written[o.Arg] > 1 {
-			continue // it may have been there twice
+		expected := r.op(s.place).Arg
+		from := r.of(r.number(expected)).calledBy(s.deadline)
+		count := supplies[expected]
+		for _, w := range from[count.examined:] {
+			if w.initial() || !keepsValue(r.op(w.place)) {
+				count.writes++
+			}
 		}
-		other, taken := first[o.Arg]
-		if !taken {
-			first[o.Arg] = int32(i)
-			continue
+		count.examined = int32(len(from))
+		if count.swaps < max(count.writes, 1) {
+			count.swaps++
+		} else {
+			t.add(r.Key, func() (code.Code, []int, string) { return reportSwaps(r, swaps[:i], s, from) })
 		}
-		t.add(r.Key, func() (code.Code, []int, string) {
-			return code.LostUpdate, r.proof(other, int32(i)), fmt.Sprintf("%s and %s both succeeded on the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
-		})
+		supplies[expected] = count
 	}
 	return t
+}
+
+// reportSwaps describes a swap whose sources the earlier swaps have used up.
+func reportSwaps(r *register, earlier []swap, last swap, from sources) (code.Code, []int, string) {
+	places := []int32{last.place, last.witness}
+	var rivals []int32
+	for _, s := range earlier {
+		if r.op(s.place).Arg == r.op(last.place).Arg {
+			rivals = append(rivals, s.place)
+			places = append(places, s.place, s.witness)
+		}
+	}
+	for _, w := range from {
+		places = append(places, w.place)
+	}
+	why := fmt.Sprintf("%s and %s both succeeded on the same value", r.describe(rivals[0]), r.describe(last.place))
+	if len(rivals) > 1 {
+		why = fmt.Sprintf("%s and %d earlier compare-and-sets succeeded on a value that was stored at most %s",
+			r.describe(last.place), len(rivals), textfmt.Times(len(rivals)))
+	}
+	return code.LostUpdate, r.proof(places...), why
 }

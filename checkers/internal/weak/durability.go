@@ -156,11 +156,10 @@ func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.
 
 // durability is one search for lost writes.
 type durability struct {
-	h       *history.History
-	opts    DurabilityOptions
-	src     source
-	fresh   bool
-	scratch origins // reused for each key
+	h     *history.History
+	opts  DurabilityOptions
+	src   source
+	fresh bool
 }
 
 // A datatype says how the writes of a history are looked for.

@@ -7,7 +7,6 @@ import (
 	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
-	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -23,32 +22,29 @@ import (
 // If nothing is known of the end, the reads of the recovery phase stand in: w is lost if some of
 // them began after w was acknowledged, and each of these saw an older value.
 
-// newest is, of several values that were observed, the one whose write ended
-// last: no write called after that end can have been observed, or replaced by
-// what was.
-type newest struct {
+// sighting is a value that a read or a replica had. It shows that the writes called after last are missing.
+type sighting struct {
 	seen  bool
-	last  int64
+	last  int64 // the end of its newest source; view.Beginning if it has none
 	value history.Value
-	by    int // the read that saw it, -1 for a replica
+	by    int // the read, or -1 for a replica
 }
 
-func (n *newest) add(from origins, v history.Value, by int) {
-	last := int64(view.Beginning) // a value from nowhere is no excuse
-	if w, known := from.find(v); known {
-		last = w.last
+// finalSighting returns a register's final value before any write has been attributed to it.
+func (e *ending) finalSighting() sighting {
+	if len(e.states) == 0 {
+		return sighting{}
 	}
-	if !n.seen || last > n.last {
-		*n = newest{seen: true, last: last, value: v, by: by}
-	}
+	return sighting{seen: true, last: view.Beginning, value: valueOf(e.states[0]), by: -1}
 }
 
-// newest returns the newest value of a register's ending.
-func (e *ending) newest(from origins) (n newest) {
-	for _, r := range e.states {
-		n.add(from, valueOf(r), -1)
+// attribute makes a write the source of the final sighting, if it is newer and some node has its value.
+func (e *ending) attribute(final *sighting, value history.Value, end int64) {
+	for i := range e.states {
+		if end > final.last && valueOf(e.states[i]) == value {
+			final.last, final.value = end, value
+		}
 	}
-	return n
 }
 
 // older says that a register ended with an older value.
@@ -57,16 +53,20 @@ func (l *keyLoss) older(v history.Value) string {
 }
 
 func (d *durability) register(k view.KeyView, l *keyLoss) {
-	from := originsOf(k.View, d.opts.Begins(), d.scratch)
-	d.scratch = from
-	final := l.end.newest(from)
-	after := func(int64) newest { return final }
-	if d.src == inRecovery {
-		after, l.end.conclusive = d.recoveryReads(k.View, from), true
+	final := l.end.finalSighting()
+	for i := range k.Len() {
+		if value, wrote := view.Writes(k.At(i)); wrote {
+			l.end.attribute(&final, value, k.At(i).End())
+		}
 	}
-	overlapping := func(int64) newest { return newest{} }
+	after := func(int64) sighting { return final }
+	if d.src == inRecovery {
+		after = d.recoveryReads(k.View)
+		l.end.conclusive = true
+	}
+	overlapping := func(int64) sighting { return sighting{} }
 	if d.opts.Overlap {
-		overlapping = d.oldestReads(k.View, from)
+		overlapping = d.oldestReads(k.View)
 	}
 	missedBy := func(write, read int, why string) {
 		l.miss(write, func() string { return fmt.Sprintf("%s saw an older value, %s", view.Describe(d.h, read), why) })
@@ -126,13 +126,13 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 			}
 		}
 	}
-	var from origins
+	final := l.end.finalSighting()
 	writes(func(op int, m history.Mop) {
 		if m.F == history.Write {
-			from = append(from, origin{value: m.Value, last: d.h.Ops[op].End()})
+			l.end.attribute(&final, m.Value, d.h.Ops[op].End())
 		}
 	})
-	final, elements := l.end.newest(from.merged()), setOf(l.end.values())
+	elements := setOf(l.end.values())
 	writes(func(op int, m history.Mop) {
 		switch o := &d.h.Ops[op]; {
 		case o.Outcome != history.OK || !l.expect(1):
@@ -146,53 +146,58 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 	})
 }
 
-// recoveryReads returns what the reads of the recovery phase that were called
-// after t saw.
-func (d *durability) recoveryReads(v view.View, from origins) func(t int64) newest {
+// recoveryReads returns the newest value that the reads of the recovery phase saw after a time.
+func (d *durability) recoveryReads(v view.View) func(t int64) sighting {
 	start := int64(history.Never)
 	for _, p := range d.h.Phases {
 		if p.Name == history.PhaseRecovery {
 			start = min(start, p.Start)
 		}
 	}
-	return suffix(d.reads(v, start), func(n *newest, read int, value history.Value) { n.add(from, value, read) }, d.opts.Options, d.h)
+	inRecovery := func(o *history.Op, _ sources) bool { return o.Call >= start }
+	return d.bestAfter(d.sightings(v, inRecovery), func(a, b int64) bool { return a > b })
 }
 
-// oldestReads returns, of the reads that were called after t, the one that saw
-// the oldest value.
-func (d *durability) oldestReads(v view.View, from origins) func(t int64) newest {
-	return suffix(d.reads(v, view.Beginning), func(n *newest, read int, value history.Value) {
-		w, known := from.find(value)
-		if known && (!n.seen || w.last < n.last) {
-			*n = newest{seen: true, last: w.last, value: value, by: read}
-		}
-	}, d.opts.Options, d.h)
+// oldestReads returns the oldest written value that the reads saw after a time.
+func (d *durability) oldestReads(v view.View) func(t int64) sighting {
+	written := func(_ *history.Op, from sources) bool { return len(from) > 0 }
+	return d.bestAfter(d.sightings(v, written), func(a, b int64) bool { return a < b })
 }
 
-// reads returns the places in the history of a key's reads called at or after a
-// time, by call.
-func (d *durability) reads(v view.View, start int64) []int {
-	var reads []int
-	for i, n := 0, v.Len(); i < n; i++ {
+// sightings lists the selected reads of a key by call.
+func (d *durability) sightings(v view.View, selected func(*history.Op, sources) bool) []sighting {
+	table := newWriteTable(v, d.opts.Begins())
+	var all []sighting
+	for i := range v.Len() {
 		o := v.At(i)
-		if _, saw := d.opts.Observes(o); saw && o.Call >= start {
-			reads = append(reads, v.Index(i))
+		value, saw := d.opts.Observes(o)
+		if !saw {
+			continue
 		}
+		from := table.of(table.number(value)).calledBy(o.Return)
+		if !selected(o, from) {
+			continue
+		}
+		s := sighting{seen: true, last: view.Beginning, value: value, by: v.Index(i)}
+		if len(from) > 0 {
+			s.last = from.newest().end
+		}
+		all = append(all, s)
 	}
-	sort.SliceStable(reads, func(a, b int) bool { return d.h.Ops[reads[a]].Call < d.h.Ops[reads[b]].Call })
-	return reads
+	sortByTime(all, func(s sighting) int64 { return d.h.Ops[s.by].Call })
+	return all
 }
 
-// suffix folds reads from the last to each, and answers for those called after
-// a time.
-func suffix(reads []int, fold func(n *newest, read int, value history.Value), opts verdict.Options, h *history.History) func(t int64) newest {
-	folded := make([]newest, len(reads)+1)
-	for i := len(reads) - 1; i >= 0; i-- {
-		folded[i] = folded[i+1]
-		value, _ := opts.Observes(&h.Ops[reads[i]])
-		fold(&folded[i], reads[i], value)
+// bestAfter returns a function that finds, among the reads called after t, the one with the best last.
+func (d *durability) bestAfter(reads []sighting, better func(a, b int64) bool) func(t int64) sighting {
+	best := make([]sighting, len(reads)+1)
+	for i, s := range slices.Backward(reads) {
+		best[i] = best[i+1]
+		if !best[i].seen || better(s.last, best[i].last) {
+			best[i] = s
+		}
 	}
-	return func(t int64) newest {
-		return folded[sort.Search(len(reads), func(i int) bool { return h.Ops[reads[i]].Call > t })]
+	return func(t int64) sighting {
+		return best[sort.Search(len(reads), func(i int) bool { return d.h.Ops[reads[i].by].Call > t })]
 	}
 }

@@ -28,9 +28,7 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 		var found []tally
 		switch kind {
 		case ofRegisters:
-			index := registersOf(in, opts)
-			found = make([]tally, len(index.keys))
-			view.InParallel(len(found), view.Shares, func(i int) { found[i] = phantoms(in, index, &index.keys[i], opts) })
+			found = registersOf(in, opts).tally(func(r *register) tally { return phantoms(in, r) })
 		case ofCollections:
 			found = tallyKeys(h, phantomElements)
 		case ofDeliveries:
@@ -42,35 +40,34 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 	}
 }
 
-func phantoms(in verdict.Input, index *registerIndex, r *register, opts verdict.Options) tally {
-	var t tally
-	h := index.h
-	for i, n := 0, r.Len(); i < n; i++ {
-		if r.ver[i] == sawUnknown {
-			t.checked++
-			t.add(r.Key, func() (code.Code, []int, string) {
-				saw, _ := opts.Observes(r.At(i))
-				return view.Unwritten(r.View, saw), r.proof(int32(i)), view.Describe(h, r.Index(i)) + " saw a value that was never written" + view.FailedWriter(h, r.View, saw)
-			})
-			continue
-		}
-		if r.ver[i] == sawNothing || r.wrote(i) {
+// phantoms counts the reads of a register that have no source.
+func phantoms(in verdict.Input, r *register) (t tally) {
+	for i := range r.places() {
+		if !r.accesses[i].read {
 			continue
 		}
 		t.checked++
-		if v := &r.versions[r.ver[i]]; v.first > r.At(i).Return {
-			t.add(r.Key, func() (code.Code, []int, string) {
-				return code.FutureRead, r.proof(int32(i), v.write), fmt.Sprintf("%s saw a value before it was written by %s", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(v.write))))
-			})
+		if len(r.sources(i)) == 0 {
+			t.add(r.Key, func() (code.Code, []int, string) { return r.phantom(i) })
 		}
 	}
-	t.heldPhantoms(in, r, opts)
+	t.heldPhantoms(in, r)
 	return t
 }
 
+// phantom describes a read without a source.
+func (r *register) phantom(read int32) (code.Code, []int, string) {
+	if later := r.of(r.accesses[read].value); len(later) > 0 {
+		why := fmt.Sprintf("%s saw a value before it was written by %s", r.describe(read), r.describe(later[0].place))
+		return code.FutureRead, r.proof(read, later[0].place), why
+	}
+	value, _ := r.op(read).Saw()
+	why := r.describe(read) + " saw a value that was never written" + view.FailedWriter(r.h, r.View, value)
+	return view.Unwritten(r.View, value), r.proof(read), why
+}
+
 // heldPhantoms looks at what the replicas hold of a key at the end.
-func (t *tally) heldPhantoms(in verdict.Input, r *register, opts verdict.Options) {
-	var written map[history.Value]bool
+func (t *tally) heldPhantoms(in verdict.Input, r *register) {
 	for node, row := range in.Replicas {
 		if r.Key < 0 || int(r.Key) >= len(row) {
 			continue
@@ -79,19 +76,13 @@ func (t *tally) heldPhantoms(in verdict.Input, r *register, opts verdict.Options
 		if !x.Present || x.Elsewhere {
 			continue
 		}
-		if written == nil {
-			written = make(map[history.Value]bool, len(r.versions))
-			for i := range r.versions {
-				written[r.versions[i].value] = true
-			}
-		}
 		values := x.Values
 		if values == nil {
 			values = history.List{x.Value}
 		}
 		for _, v := range values {
 			t.checked++
-			if !written[v] {
+			if r.number(v) == none {
 				t.add(r.Key, func() (code.Code, []int, string) {
 					return view.Unwritten(r.View, v), nil, fmt.Sprintf("node %d holds %s at the end, which was never written%s", node, in.History.ValueText(v), view.FailedWriter(in.History, r.View, v))
 				})

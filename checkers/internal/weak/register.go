@@ -1,62 +1,31 @@
 package weak
 
 import (
+	"fmt"
 	"sync"
 
-	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// register is one key as the checkers of weaker promises see it: which version
-// each operation wrote or saw, and in which session. It is made once for all of
-// them, and takes about 50 bytes an operation.
-//
-// A value that is written several times is one version: it counts as called when
-// its first write was, and as ended when its last one did. So it is never called
-// old while it may be new.
+// register indexes the operations of one key. A place is an index into its view.
 type register struct {
 	view.KeyView
-	versions []version // 0 is the initial value
-	// ver and session are parallel to the view. ver is the version that the
-	// operation wrote or saw, or one of the constants below.
-	ver      []int32
-	did      []access // what it did with it
-	session  []int32  // sessions of this key, numbered from 0 as they come
+	writeTable
+	h        *history.History
+	accesses []access // by place
 	sessions int
 }
 
-// access is what an operation did with its version.
-type access uint8
-
-const (
-	neither access = iota // or it read what nobody wrote
-	wrote                 // it may have
-	read
-	readEarly // before anybody had called a write of it
-)
-
-const (
-	sawNothing int32 = -1 // it neither wrote nor saw a value
-	sawUnknown int32 = -2 // it saw a value that nobody wrote
-)
-
-// version is a value that a register had or may have had.
-type version struct {
-	value history.Value
-	// first is the least call of its writes, last their greatest end; both
-	// are the beginning for the initial value.
-	first, last int64
-	write       int32 // the latest write, as a place in the view; -1 for the initial value
-	writes      int32 // how many there are
-	session     int32 // of the latest write; -1 for the initial value
-	acked       int64 // least end of its ok writes; Never if none was acknowledged
+// access describes how an operation used a register.
+type access struct {
+	value   int32 // the number of the value that it wrote or read, or none
+	sources int32 // of a read: how many it has
+	session int32 // numbered within the key
+	wrote   bool  // it may have stored the value
+	read    bool  // it returned a value without writing: a read, or a failed compare-and-set
 }
-
-// initially is the version that every register has before the first operation.
-const initially int32 = 0
 
 // registerIndex is a history of registers.
 type registerIndex struct {
@@ -64,230 +33,154 @@ type registerIndex struct {
 	keys []register
 }
 
-// registersOf indexes the history, once for all checkers of one Judge that read it in
-// the same way.
+// unfitForRegisters returns why a history is not one of registers, or "" if it is.
+func unfitForRegisters(h *history.History) string {
+	if why := view.Malformed(h); why != "" {
+		return why
+	}
+	for i := range h.Ops {
+		switch f := h.Ops[i].F; f {
+		case history.Read, history.Write, history.CAS, history.Delete:
+		default:
+			return fmt.Sprintf("operation %d is a %s, but this claim applies only to reads, writes, deletes "+
+				"and compare-and-sets of whole values", i, f)
+		}
+	}
+	return ""
+}
+
+// registersOf indexes a history, once for all checkers that interpret it in the same way.
 func registersOf(in verdict.Input, opts verdict.Options) *registerIndex {
-	type indexed struct {
-		opts  verdict.Options
-		index *registerIndex
+	type reading struct {
+		h       *history.History
+		initial history.Value
+		nilRead verdict.NilRead
 	}
-	s := in.Common("registers", func() any { return &indexed{opts, newRegisters(in.History, opts)} }).(*indexed)
-	if opts.Begins() != s.opts.Begins() || opts.NilRead != s.opts.NilRead || in.History != s.index.h && opts.Model != s.opts.Model {
-		return newRegisters(in.History, opts)
-	}
-	return s.index
+	key := reading{in.History, opts.Begins(), opts.NilRead}
+	return in.Common(key, func() any { return newRegisters(in.History, opts) }).(*registerIndex)
 }
 
 func newRegisters(h *history.History, opts verdict.Options) *registerIndex {
 	views := view.ByKey(h.Ops)
-	r := &registerIndex{h: h, keys: make([]register, len(views))}
-	number := view.SessionNumbers(h)
-	var pool sync.Pool
+	index := &registerIndex{h: h, keys: make([]register, len(views))}
+	processes := view.SessionNumbers(h)
+	pool := sync.Pool{New: func() any {
+		return &indexer{h: h, opts: opts, processes: processes, sessions: make([]keySession, processes.N)}
+	}}
 	view.InParallel(len(views), view.Shares, func(i int) {
-		b, _ := pool.Get().(*indexer)
-		if b == nil {
-			b = &indexer{number: number, local: make([]int32, number.N), era: make([]int32, number.N)}
-		}
-		r.keys[i] = b.index(views[i], opts)
-		pool.Put(b)
+		x := pool.Get().(*indexer)
+		x.index(&index.keys[i], views[i])
+		pool.Put(x)
 	})
-	return r
+	return index
 }
 
-// indexer has what indexing one key after the other needs.
+// tally applies a rule to each key.
+func (x *registerIndex) tally(rule func(*register) tally) []tally {
+	found := make([]tally, len(x.keys))
+	view.InParallel(len(found), view.Shares, func(i int) { found[i] = rule(&x.keys[i]) })
+	return found
+}
+
+// indexer indexes one key after another.
 type indexer struct {
-	number *view.Numbering
-	local  []int32 // number in the key, valid in its era
-	era    []int32
-	now    int32
-	slots  []int32 // versions by value: open addressing, place + 1, 0: free
+	h         *history.History
+	opts      verdict.Options
+	processes *view.Numbering
+	sessions  []keySession // by process
 }
 
-func (b *indexer) index(k view.KeyView, opts verdict.Options) register {
-	n := k.Len()
-	r := register{KeyView: k, ver: make([]int32, n), did: make([]access, n), session: make([]int32, n)}
-	b.now++
-	writing := 0
-	for i := range n {
-		o := k.At(i)
-		p := b.number.Of(o.Process)
-		if b.era[p] != b.now {
-			b.era[p], b.local[p] = b.now, int32(r.sessions)
+// keySession is the number that a process has in the register that it last used.
+type keySession struct {
+	in     *register
+	number int32
+}
+
+func (x *indexer) index(r *register, k view.KeyView) {
+	r.h, r.KeyView = x.h, k
+	r.writeTable = newWriteTable(k.View, x.opts.Begins())
+	r.accesses = make([]access, k.Len())
+	for i := range r.accesses {
+		o, a := k.At(i), &r.accesses[i]
+		session := &x.sessions[x.processes.Of(o.Process)]
+		if session.in != r {
+			*session = keySession{in: r, number: int32(r.sessions)}
 			r.sessions++
 		}
-		r.session[i] = b.local[p]
-		if _, may := view.Writes(o); may {
-			r.did[i] = wrote
-			writing++
+		a.session, a.value = session.number, none
+		if value, saw := x.opts.Observes(o); saw {
+			a.read, a.value = true, r.number(value)
+			a.sources = int32(len(r.observable(a.value, int32(i))))
 		}
 	}
-	size := 16
-	for size < 2*(writing+1) {
-		size *= 2
-	}
-	if cap(b.slots) < size {
-		b.slots = make([]int32, size)
-	}
-	b.slots = b.slots[:size]
-	clear(b.slots)
-	r.versions = make([]version, 0, writing+1)
-	r.versions = append(r.versions, version{value: opts.Begins(), first: view.Beginning, last: view.Beginning, write: -1, session: -1, acked: view.Beginning})
-	*b.slot(&r, opts.Begins()) = 1
-	for i := range n {
-		if r.did[i] != wrote {
-			continue
-		}
-		o := k.At(i)
-		value, _ := view.Writes(o)
-		s := b.slot(&r, value)
-		if *s == 0 {
-			r.versions = append(r.versions, version{value: value, first: o.Call, last: view.Beginning, write: int32(i), session: r.session[i], acked: history.Never})
-			*s = int32(len(r.versions))
-		}
-		r.ver[i] = *s - 1
-		v := &r.versions[*s-1]
-		v.writes++
-		v.first = min(v.first, o.Call)
-		if o.Outcome == history.OK {
-			v.acked = min(v.acked, o.Return)
-		}
-		if end := o.End(); end > v.last {
-			v.last, v.write, v.session = end, int32(i), r.session[i]
-		}
-	}
-	for i := range n {
-		if r.did[i] == wrote {
-			continue
-		}
-		o := k.At(i)
-		value, saw := opts.Observes(o)
-		if !saw {
-			r.ver[i] = sawNothing
-			continue
-		}
-		switch r.ver[i] = *b.slot(&r, value) - 1; {
-		case r.ver[i] < 0:
-			r.ver[i] = sawUnknown
-		case r.versions[r.ver[i]].first > o.Return:
-			r.did[i] = readEarly
-		default:
-			r.did[i] = read
-		}
-	}
-	return r
-}
-
-func (b *indexer) slot(r *register, v history.Value) *int32 {
-	mask := uint64(len(b.slots) - 1)
-	x := uint64(v) * 0x9e3779b97f4a7c15
-	for k := (x ^ x>>32) & mask; ; k = (k + 1) & mask {
-		if s := b.slots[k]; s == 0 || r.versions[s-1].value == v {
-			return &b.slots[k]
+	for number := range int32(len(r.values)) {
+		for _, w := range r.of(number) {
+			if !w.initial() {
+				r.accesses[w.place].wrote = true
+				r.accesses[w.place].value = number
+			}
 		}
 	}
 }
 
-// wrote reports whether the view's i-th operation may have written its version.
-func (r *register) wrote(i int) bool { return r.did[i] == wrote }
-
-// read returns the version that the view's i-th operation saw without writing;
-// false if there is none, or if nobody had written it yet.
-func (r *register) read(i int) (int32, bool) { return r.ver[i], r.did[i] == read }
-
-// name returns a version's write in words.
-func (r *register) name(h *history.History, v int32) string {
-	if w := r.versions[v].write; w >= 0 {
-		return view.Describe(h, r.Index(int(w)))
+// observable returns the writes of a value that were called before an operation returned.
+func (r *register) observable(value, place int32) sources {
+	o := r.op(place)
+	from := r.of(value).calledBy(o.Return)
+	for len(from) > 0 {
+		w := &from[len(from)-1]
+		laterInTick := w.call == o.Return && w.place > place
+		if !laterInTick || r.op(w.place).Process != o.Process || r.h.ContinuesBatch(r.Index(int(w.place))) {
+			break
+		}
+		from = from[:len(from)-1]
 	}
-	return "the initial value"
+	return from
 }
 
-// proof returns places of the view as sorted places in the history; negative ones
-// are left out.
+// places returns the number of operations.
+func (r *register) places() int32 { return int32(len(r.accesses)) }
+
+func (r *register) op(place int32) *history.Op { return r.At(int(place)) }
+
+// acknowledged reports whether an operation is a write that succeeded.
+func (r *register) acknowledged(place int32) bool {
+	return r.accesses[place].wrote && r.op(place).Outcome == history.OK
+}
+
+// sources returns the writes that an operation can have read. It is empty for a phantom read, and for an
+// operation that is not a read.
+func (r *register) sources(place int32) sources {
+	a := &r.accesses[place]
+	if a.sources == 0 {
+		return nil
+	}
+	return r.writes[r.start[a.value]:][:a.sources]
+}
+
+// session returns the session of an operation, or none for the initial value.
+func (r *register) session(place int32) int32 {
+	if place == none {
+		return none
+	}
+	return r.accesses[place].session
+}
+
+// describe names an operation, or the initial value.
+func (r *register) describe(place int32) string {
+	if place == none {
+		return "the initial value"
+	}
+	return view.Describe(r.h, r.Index(int(place)))
+}
+
+// proof converts places to sorted indices into the history, and omits the initial value.
 func (r *register) proof(places ...int32) []int {
 	var all []int
 	for _, p := range places {
-		if p >= 0 {
+		if p != none {
 			all = append(all, r.Index(int(p)))
 		}
 	}
 	return view.Sorted(all...)
-}
-
-// tally is what a checker found on one key, or in one session.
-type tally struct {
-	checked, violations int
-	key                 int32
-	code                code.Code
-	proof               []int
-	why                 string
-}
-
-// add counts a violation; the first one is kept in full.
-func (t *tally) add(key int32, tell func() (code.Code, []int, string)) {
-	t.violations++
-	if t.violations == 1 {
-		t.key = key
-		t.code, t.proof, t.why = tell()
-	}
-}
-
-// together sums tallies into a result. what is what was counted ("read"), held
-// the reason if all is well, and none the reason if nothing could be judged.
-func together(h *history.History, claim verdict.Claim, all []tally, what, held, none string) verdict.Result {
-	res := verdict.Result{Claim: claim, Key: -1}
-	first := -1
-	for i := range all {
-		res.Checked += all[i].checked
-		res.Violations += all[i].violations
-		if first < 0 && all[i].violations > 0 {
-			first = i
-		}
-	}
-	if res.Checked > 0 {
-		res.Rate = verdict.RateOf(res.Violations, res.Checked, what)
-	}
-	switch {
-	case res.Violations > 0:
-		t := &all[first]
-		res.Verdict, res.Key, res.Ops = verdict.Broken, t.key, t.proof
-		res.Code, res.Reason = t.code, res.Rate.String()
-		if t.key >= 0 {
-			res.Reason += ", first on " + view.KeyText(h, t.key)
-		}
-		res.Reason += ": " + t.why
-	case res.Checked == 0:
-		res.Code, res.Reason = code.NoEvidence, none
-	default:
-		res.Verdict = verdict.Held
-		res.Reason = textfmt.Plural(res.Checked, what) + ", " + held
-	}
-	return res
-}
-
-// sessionsOverlap says which process did two things at a time: what is before
-// what in it is then unknown. "" if none did.
-func sessionsOverlap(h *history.History) string {
-	number := view.SessionNumbers(h)
-	type last struct {
-		end int64
-		op  int
-	}
-	ends := make([]last, number.N)
-	for i := range ends {
-		ends[i].end = view.Beginning
-	}
-	for i := range h.Ops {
-		o := &h.Ops[i]
-		p := &ends[number.Of(o.Process)]
-		if o.Call < p.end {
-			return "operations " + textfmt.Count(p.op) + " and " + textfmt.Count(i) + " belong to one process and overlap, so its session order is undefined"
-		}
-		end := o.Return
-		if end == history.Never {
-			end = o.Call // nothing of its session should follow
-		}
-		*p = last{end: max(p.end, end), op: i}
-	}
-	return ""
 }

@@ -50,7 +50,7 @@ type seqSearch struct {
 }
 
 // searchSequential decides one key by search.
-func searchSequential(h *history.History, r *register, opts verdict.Options, deadline time.Time) linear.Ruling {
+func searchSequential(r *register, opts verdict.Options, deadline time.Time) linear.Ruling {
 	s := &seqSearch{opts: opts, deadline: deadline, sessions: make([][]seqStep, r.sessions), dead: make(map[string]bool)}
 	seen, blind := make(map[history.Value]bool), false
 	for i, n := 0, r.Len(); i < n; i++ {
@@ -65,7 +65,8 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 	}
 	for i, n := 0, r.Len(); i < n; i++ {
 		o := r.At(i)
-		step := seqStep{op: o, at: int32(i), own: r.session[i], need: len(s.sessions[r.session[i]])}
+		session := r.session(int32(i))
+		step := seqStep{op: o, at: int32(i), own: session, need: len(s.sessions[session])}
 		value, wrote := view.Writes(o)
 		_, saw := opts.Observes(o)
 		switch {
@@ -82,20 +83,39 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 	}
 	s.next = make([]int, len(s.sessions))
 	switch {
-	case s.from(opts.Begins(), 0):
+	case s.from(seqState{opts.Begins(), view.Beginning}, 0):
 		return linear.Ruling{Verdict: verdict.Held}
 	case s.stop != "":
 		return linear.NotApplicable("%s", s.stop)
 	}
-	f := linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(s.stuck...), Why: "no order of its operations is consistent with all sessions"}
+	why := "no order of its operations is consistent with all sessions"
 	if len(s.stuck) > 0 {
-		f.Why += fmt.Sprintf("; every order fails at %s", view.Describe(h, r.Index(int(s.stuck[0]))))
+		why += "; the longest partial order cannot continue with " + r.describe(s.stuck[0])
 	}
-	return f
+	return *violation(code.NotSequential, r.proof(s.stuck...), why)
+}
+
+// seqState is the content of the register at some point of an order.
+type seqState struct {
+	value history.Value
+	since int64 // an operation that returned before this time cannot have observed it
+}
+
+// after returns the state after a write, and whether the write can take effect.
+func (s seqState) after(o *history.Op) (seqState, bool) {
+	value, _ := view.Writes(o)
+	next := seqState{value, o.Call}
+	if o.F != history.CAS {
+		return next, true
+	}
+	if o.Outcome == history.Info {
+		next.since = max(s.since, o.Call)
+	}
+	return next, o.Arg == s.value && s.since <= o.End()
 }
 
 // from reports whether what is left can be placed, with the register at a value.
-func (s *seqSearch) from(state history.Value, placed int) bool {
+func (s *seqSearch) from(state seqState, placed int) bool {
 	// What fits is taken, and given back if that leads nowhere.
 	before := slices.Clone(s.next)
 	for again := true; again; {
@@ -118,8 +138,8 @@ func (s *seqSearch) from(state history.Value, placed int) bool {
 	}
 	s.note(placed)
 	for _, step := range s.ready() {
-		value, _ := view.Writes(step.op)
-		if step.op.F == history.CAS && step.op.Arg != state {
+		next, possible := state.after(step.op)
+		if !possible {
 			continue
 		}
 		free := step.op.Outcome == history.Info
@@ -128,7 +148,7 @@ func (s *seqSearch) from(state history.Value, placed int) bool {
 		} else {
 			s.next[step.own]++
 		}
-		if s.from(value, placed+1) {
+		if s.from(next, placed+1) {
 			return true
 		}
 		if free {
@@ -146,14 +166,14 @@ func (s *seqSearch) from(state history.Value, placed int) bool {
 }
 
 // fits reports whether an operation that changes nothing may stand here.
-func (s *seqSearch) fits(o *history.Op, state history.Value) bool {
-	if _, wrote := view.Writes(o); wrote {
+func (s *seqSearch) fits(o *history.Op, state seqState) bool {
+	if _, wrote := view.Writes(o); wrote || o.Return < state.since {
 		return false
 	}
 	if saw, ok := s.opts.Observes(o); ok {
-		return saw == state
+		return saw == state.value
 	}
-	return o.Arg != state // a failed compare-and-set that says only that
+	return o.Arg != state.value // a failed compare-and-set that says only that
 }
 
 func (s *seqSearch) done() bool {
@@ -189,8 +209,9 @@ func (s *seqSearch) bit(step seqStep) uint64 {
 }
 
 // state names where the search is.
-func (s *seqSearch) state(value history.Value) string {
-	s.key = binary.AppendVarint(s.key[:0], int64(value))
+func (s *seqSearch) state(state seqState) string {
+	s.key = binary.AppendVarint(s.key[:0], int64(state.value))
+	s.key = binary.AppendVarint(s.key, state.since)
 	s.key = binary.AppendUvarint(s.key, s.used)
 	for _, n := range s.next {
 		s.key = binary.AppendUvarint(s.key, uint64(n))

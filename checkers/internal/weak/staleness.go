@@ -1,10 +1,6 @@
 package weak
 
 import (
-	"cmp"
-	"slices"
-	"sort"
-
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -14,7 +10,7 @@ import (
 //
 //   - k-staleness: how many versions behind a read was, at least. It counts the
 //     writes that had been acknowledged before the read began and that began
-//     after every write of the value it saw had ended. 0: it was current.
+//     after all its sources had ended. 0: it was current.
 //   - Δ-staleness: for how long, at least, the value had been out of date when
 //     the read began: since the first of those writes was acknowledged.
 //
@@ -67,72 +63,67 @@ func stalenessOf(lags [][]lag) Staleness {
 	}
 }
 
-// lag is of one read.
+// lag is the staleness of one read.
 type lag struct {
-	call, last int64 // the read's call, and the end of the writes of what it saw
-	age        int64 // how long that was out of date, in ns; -1: it was not
-	versions   int64 // how many newer ones had been acknowledged
-	read       int32 // its place in the view
+	call     int64 // of the read
+	last     int64 // the end of its newest source
+	age      int64 // for how long that source had been obsolete, in nanoseconds; -1 if it was not
+	versions int64 // how many newer writes had been acknowledged
+	read     int32
+	newer    int32 // the first of those writes
 }
 
-// lagsOf measures the reads of a key, by call.
+// lagsOf measures the reads of a key, and orders them by call.
 func lagsOf(r *register) []lag {
-	over := overwritersOf(r.View)
+	over := newOverwrites(r.acknowledgements())
 	var lags []lag
-	stale := 0
-	for i, n := 0, r.Len(); i < n; i++ {
-		ver, saw := r.read(i)
-		o := r.At(i)
-		if !saw {
+	anyStale := false
+	for i := range r.places() {
+		from := r.sources(i)
+		if len(from) == 0 {
 			continue
 		}
-		l := lag{call: o.Call, last: r.versions[ver].last, age: -1, read: int32(i)}
-		if _, end := over.after(l.last); end < l.call {
-			l.age = l.call - end
-			stale++
+		newer, since := over.of(from.newest())
+		l := lag{call: r.op(i).Call, last: from.newest().end, age: -1, read: i, newer: newer}
+		if since < l.call {
+			l.age = r.h.RecordedTime(l.call) - r.h.RecordedTime(since)
+			anyStale = true
 		}
 		lags = append(lags, l)
 	}
-	byCall := func(a, b lag) int { return cmp.Compare(a.call, b.call) }
-	if !slices.IsSortedFunc(lags, byCall) {
-		slices.SortStableFunc(lags, byCall)
-	}
-	if stale > 0 {
+	sortByTime(lags, func(l lag) int64 { return l.call })
+	if anyStale {
 		countVersions(r, over, lags)
 	}
 	return lags
 }
 
-// countVersions counts for each stale read the writes that were acknowledged
-// before its call and called after last. It goes through reads by call and writes
-// by return; those acknowledged so far are in a Fenwick tree by rank of call.
-func countVersions(r *register, over overwriters, lags []lag) {
-	type write struct{ call, end int64 }
-	acked := make([]write, 0, len(over.calls))
-	for i, n := 0, r.Len(); i < n; i++ {
-		if o := r.At(i); r.wrote(i) && o.Outcome == history.OK {
-			acked = append(acked, write{o.Call, o.Return})
-		}
-	}
-	slices.SortStableFunc(acked, func(a, b write) int { return cmp.Compare(a.end, b.end) })
-	calls := over.calls // ascending; equal ones are never told apart
-	tree := make([]int64, len(calls)+1)
-	next, in := 0, int64(0)
+// acknowledgementsByReturn lists the acknowledged writes in the order in which they returned.
+func (r *register) acknowledgementsByReturn() []overwrite {
+	all := r.acknowledgements()
+	sortByTime(all, func(w overwrite) int64 { return w.since })
+	return all
+}
+
+// countVersions counts, for each stale read, the acknowledged writes between its newest source and itself.
+// The writes that precede the read are kept in a Fenwick tree, by the rank of their call.
+func countVersions(r *register, over overwrites, lags []lag) {
+	writes := r.acknowledgementsByReturn()
+	tree := make([]int64, len(over)+1)
+	preceding := 0
 	for i := range lags {
 		l := &lags[i]
-		for ; next < len(acked) && acked[next].end < l.call; next++ {
-			in++
-			for k := sort.Search(len(calls), func(a int) bool { return calls[a] >= acked[next].call }) + 1; k < len(tree); k += k & -k {
+		for ; preceding < len(writes) && writes[preceding].since < l.call; preceding++ {
+			for k := over.calledBy(writes[preceding].call); k < len(tree); k += k & -k {
 				tree[k]++
 			}
 		}
 		if l.age < 0 {
 			continue
 		}
-		older := int64(0)
-		for k := sort.Search(len(calls), func(a int) bool { return calls[a] > l.last }); k > 0; k -= k & -k {
-			older += tree[k]
+		l.versions = int64(preceding)
+		for k := over.calledBy(l.last); k > 0; k -= k & -k {
+			l.versions -= tree[k]
 		}
-		l.versions = in - older
 	}
 }

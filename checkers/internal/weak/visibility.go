@@ -1,9 +1,7 @@
 package weak
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"sort"
 	"time"
 
@@ -90,24 +88,17 @@ func visibilityIn(found [][]sample, model *PBS) []verdict.Visibility {
 }
 
 func samplesOf(r *register, lags []lag) []sample {
-	type write struct{ call, end int64 }
-	var acked []write
-	for i, n := 0, r.Len(); i < n; i++ {
-		if o := r.At(i); r.wrote(i) && o.Outcome == history.OK {
-			acked = append(acked, write{o.Call, o.Return})
-		}
-	}
-	slices.SortStableFunc(acked, func(a, b write) int { return cmp.Compare(a.end, b.end) })
+	acked := r.acknowledgementsByReturn()
 	var samples []sample
 	next := 0
 	for i := range lags {
 		l := &lags[i]
-		for next < len(acked) && acked[next].end < l.call {
+		for next < len(acked) && acked[next].since < l.call {
 			next++
 		}
 		if next > 0 {
 			w := acked[next-1]
-			samples = append(samples, sample{t: l.call - w.end, seen: l.last >= w.call})
+			samples = append(samples, sample{t: l.call - w.since, seen: l.last >= w.call})
 		}
 	}
 	return samples
@@ -127,8 +118,8 @@ type StalenessOptions struct {
 	Model *PBS
 }
 
-// BoundedStalenessWith judges whether no read is staler than the bound: what some
-// stores promise instead of fresh reads. The result has the distributions of k-
+// BoundedStalenessWith checks bounded-staleness: no acknowledged write follows all sources of a read and
+// returned more than the bound before the read was called. The result has the distributions of k-
 // and Δ-staleness and the curve of t-visibility, whatever the verdict.
 func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 	if opts.Age == 0 {
@@ -142,7 +133,7 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 		lags := allLags(index)
 		tallies := make([]tally, len(lags))
 		for k := range lags {
-			tallies[k] = opts.judge(index.h, &index.keys[k], lags[k])
+			tallies[k] = opts.judge(&index.keys[k], lags[k])
 		}
 		s := stalenessOf(lags)
 		held := "none stale by more than " + view.Span(int64(opts.Age))
@@ -168,19 +159,19 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 	}
 }
 
-func (opts *StalenessOptions) judge(h *history.History, r *register, lags []lag) tally {
-	var t tally
-	over := overwritersOf(r.View)
+func (opts *StalenessOptions) judge(r *register, lags []lag) (t tally) {
 	for i := range lags {
 		l := &lags[i]
 		t.checked++
-		if l.age <= int64(opts.Age) && (opts.Versions == 0 || l.versions <= int64(opts.Versions)) {
+		tooOld := l.age > int64(opts.Age)
+		tooFarBehind := opts.Versions > 0 && l.versions > int64(opts.Versions)
+		if !tooOld && !tooFarBehind {
 			continue
 		}
 		t.add(r.Key, func() (code.Code, []int, string) {
-			newer, _ := over.after(l.last)
-			return code.StaleRead, view.Sorted(append(r.proof(l.read, r.versions[r.ver[l.read]].write), newer)...), fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
-				view.Describe(h, r.Index(int(l.read))), view.Span(l.age), textfmt.Plural(int(l.versions), "version"), view.Describe(h, newer))
+			why := fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
+				r.describe(l.read), view.Span(l.age), textfmt.Plural(int(l.versions), "version"), r.describe(l.newer))
+			return code.StaleRead, r.proof(l.read, r.sources(l.read).newest().place, l.newer), why
 		})
 	}
 	return t

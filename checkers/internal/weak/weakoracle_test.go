@@ -5,135 +5,24 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers/internal/checktest"
-	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Oracles of the weaker promises: they try everything, from the definitions, and
-// share nothing with the checkers.
-
-// sequentialOracle tries every order of the operations of one key that agrees
-// with the sessions.
-func sequentialOracle(ops []history.Op) bool {
-	type key struct {
-		done  uint64
-		state history.Value
-	}
-	dead := make(map[key]bool)
-	must := func(o *history.Op) bool {
-		return o.Outcome == history.OK || o.F == history.CAS && o.Outcome == history.Fail && o.Out != history.Nil
-	}
-	var search func(done uint64, state history.Value) bool
-	search = func(done uint64, state history.Value) bool {
-		open := false
-		for i := range ops {
-			open = open || done&(1<<i) == 0 && must(&ops[i])
-		}
-		if !open {
-			return true
-		}
-		if dead[key{done, state}] {
-			return false
-		}
-		dead[key{done, state}] = true
-		for i := range ops {
-			o := &ops[i]
-			if done&(1<<i) != 0 || o.Outcome == history.Fail && !must(o) || o.F == history.Read && o.Outcome != history.OK {
-				continue
-			}
-			// What its session did before it must be done; an operation of
-			// unknown outcome may still come.
-			ready := true
-			for k := range i {
-				ready = ready && (ops[k].Process != o.Process || done&(1<<k) != 0 || !must(&ops[k]))
-			}
-			next, legal := state, true
-			switch {
-			case o.F == history.Write:
-				next = o.Arg
-			case o.F == history.Read || o.Outcome == history.Fail:
-				legal = state == o.Out && (o.F == history.Read || state != o.Arg)
-			case o.F == history.Delete:
-				next = history.Nil
-			default:
-				legal, next = state == o.Arg, o.Arg2
-			}
-			if ready && legal && search(done|1<<i, next) {
-				return true
-			}
-		}
-		return false
-	}
-	return search(0, history.Nil)
-}
-
-func TestSequentialAgreesWithOracle(t *testing.T) {
-	seen := map[verdict.Verdict]int{}
-	for n := range 30_000 {
-		r := checktest.Weak{Rand: rand.New(rand.NewPCG(uint64(n), 5)), Ops: 10, Keys: 1, CAS: n%2 == 0}
-		h := r.History()
-		if n%3 == 0 { // also such as are nearly linearizable
-			h = &history.History{Ops: checktest.Small{Rand: r.Rand, MaxOps: 9, CAS: n%2 == 0}.History(), Keys: []string{"x"}}
-		}
-		got := SequentialWith(verdict.Options{})(verdict.Input{History: h}, verdict.Budget{})
-		if got.Verdict == verdict.Unknown {
-			require.Contains(t, got.Reason, "overlap", "%s", checktest.Notation(h.Ops))
-			continue
-		}
-		seen[got.Verdict]++
-		require.Equal(t, checktest.VerdictOf(sequentialOracle(h.Ops)), got.Verdict, "%s: %s", checktest.Notation(h.Ops), got.Reason)
-		if got.Verdict == verdict.Broken && !r.CAS {
-			// What is given as proof is one on its own. (With compare-and-set
-			// it may rest on what others saw of the values.)
-			var proof []history.Op
-			for _, i := range got.Ops {
-				proof = append(proof, h.Ops[i])
-			}
-			require.False(t, sequentialOracle(proof), "the proof %s (%s) of %s", checktest.Notation(proof), got.Reason, checktest.Notation(h.Ops))
-		}
-	}
-	require.Greater(t, seen[verdict.Held], 5_000)
-	require.Greater(t, seen[verdict.Broken], 3_000)
-}
-
-// Values that are written again, and deletes, are searched.
-func TestSequentialSearchAgreesWithOracle(t *testing.T) {
-	seen := map[verdict.Verdict]int{}
-	for n := range 10_000 {
-		r := rand.New(rand.NewPCG(uint64(n), 15))
-		h := checktest.Weak{Rand: r, Ops: 11, Keys: 1, CAS: n%2 == 0, Deletes: true}.History()
-		for i := range h.Ops { // few values
-			for _, v := range []*history.Value{&h.Ops[i].Arg, &h.Ops[i].Arg2, &h.Ops[i].Out} {
-				if *v != history.Nil && n%3 > 0 {
-					*v = 1 + *v%3
-				}
-			}
-		}
-		got := searchSequential(h, &registersOf(verdict.Input{History: h}, verdict.Options{}).keys[0], verdict.Options{}, time.Time{})
-		seen[got.Verdict]++
-		require.Equal(t, checktest.VerdictOf(sequentialOracle(h.Ops)), got.Verdict, "%s: %s", checktest.Notation(h.Ops), got.Why)
-		if exact := sequential(h, &registersOf(verdict.Input{History: h}, verdict.Options{}).keys[0], verdict.Options{}); exact.Verdict != verdict.Unknown {
-			require.Equal(t, exact.Verdict, got.Verdict)
-		}
-	}
-	require.Greater(t, seen[verdict.Held], 2_000)
-	require.Greater(t, seen[verdict.Broken], 1_000)
-}
+// Package spec compares the verdicts with oracles. These tests compare the numbers of violations.
 
 // The search ends.
 func TestSequentialSearchIsBounded(t *testing.T) {
 	h := &history.History{Keys: []string{"x"}}
-	for p := range 24 { // 24 sessions write the same two values and read a third
+	for p := range 24 { // 24 sessions write the same two values, and some then read the initial one
 		for i, f := range []history.F{history.Write, history.Write, history.Read} {
 			o := history.Op{F: f, Process: int32(p), Call: int64(10 * i), Return: int64(10*i + 5), Outcome: history.OK, Arg: history.Value(i), Out: history.Nil}
 			if f == history.Read {
-				o.Arg, o.Out = history.Nil, history.Value(p%3)
+				o.Arg, o.Out = history.Nil, []history.Value{0, 1, history.Nil}[p%3]
 			}
 			h.Ops = append(h.Ops, o)
 		}
@@ -148,7 +37,12 @@ func TestSequentialSearchIsBounded(t *testing.T) {
 func TestFreshReadsAgreeWithOracle(t *testing.T) {
 	broken := 0
 	for n := range 20_000 {
-		ops := checktest.Weak{Rand: rand.New(rand.NewPCG(uint64(n), 6)), Ops: 9, Keys: 1}.History().Ops
+		ops := checktest.Weak{Rand: rand.New(rand.NewPCG(uint64(n), 6)), Ops: 9, Keys: 1, Deletes: n%2 == 0}.History().Ops
+		for i := range ops {
+			if ops[i].F == history.Delete { // the oracle knows a delete as a write of nil
+				ops[i].F = history.Write
+			}
+		}
 		want := 0
 		for i := range ops {
 			if ops[i].F != history.Read {
@@ -342,58 +236,6 @@ func TestStalenessAgreesWithOracle(t *testing.T) {
 			}
 		}
 	}
-}
-
-// Values that come back, by looking at every write and every read.
-func TestComebacksAgreeWithOracle(t *testing.T) {
-	broken := map[bool]int{}
-	for n := range 10_000 {
-		h := checktest.Weak{Rand: rand.New(rand.NewPCG(uint64(n), 9)), Ops: 14, Keys: 1, Deletes: true}.History()
-		ops := h.Ops
-		lastEnd := func(v history.Value, upTo *history.Op) (int64, bool) {
-			last, first := int64(view.Beginning), int64(history.Never)
-			if v == history.Nil {
-				first = view.Beginning
-			}
-			for i := range ops {
-				if w, wrote := view.Writes(&ops[i]); wrote && w == v {
-					last, first = max(last, ops[i].End()), min(first, ops[i].Call)
-				}
-			}
-			return last, first <= upTo.Return
-		}
-		for _, deletes := range []bool{false, true} {
-			want := 0
-			for i := range ops {
-				if ops[i].F != history.Read {
-					continue
-				}
-				last, real := lastEnd(ops[i].Out, &ops[i])
-				back := false
-				for u := range ops {
-					w, wrote := view.Writes(&ops[u])
-					if !wrote || (ops[u].F == history.Delete) != deletes || ops[u].Outcome != history.OK || ops[u].Call <= last || ops[u].Return >= ops[i].Call {
-						continue
-					}
-					for s := range ops {
-						if ops[s].F != history.Read || ops[s].Out != w || ops[s].Return >= ops[i].Call || deletes && ops[s].Call < ops[u].Call {
-							continue
-						}
-						_, real := lastEnd(w, &ops[s])
-						back = back || real
-					}
-				}
-				if back && real {
-					want++
-				}
-			}
-			got := comebacks(h, &registersOf(verdict.Input{History: h}, verdict.Options{}).keys[0], deletes)
-			require.Equal(t, want, got.violations, "%s: %s", checktest.Notation(ops), got.why)
-			broken[deletes] += want
-		}
-	}
-	require.Greater(t, broken[false], 300)
-	require.Greater(t, broken[true], 50)
 }
 
 var sessionCheckers = map[verdict.Claim]func(SessionOptions) verdict.Checker{

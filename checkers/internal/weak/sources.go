@@ -1,0 +1,168 @@
+package weak
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// none is the absence of an index.
+const none int32 = -1
+
+// write is an operation that may have stored a value in a register, or the initial value.
+type write struct {
+	call, end int64 // view.Beginning for the initial value; end is history.Never if the outcome is unknown
+	place     int32 // in the view of the key; none for the initial value
+	// newest is the write that ended last, of this one and the earlier writes of its value. It is an index
+	// into the writes of that value.
+	newest int32
+}
+
+func (w *write) initial() bool { return w.place == none }
+
+// sources are the writes that a read can have observed: those of its value that did not fail and were
+// called before it returned. They are ordered by call, so operations that are appended to a history never
+// change the sources of a read.
+type sources []write
+
+// newest returns the source that ended last. A write that follows it follows all sources.
+func (s sources) newest() *write { return &s[s[len(s)-1].newest] }
+
+// firstSince returns the index of the first source that had not ended before t, or len(s) if all had.
+func (s sources) firstSince(t int64) int {
+	return sort.Search(len(s), func(i int) bool { return s[s[i].newest].end >= t })
+}
+
+// calledBy returns the sources that were called no later than t.
+func (s sources) calledBy(t int64) sources {
+	if len(s) == 0 || s[len(s)-1].call <= t {
+		return s
+	}
+	return s[:sort.Search(len(s), func(i int) bool { return s[i].call > t })]
+}
+
+// initially is the number of the initial value in a writeTable.
+const initially int32 = 0
+
+// writeTable numbers the values of one register, and lists the writes of each.
+type writeTable struct {
+	values []history.Value // by number
+	writes []write         // grouped by the number of their value
+	start  []int32         // by number: where its group begins, and one more for the end
+	slots  []int32         // an open-addressing hash table of numbers plus one; several times faster than a map
+}
+
+func newWriteTable(v view.View, initial history.Value) writeTable {
+	places := make([]int32, 0, v.Len()+1)
+	places = append(places, none)
+	for i := range v.Len() {
+		if _, wrote := view.Writes(v.At(i)); wrote {
+			places = append(places, int32(i))
+		}
+	}
+	size := 4
+	for size < 2*len(places) {
+		size *= 2
+	}
+	t := writeTable{
+		values: make([]history.Value, 0, len(places)),
+		writes: make([]write, len(places)),
+		slots:  make([]int32, size),
+	}
+	numbers := make([]int32, len(places))
+	numbers[0] = t.add(initial)
+	t.writes[0] = write{call: view.Beginning, end: view.Beginning, place: none}
+	for i := 1; i < len(places); i++ {
+		o := v.At(int(places[i]))
+		value, _ := view.Writes(o)
+		numbers[i] = t.add(value)
+		t.writes[i] = write{call: o.Call, end: o.End(), place: places[i]}
+	}
+	if t.repeats() {
+		t.group(numbers)
+	} else {
+		t.start = append(numbers, int32(len(numbers)))
+	}
+	return t
+}
+
+// repeats reports whether some value has several writes. The initial value counts as one.
+func (t *writeTable) repeats() bool { return len(t.values) < len(t.writes) }
+
+// group orders the writes by value and call. numbers has the value of each write.
+func (t *writeTable) group(numbers []int32) {
+	t.writes, t.start = groupBy(t.writes, len(t.values), func(i int) int32 { return numbers[i] })
+	for number := range int32(len(t.values)) {
+		same := t.of(number)
+		sortByTime(same, func(w write) int64 { return w.call })
+		for i := 1; i < len(same); i++ {
+			same[i].newest = same[i-1].newest
+			if same[i].end >= same[same[i].newest].end {
+				same[i].newest = int32(i)
+			}
+		}
+	}
+}
+
+// add returns the number of a value, which may be new.
+func (t *writeTable) add(v history.Value) int32 {
+	slot := t.slot(v)
+	if *slot == 0 {
+		t.values = append(t.values, v)
+		*slot = int32(len(t.values))
+	}
+	return *slot - 1
+}
+
+// number returns the number of a value, or none if it was never written.
+func (t *writeTable) number(v history.Value) int32 { return *t.slot(v) - 1 }
+
+func (t *writeTable) slot(v history.Value) *int32 {
+	mask := uint64(len(t.slots) - 1)
+	hash := uint64(v) * 0x9e3779b97f4a7c15
+	for k := (hash ^ hash>>32) & mask; ; k = (k + 1) & mask {
+		if s := t.slots[k]; s == 0 || t.values[s-1] == v {
+			return &t.slots[k]
+		}
+	}
+}
+
+// of returns all writes of a value, given by its number.
+func (t *writeTable) of(number int32) sources {
+	if number == none {
+		return nil
+	}
+	return t.writes[t.start[number]:t.start[number+1]]
+}
+
+// groupBy is a stable counting sort into n groups. Group g is sorted[start[g]:start[g+1]].
+func groupBy[T any](items []T, n int, groupOf func(i int) int32) (sorted []T, start []int32) {
+	start = make([]int32, n+1)
+	for i := range items {
+		start[groupOf(i)+1]++
+	}
+	for g := range n {
+		start[g+1] += start[g]
+	}
+	next := slices.Clone(start)
+	sorted = make([]T, len(items))
+	for i := range items {
+		g := groupOf(i)
+		sorted[next[g]] = items[i]
+		next[g]++
+	}
+	return sorted, start
+}
+
+// sortByTime is a stable sort that is fast on sorted input.
+func sortByTime[T any](items []T, time func(T) int64) {
+	for i := 1; i < len(items); i++ {
+		if time(items[i]) < time(items[i-1]) {
+			slices.SortStableFunc(items, func(a, b T) int { return cmp.Compare(time(a), time(b)) })
+			return
+		}
+	}
+}
