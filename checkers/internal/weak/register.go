@@ -64,8 +64,9 @@ func newRegisters(h *history.History, opts verdict.Options) *registerIndex {
 	views := view.ByKey(h.Ops)
 	index := &registerIndex{h: h, keys: make([]register, len(views))}
 	processes := view.SessionNumbers(h)
+	ties := sync.OnceValue(func() *view.Ties { return view.TiesOf(h) })
 	pool := sync.Pool{New: func() any {
-		return &indexer{h: h, opts: opts, processes: processes, sessions: make([]keySession, processes.N)}
+		return &indexer{h: h, opts: opts, ties: ties, processes: processes, sessions: make([]keySession, processes.N)}
 	}}
 	view.InParallel(len(views), view.Shares, func(i int) {
 		x := pool.Get().(*indexer)
@@ -86,6 +87,7 @@ func (x *registerIndex) tally(rule func(*register) tally) []tally {
 type indexer struct {
 	h         *history.History
 	opts      verdict.Options
+	ties      func() *view.Ties
 	processes *view.Numbering
 	sessions  []keySession // by process
 }
@@ -110,7 +112,7 @@ func (x *indexer) index(r *register, k view.KeyView) {
 		a.session, a.value = session.number, none
 		if value, saw := x.opts.Observes(o); saw {
 			a.read, a.value = true, r.number(value)
-			a.sources = int32(len(r.observable(a.value, int32(i))))
+			a.sources = int32(len(x.observable(r, i)))
 		}
 	}
 	for number := range int32(len(r.values)) {
@@ -123,14 +125,13 @@ func (x *indexer) index(r *register, k view.KeyView) {
 	}
 }
 
-// observable returns the writes of a value that were called before an operation returned.
-func (r *register) observable(value, place int32) sources {
-	o := r.op(place)
-	from := r.of(value).calledBy(o.Return)
+// observable returns the writes of a read's value that the read does not precede.
+func (x *indexer) observable(r *register, read int) sources {
+	returned := r.At(read).Return
+	from := r.of(r.accesses[read].value).calledBy(returned)
 	for len(from) > 0 {
 		w := &from[len(from)-1]
-		laterInTick := w.call == o.Return && w.place > place
-		if !laterInTick || r.op(w.place).Process != o.Process || r.h.ContinuesBatch(r.Index(int(w.place))) {
+		if w.call != returned || w.initial() || !x.ties().Precedes(r.Index(read), r.Index(int(w.place))) {
 			break
 		}
 		from = from[:len(from)-1]

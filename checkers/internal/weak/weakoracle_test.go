@@ -246,7 +246,10 @@ var sessionCheckers = map[verdict.Claim]func(SessionOptions) verdict.Checker{
 // What every order of operations explains keeps the weaker promises too.
 func TestDecisionsAgreeOnPromises(t *testing.T) {
 	checktest.Compared(func(ops []history.Op, opts verdict.Options) {
-		h := &history.History{Ops: ops}
+		h := &history.History{Ops: slices.Clone(ops)}
+		for i := range h.Ops {
+			h.Ops[i].Process = int32(i) // the oracle compares only intervals
+		}
 		want := checktest.VerdictOf(checktest.Oracle(ops, opts))
 		if fresh := FreshReadsWith(opts)(verdict.Input{History: h}, verdict.Budget{}); fresh.Verdict == verdict.Broken {
 			require.Equal(t, verdict.Broken, want, "%s broken (%s), but linearizable: %s", fresh.Claim, fresh.Reason, checktest.Told(ops))
