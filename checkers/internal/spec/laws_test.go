@@ -1,0 +1,155 @@
+package spec
+
+import (
+	"bytes"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+)
+
+// lawBudget bounds the searches independently of the machine.
+var lawBudget = checkers.Budget{Work: 20_000}
+
+func TestLawsHoldForRandomHistories(t *testing.T) {
+	for _, f := range families {
+		if f.options.Model == "" {
+			continue
+		}
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			r := rand.New(rand.NewPCG(3, 3))
+			for range testsize.Pick(3, 40) {
+				for _, size := range []int{8, 8, 12, 12, 20, 20, 40, 40, 300} {
+					checkLaws(t, &f, f.claims(), f.random(r, size))
+				}
+			}
+		})
+	}
+}
+
+// laws relates the results for one input to each other, and to those for derived inputs.
+type laws struct {
+	*testing.T
+	family  *family
+	claims  []checkers.Claim
+	in      checkers.Input
+	results []checkers.Result
+}
+
+func checkLaws(t *testing.T, f *family, claims []checkers.Claim, in checkers.Input) {
+	l := laws{T: t, family: f, claims: claims, in: in}
+	l.results = l.check(in, claims)
+	l.appendingRepairsNothing()
+	l.implicationsHold()
+	l.namesDoNotMatter()
+	l.streamsAgree()
+}
+
+func (l laws) check(in checkers.Input, claims []checkers.Claim) []checkers.Result {
+	return checkers.Check(in, claims, lawBudget, l.family.judgeOptions())
+}
+
+func (l laws) fail(law string, got, other checkers.Result) {
+	l.Fatalf("%s: %s is %s (%s), but %s is %s (%s):\n%s",
+		law, got.Claim, got.Verdict, got.Reason, other.Claim, other.Verdict, other.Reason, describe(l.in))
+}
+
+// undecided reports whether a checker gave up on the input, which no law forbids.
+func (l laws) undecided(r checkers.Result) bool {
+	return r.Verdict == checkers.Unknown && (r.Code == "budget" || l.family.mayBeUnknown(r.Claim, l.in))
+}
+
+func (l laws) appendingRepairsNothing() {
+	safety := slices.DeleteFunc(slices.Clone(l.claims), func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		whole := checkers.ResultOf(l.results, c)
+		return d.Ending || whole.Verdict == checkers.Broken || l.undecided(whole)
+	})
+	ops := l.in.History.Ops
+	for i := 1; i < len(ops); i += 1 + len(ops)/10 {
+		prefix := checkers.Input{History: recordedBefore(l.in.History, ops[i].Call)}
+		for _, early := range l.check(prefix, safety) {
+			if early.Verdict == checkers.Broken {
+				l.fail("in a prefix", early, checkers.ResultOf(l.results, early.Claim))
+			}
+		}
+	}
+}
+
+// recordedBefore returns a history as it was just before a time.
+func recordedBefore(whole *history.History, t int64) *history.History {
+	h := *whole
+	h.Ops = nil
+	for _, o := range whole.Ops {
+		if o.Return >= t {
+			o.Outcome, o.Return, o.Out = history.Info, history.Never, history.Nil
+		}
+		if o.Call < t {
+			h.Ops = append(h.Ops, o)
+		}
+	}
+	return &h
+}
+
+func (l laws) implicationsHold() {
+	for _, stronger := range l.results {
+		if stronger.Verdict != checkers.Held {
+			continue
+		}
+		d, _ := checkers.Define(stronger.Claim)
+		for _, weaker := range l.check(l.in, d.Implies) {
+			if weaker.Verdict == checkers.Broken {
+				l.fail("by implication", stronger, weaker)
+			}
+		}
+	}
+}
+
+func (l laws) namesDoNotMatter() {
+	for _, r := range l.check(renamed(l.in, l.family.options), l.claims) {
+		l.agree("after renaming", r)
+	}
+}
+
+func (l laws) agree(how string, r checkers.Result) {
+	original := checkers.ResultOf(l.results, r.Claim)
+	if r.Verdict != original.Verdict && !l.undecided(r) && !l.undecided(original) {
+		l.fail(how, r, original)
+	}
+}
+
+// streamsAgree covers all that can be streamed: linearizability of registers, and isolation levels.
+func (l laws) streamsAgree() {
+	read := func(to history.Sink) (cut, err error) {
+		var file bytes.Buffer
+		require.NoError(l, history.Encode(&file, l.in.History))
+		return history.Stream(&file, to)
+	}
+	options := l.family.options
+	for _, claim := range l.claims {
+		var results []checkers.Result
+		var err error
+		registers := options.Model == checkers.ModelRegister || options.Model == checkers.ModelCASRegister
+		switch {
+		case claim == checkers.Linearizable && registers:
+			results = make([]checkers.Result, 1)
+			results[0], _, err = checkers.CheckStream(read, options, lawBudget)
+		case checkers.IsLevel(claim):
+			results, _, err = checkers.CheckTxnStream(read, []checkers.Claim{claim}, options, lawBudget)
+		}
+		if errors.Is(err, history.ErrNoStream) { // the command then loads the file
+			continue
+		}
+		require.NoError(l, err)
+		for _, r := range results {
+			l.agree("as a stream", r)
+		}
+	}
+}
