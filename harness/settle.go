@@ -29,7 +29,7 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 		}
 		if AllGarbled(r.result.Replicas) {
 			inspected = false
-			r.warn("the replicas are ignored, because none of their values could be parsed: check the driver's local read")
+			r.warn("the replicas are ignored, because none of their values could be parsed: check the local read")
 		}
 		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 {
 			r.readBack(ctx, r.result.Replicas)

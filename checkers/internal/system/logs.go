@@ -26,6 +26,9 @@ func CheckNoForbiddenLog(in verdict.Input, _ verdict.Budget) verdict.Result {
 	}
 	matched := slices.DeleteFunc(slices.Clone(a.Logs.Never), func(m harness.LogMatches) bool { return m.First == nil })
 	lines, silent := 0, -1
+	if len(a.Logs.Lines) < a.Nodes {
+		silent = len(a.Logs.Lines)
+	}
 	for node, n := range slices.Backward(a.Logs.Lines) {
 		if lines += n; n == 0 && (node < a.Nodes || slices.Contains(a.Members, node)) {
 			silent = node

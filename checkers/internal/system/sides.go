@@ -193,7 +193,8 @@ func (o SideOptions) wrong(s service) (should string, wrong bool) {
 	if s.nodes >= s.need {
 		return "should", s.Ratio() < o.Ratio
 	}
-	return "should not", s.Ratio() > 1-o.Ratio
+	refused := float64(s.Total()-s.OK) / float64(s.Total()) // subtracting ratios would round at the bound
+	return "should not", refused < o.Ratio
 }
 
 func nodesText(nodes []int) string {
