@@ -226,7 +226,7 @@ func FreshReadsAmong(opts Options, selected func(*history.Op) bool) Checker {
 func NoLostWritesWith(opts DurabilityOptions) Checker { return weak.NoLostWritesWith(opts) }
 
 // CheckConverges is the checker of [Converges].
-func CheckConverges(in Input, b Budget) Result { return system.CheckConverges(in, b) }
+func CheckConverges(in Input, b Budget) Result { return system.ConvergesWith(Options{})(in, b) }
 
 // MinimizeOptions limits the search for a minimal violation.
 type MinimizeOptions = minimal.MinimizeOptions

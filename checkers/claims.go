@@ -142,7 +142,7 @@ var registry = linked([]Definition{
 	{
 		Claim: Converges, Meaning: "replicas converge after the clients stop",
 		Source: "Vogels 2009", Usual: true, Replicas: true, Symptom: 2,
-		Checker: func(JudgeOptions) Checker { return CheckConverges },
+		Checker: func(o JudgeOptions) Checker { return system.ConvergesWith(o.Values) },
 	},
 	{
 		Claim: Available, Meaning: "operations succeed in every phase, including during faults",

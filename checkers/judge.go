@@ -191,6 +191,10 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 			r.Minimal = d.evidence(in.History, r.Ops)
 			continue
 		}
+		if r.Claim == Converges && system.UsesFinalReads(in) {
+			r.Minimal = slices.Clone(r.Ops) // two reads that differ
+			continue
+		}
 		opts.Options = o.understanding(shown.Claim)
 		if r.Isolation != nil {
 			txn.Minimize(in.History, r, opts.Options, Budget{Time: cmp.Or(opts.Time, minimal.DefaultTime)})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -177,6 +178,9 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	return ClaimsWhere(func(d Definition) bool {
 		if d.Claim == NoLostWrites && !hasEnding(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
 			return false
+		}
+		if d.Claim == Converges && system.UsesFinalReads(in) {
+			return system.HasSeveralFinalReaders(in.History)
 		}
 		if d.watched != nil {
 			return d.checkedIn(in.Account)

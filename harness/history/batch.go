@@ -50,9 +50,9 @@ func (o *Op) FoundEmpty() bool {
 	return o.F.Removes() && (o.Outcome == OK && o.Out == Nil || o.Outcome == Fail && o.Out == Absent)
 }
 
-// Final reports whether a read is a final one: the test waited for the system to converge
+// Final reports whether a read or a transaction is a final one: the test waited for the system to converge
 // before it.
-func (o *Op) Final() bool { return o.F == Read && o.Arg2 == 1 }
+func (o *Op) Final() bool { return o.Arg2 == 1 && (o.F == Read || o.F == ReadAll || o.F == Transact) }
 
 // SetFinal marks a read as final. The mark is stored in Arg2.
 func (o *Op) SetFinal() { o.Arg2 = 1 }

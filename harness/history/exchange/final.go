@@ -5,10 +5,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// markFinal marks a read that an event calls final: by :final? true, as Maelstrom does, or by
+// markFinal marks a read or a transaction that an event calls final: by :final? true, as Maelstrom does, or by
 // the function :final-read.
 func markFinal(o *history.Op, e *foreign.Event) {
-	if o.F == history.Read && (e.F == "final-read" || saysFinal(e.Whole.Items)) {
+	reads := o.F == history.Read || o.F == history.ReadAll || o.F == history.Transact
+	if reads && (e.F == "final-read" || saysFinal(e.Whole.Items)) {
 		o.SetFinal()
 	}
 }
