@@ -240,6 +240,7 @@ func (all *check) file(name string) (*results.Run, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	reportIgnored(name, *k.how.Ignored)
 	k.startClock()
 	if k.unnamed {
 		if err := k.guess(name, run.History); err != nil {
@@ -394,6 +395,7 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 	if err := checkers.Disagreement(found); err != nil {
 		return nil, fmt.Errorf("%w, which is in %s", err, path)
 	}
+	reportIgnored(name, *k.how.Ignored)
 	k.advise(found)
 	run := &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}
 	if k.out != "" {

@@ -16,13 +16,23 @@ import (
 
 // theirModels has the checker names of Elle, Jepsen and Maelstrom. An entry lists claims if that checker
 // requires less than our model's default.
-var theirModels = map[string]struct{ model, claims string }{
-	"list-append": {model: verdict.ModelTxn},
-	"rw-register": {model: verdict.ModelTxn},
-	"kafka":       {model: verdict.ModelLog},
-	"broadcast":   {verdict.ModelSet, "no-lost-element,no-phantom"},
-	"total-queue": {verdict.ModelMultiset, "no-lost-element,no-phantom"},
+var theirModels = map[string]struct {
+	model, claims string
+	independent   bool // values are [key value]
+}{
+	"list-append":     {model: verdict.ModelTxn},
+	"rw-register":     {model: verdict.ModelTxn},
+	"kafka":           {model: verdict.ModelLog},
+	"txn-list-append": {model: verdict.ModelTxn},
+	"txn-rw-register": {model: verdict.ModelTxn},
+	"lin-kv":          {model: verdict.ModelCASRegister, independent: true},
+	"broadcast":       {model: verdict.ModelSet, claims: elementClaims},
+	"g-set":           {model: verdict.ModelSet, claims: elementClaims},
+	"set-full":        {model: verdict.ModelSet, claims: elementClaims},
+	"total-queue":     {model: verdict.ModelMultiset, claims: elementClaims},
 }
+
+const elementClaims = "no-lost-element,no-phantom"
 
 // translateModel replaces one of theirModels by the flags that it stands for, and names the model
 // that --permits implies.
@@ -33,6 +43,8 @@ func translateModel(f *pflag.FlagSet) error {
 		return f.Set("model", verdict.ModelSemaphore)
 	case !ok:
 		return nil
+	case ours.independent && !f.Changed("independent"):
+		return cmp.Or(f.Set("model", ours.model), f.Set("independent", "true"))
 	case ours.claims == "" || f.Changed("claims"):
 		return f.Set("model", ours.model)
 	}

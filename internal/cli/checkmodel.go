@@ -138,6 +138,7 @@ func byItself(err error) error {
 // understand determines how to interpret one file's operations.
 func (k *check) understand(name string) (check, error) {
 	one := *k
+	one.how.Ignored = new([]string)
 	_, isRun := openRun(name)
 	if isRun && (k.opts.Model == "" || k.listed) {
 		if err := one.ofRun(name); err != nil && !k.listed {

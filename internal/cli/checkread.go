@@ -43,6 +43,13 @@ func (k *check) read(name string) (*results.Run, error) {
 	return &results.Run{History: run.History, Replicas: run.Replicas, Account: run.Account}, nil
 }
 
+// reportIgnored prints the kinds of values that a file has and its history omits.
+func reportIgnored(name string, ignored []string) {
+	for _, what := range ignored {
+		complain(fmt.Errorf("%s: ignored %s", name, what))
+	}
+}
+
 // openRun opens a run directory. One of Jepsen's store may hold a test.json too, which
 // does not make it a run of assay.
 func openRun(name string) (*results.Dir, bool) {

@@ -14,11 +14,11 @@ const historiesTopic = `The command check detects these formats, also compressed
   EDN        from Jepsen, Elle, Maelstrom or Knossos
   text       Jepsen's text histories and logs
   CSV, TSV   with a header
-  Porcupine  operations as JSON
+  Porcupine  operations or events as JSON
 
 FILE may also be a run directory, a directory of Jepsen's store, or a report of
 etcd's robustness tests. Claims about the final state of replicas need a run
-directory.
+directory, but converges also accepts reads that are marked :final? true.
 
 An unknown field that may be a time, a key or a process is an error. Assign it
 a role with --field NAME=ROLE, or skip it with --ignore-field NAME.
@@ -45,8 +45,8 @@ claims about watches and revisions, and other models for linearizable. The
 watches in an etcd report are checked too.
 
 Transactions, logs, unique identifiers, watches and etcd reports need no
---model. It also accepts the names list-append, rw-register, kafka, broadcast
-and total-queue.`
+--model. It also accepts the names list-append, rw-register, txn-list-append,
+txn-rw-register, lin-kv, kafka, broadcast, g-set, set-full and total-queue.`
 
 // checkTopics returns the help topics of the command check.
 func checkTopics() []*cobra.Command {

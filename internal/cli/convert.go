@@ -31,7 +31,7 @@ timestamps, and the command reports what is lost.`
 
 func convertCommand() *cobra.Command {
 	var to string
-	var how exchange.Importer
+	how := exchange.Importer{Ignored: new([]string)}
 	var force, quiet bool
 	c := &cobra.Command{
 		Use:   "convert IN OUT",
@@ -64,6 +64,9 @@ func convertCommand() *cobra.Command {
 			}
 			if lost := exchange.Lost(h, format); len(lost) > 0 && !quiet {
 				complain(fmt.Errorf("%s cannot express %s", format, strings.Join(lost, ", nor ")))
+			}
+			if !quiet {
+				reportIgnored(args[0], *how.Ignored)
 			}
 			if h.Cut != nil && !quiet {
 				complain(fmt.Errorf("%s is converted as far as it can be read: %w", args[0], h.Cut))

@@ -38,6 +38,7 @@ type builder struct {
 	batches  batches
 	pairs    pairs
 	reads    reads
+	ignored  ignoredValues
 	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
 	// lists maps each read that returned a collection to its list. collections maps the keys of those reads to the
@@ -108,6 +109,9 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 		}
 	}
 	h, err = b.history()
+	if err == nil && b.how.Ignored != nil {
+		*b.how.Ignored = b.ignored.describe(events.UnknownFields())
+	}
 	return h, from.Line(), err
 }
 
@@ -264,7 +268,7 @@ const functionNames = "read, write, cas, delete, append, get, put, txn, acquire,
 	"broadcast, enqueue, dequeue, drain, push, pop, send, poll, generate and raise"
 
 // function returns what an event does: by the shape of its value if that is a
-// transaction's, whatever the file calls it, else by its name.
+// transaction's, whatever the file calls it, else by its name. A write of an explicit nil is a delete.
 func function(e *foreign.Event) (history.F, error) {
 	if f := functions[e.F]; f == history.Transact || isTxn(e.Value) {
 		e.F = cmp.Or(e.F, history.Transact.String())
@@ -274,10 +278,14 @@ func function(e *foreign.Event) (history.F, error) {
 		return 0, errors.New("the event has no function; :f must be a keyword like :read; " +
 			"if a different field holds it, use --field NAME=f")
 	}
-	if f, ok := functions[e.F]; ok {
-		return f, nil
+	f, ok := functions[e.F]
+	if !ok {
+		return 0, fmt.Errorf("unknown function %q; use one of %s", foreign.Short(e.F), functionNames)
 	}
-	return 0, fmt.Errorf("unknown function %q; use one of %s", foreign.Short(e.F), functionNames)
+	if f == history.Write && e.Value.Kind == foreign.KindNil {
+		return history.Delete, nil
+	}
+	return f, nil
 }
 
 func (b *builder) invoke(e foreign.Event, at int64) error {
@@ -461,7 +469,13 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 		return history.Nil, fmt.Errorf("an ok %s has no value, so its result is unknown: record it as \"value\", "+
 			"with null or nil if it found nothing", p.f)
 	}
+	b.ignored.note(e, p)
 	switch p.op.F {
+	case history.Delete:
+		if functions[p.f] == history.Write && !e.Value.IsNil() && !acknowledges(e.Value, p.asked) {
+			return history.Nil, fmt.Errorf("process %d completes %s of %v, but line %d invoked it with nil, "+
+				"which deletes the key: record the value in the invocation too", e.Process, p.f, e.Value, p.line)
+		}
 	case history.Read:
 		return b.read(e.Value, p)
 	case history.Update, history.Query:

@@ -25,6 +25,9 @@
 // ##Inf, ##-Inf and ##NaN each equal themselves. Tags are part of a value, except #inst and #uuid.
 // Unless all values are integers, reports and exports show each as a string, and collections in EDN.
 //
+// A write of an explicit nil is a delete, and a cas to nil is a conditional one. Arguments, results and
+// unknown fields of ok operations that a history cannot hold are listed in [Importer.Ignored].
+//
 // A read of the wrong shape, such as a string from a counter, is a violation. Four patterns suggest a
 // faulty recorder and are errors instead:
 //
@@ -106,7 +109,11 @@
 //	{Op, Arg1, Arg2}  Op is 0, 1, 2 for read, write, cas
 //
 // The output of the first two is {Value} or the bare value, and an Error makes the outcome unknown. The
-// output of the third is {Ok, Exists, Value, Unknown}.
+// output of the third is {Ok, Exists, Value, Unknown}. [Fields.Ignore] also applies to the fields of Input
+// and Output.
+//
+// The input may instead consist of porcupine.Event, in the order in which they happened. Kind is false or
+// "call", or true or "return". A call without a return of the same Id has an unknown outcome.
 //
 // # Export
 //

@@ -79,7 +79,7 @@ func dropped(name, asked, kept foreign.Datum) (err error) {
 func (im Importer) ImportDir(dir string) (*history.History, error) {
 	clients, _ := fs.Glob(os.DirFS(dir), "client-*/operations.json") // the pattern is valid
 	if len(clients) > 0 {
-		return importReport(dir, clients)
+		return importReport(dir, clients, (*foreign.Fields)(im.Fields))
 	}
 	path, err := InStore(dir)
 	if err != nil {
@@ -88,14 +88,14 @@ func (im Importer) ImportDir(dir string) (*history.History, error) {
 	return im.importFile(path)
 }
 
-func importReport(dir string, clients []string) (*history.History, error) {
+func importReport(dir string, clients []string, fields *foreign.Fields) (*history.History, error) {
 	var all []call
 	for _, name := range clients {
 		f, err := os.Open(filepath.Join(dir, name))
 		if err != nil {
 			return nil, fmt.Errorf("import history: %w", err)
 		}
-		calls, line, err := readCalls(foreign.Open(foreign.JSON, bufio.NewReader(f), nil), etcdreport.Model)
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, bufio.NewReader(f), nil), etcdreport.Model, fields)
 		f.Close()
 		if err != nil {
 			return nil, &ImportError{File: f.Name(), Line: line, Err: err}

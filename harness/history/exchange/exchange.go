@@ -24,7 +24,8 @@ const (
 	Log   Format = "log"   // Jepsen's text log; it can only be read
 	CSV   Format = "csv"   // a table with a header, see docs/reference/formats.md; it can only be read
 	TSV   Format = "tsv"   // the same; the header of either shows which separator it has
-	// Porcupine is porcupine.Operation as JSON, also of etcd's robustness tests; it can only be read.
+	// Porcupine is porcupine.Operation or porcupine.Event as JSON, also of etcd's robustness tests;
+	// it can only be read.
 	Porcupine Format = "porcupine"
 )
 

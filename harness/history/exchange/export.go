@@ -29,11 +29,10 @@ func exportable(h *history.History) error {
 	if h.Model != "" {
 		return exportableOpen(h)
 	}
-	// No other format can express a write of nil.
+	// In the other formats, a write of nil would be read back as a delete.
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		if (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil ||
-			o.F == history.CAS && o.Arg2 == history.Nil {
+		if (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil {
 			return errors.New("operation " + strconv.Itoa(i) + " writes nil, which only assay's own format can express; use a delete")
 		}
 	}

@@ -405,6 +405,9 @@ func FuzzImport(f *testing.F) {
 		"title\n\nProcess;Type;F;Key;Value;time_ms\r\n0;invoke;cas;x;\"[1, \"\"a\"\"]\";1.5\r\n0;fail;cas;x;;2\r\n",
 		"process\ttype\tf\tvalue\tstart\tend\na\tok\ttxn\t[[\"append\",1,{\"b\":null}]]\t2026-02-03 08:15:00+01\t2026-02-03T08:15:00.5Z\n",
 		"{:process :db :type :info :f :grow}{:process 0 :type :invoke :f :write :key #:a{:b 0x1F} :value #x[2r11 -3/6 ##NaN \\space s] :ts 1e-3 :id 1}",
+		events("0 invoke write nil", "0 ok write nil", "0 invoke cas [1 nil]", "1 invoke acquire 2", "1 ok acquire 7"),
+		events("0 invoke read [[:r 0 nil] [:r 1 nil]] :final? true", "0 ok read [[:r 0 1] [:r 1 nil]]"),
+		porcupineEvents,
 		`{"type":"fault","kind":"kill","start":3,"end":2}` + "\n" + `{"type":"phase","name":"a","start":3}` + "\n" + `{"type":"end","time":9}`,
 	} {
 		f.Add([]byte(s))

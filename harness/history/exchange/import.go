@@ -59,6 +59,9 @@ type Importer struct {
 	Fields *Fields
 	// Deadline is when reading ends with [os.ErrDeadlineExceeded]; the zero time is never.
 	Deadline time.Time
+	// Ignored, if not nil, receives a description of each kind of value that the file has and the
+	// history omits, such as the fencing tokens of a lock.
+	Ignored *[]string
 }
 
 // Fields says what the fields of events, or the columns of a table, mean. Names are compared
@@ -162,7 +165,7 @@ func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err e
 func (im Importer) reading() foreign.Reading {
 	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent,
 		Collections: im.Collections, Sorted: im.Order == OrderTime,
-		Integers: im.Integers, Fields: (*foreign.Fields)(im.Fields)}
+		Integers: im.Integers, Fields: (*foreign.Fields)(im.Fields), Ignored: im.Ignored}
 }
 
 // read reads a history once; with a sink its operations go there. The line is that of an
@@ -199,7 +202,7 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 	case f == Porcupine && to != nil:
 		return nil, 1, foreign.Again{How: how}
 	case f == Porcupine:
-		calls, line, err := readCalls(foreign.Open(foreign.JSON, r, nil), how.Model)
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, r, nil), how.Model, how.Fields)
 		if err != nil {
 			return nil, line, err
 		}
@@ -240,7 +243,7 @@ func detectFormat(head []byte, fields *foreign.Fields) (f Format, line int, err 
 		return Assay, 1, nil
 	}
 	n, line, err := foreign.Detect(head, fields)
-	if n == foreign.JSON && ofPorcupine(head) {
+	if n == foreign.JSON && (ofPorcupine(head) || ofPorcupineEvents(head)) {
 		return Porcupine, line, nil
 	}
 	return Format(n), line, err

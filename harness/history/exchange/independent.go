@@ -52,7 +52,7 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 // doubtPair records whether an invocation suggests independent keys. It returns an error for a pair that can only be a
 // key and a value.
 func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
-	if !pair || b.own.ours {
+	if !pair || b.own.ours || isTxn(e.Value) {
 		b.pairs.values = true
 		return nil
 	}

@@ -56,7 +56,8 @@ func field(d foreign.Datum, names ...string) foreign.Datum {
 func plainName(d foreign.Datum) string { return strings.ToLower(strings.ReplaceAll(d.Text, "_", "")) }
 
 // readCalls reads all operations, as open ones if a model is named. The returned line locates an error.
-func readCalls(from foreign.Source, model string) (calls []call, line int, err error) {
+func readCalls(from foreign.Source, model string, fields *foreign.Fields) (calls []call, line int, err error) {
+	from = &pairedEvents{Source: from, open: make(map[int64]callEvent)}
 	for {
 		d, err := from.Next()
 		if err == io.EOF {
@@ -67,7 +68,7 @@ func readCalls(from foreign.Source, model string) (calls []call, line int, err e
 		if model == "" && calls == nil && ofEtcd(field(d, "input")) {
 			model = etcdreport.Model
 		}
-		c, err := callOf(d, model)
+		c, err := callOf(withoutIgnored(d, fields), model, fields)
 		if err != nil {
 			return nil, d.Line, err
 		}
@@ -75,10 +76,26 @@ func readCalls(from foreign.Source, model string) (calls []call, line int, err e
 	}
 }
 
-func callOf(d foreign.Datum, model string) (c call, err error) {
+// withoutIgnored returns an object without the fields that the user has excluded.
+func withoutIgnored(d foreign.Datum, fields *foreign.Fields) foreign.Datum {
+	if d.Kind != foreign.KindMap || fields == nil || len(fields.Ignore) == 0 {
+		return d
+	}
+	var kept []foreign.Datum
+	for entry := range slices.Chunk(d.Items, 2) {
+		if !fields.Ignores(entry[0].Text) {
+			kept = append(kept, entry...)
+		}
+	}
+	d.Items = kept
+	return d
+}
+
+func callOf(d foreign.Datum, model string, fields *foreign.Fields) (c call, err error) {
 	at, end := field(d, "call"), field(d, "return")
 	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num,
-		in: field(d, "input"), out: field(d, "output"), outcome: history.OK, model: model}
+		in: withoutIgnored(field(d, "input"), fields), out: withoutIgnored(field(d, "output"), fields),
+		outcome: history.OK, model: model}
 	switch {
 	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
 		return c, errors.New("a Porcupine operation needs an Input, and integers as Call and Return")
@@ -167,7 +184,7 @@ func (c *call) input(in foreign.Datum) error {
 func onlyFields(d foreign.Datum, known ...string) error {
 	for i := 0; d.Kind == foreign.KindMap && i < len(d.Items); i += 2 {
 		if !slices.Contains(known, plainName(d.Items[i])) {
-			return unknownField(d.Items[i])
+			return fmt.Errorf("%w: if it does not affect the result, use --ignore-field", unknownField(d.Items[i]))
 		}
 	}
 	return nil

@@ -93,13 +93,16 @@ func (b *builder) oneKind() (line int, err error) {
 		"string or keyword): use the same type for both", b.values.List[first])
 }
 
-// pair returns the arguments of a compare-and-set. Only the expected value may be nil.
+// pair returns the arguments of a compare-and-set. Nil stands for an absent key in both.
 func (b *builder) pair(d foreign.Datum) (from, to history.Value, err error) {
 	if d.Kind != foreign.KindList || len(d.Items) != 2 {
 		return history.Nil, history.Nil, fmt.Errorf("cas needs two values like [1 2], not %v", d)
 	}
 	if from, err = b.value(d.Items[0]); err != nil {
 		return history.Nil, history.Nil, err
+	}
+	if d.Items[1].Kind == foreign.KindNil {
+		return from, history.Nil, nil
 	}
 	to, err = b.written(d.Items[1])
 	return from, to, err

@@ -94,6 +94,65 @@ func TestPorcupine(t *testing.T) {
 	require.Equal(t, `{"Ok":false}`, h.Texts[h.Ops[1].Out])
 }
 
+const porcupineEvents = `{"Kind":false,"Id":7,"Value":{"Op":1,"Key":"k","Value":"a"}}
+{"Kind":"call","Id":3,"Value":{"Op":0,"Key":"k"}}
+{"Kind":false,"Id":4,"Value":{"Op":0,"Key":"k"}}
+{"Kind":true,"Id":4,"Value":{"Value":"b"}}
+{"Kind":"return","Id":3,"Value":{"Value":"a"}}
+`
+
+func TestPorcupineEvents(t *testing.T) {
+	operations := importText(t, `{"Input":{"Op":1,"Key":"k","Value":"a"},"Call":1,"Return":-1}
+{"Input":{"Op":0,"Key":"k"},"Call":2,"Output":"a","Return":5}
+{"Input":{"Op":0,"Key":"k"},"Call":3,"Output":"b","Return":4}`)
+	require.Equal(t, operations, importText(t, porcupineEvents))
+
+	for last, want := range map[string]string{
+		`{"Kind":true,"Id":3,"Value":1}`:  "h:6: the return with the Id 3 follows no call",
+		`{"Kind":false,"Id":7,"Value":1}`: "h:6: two calls in progress",
+		`{"Kind":false,"Id":8}`:           "h:6: the call with the Id 8 has no Value",
+		`{"Id":7,"Value":1}`:              "h:6: a Porcupine event needs",
+	} {
+		_, err := Import(strings.NewReader(porcupineEvents+last), "h")
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestWriteOfNilDeletes(t *testing.T) {
+	h := importText(t, events("0 invoke write nil", "0 ok write nil", "0 invoke cas [1 nil]", "0 ok cas [1 nil]"))
+	require.Equal(t, history.Delete, h.Ops[0].F)
+	require.Equal(t, history.Nil, h.Ops[1].Arg2)
+
+	_, err := Import(strings.NewReader(events("0 invoke write nil", "0 ok write 5")), "h")
+	require.ErrorContains(t, err, "line 1 invoked it with nil")
+}
+
+func TestIgnoredValuesAreNamed(t *testing.T) {
+	for _, c := range []struct{ f, argument, result, want string }{
+		{"acquire", "nil", "0", "results of acquire, such as 0 on line 2: fencing tokens"},
+		{"acquire", "nil", "{:fence 7}", "results of acquire"},
+		{"acquire", "nil", "nil :token 7", `1 field: "token"`},
+		{"release", "7", "nil", "arguments of release, such as 7 on line 1"},
+		{"delete", "nil", "3", "results of delete"},
+		{"dequeue", "2", "1", "arguments of dequeue"},
+		{"write", "1", "{:version 3}", "results of write"},
+		{"acquire", "nil", "true", ""},
+		{"write", "{:a 1}", "{:a 1}", ""},
+		{"read", "1", "1 :final? true", ""},
+	} {
+		var ignored []string
+		in := strings.Repeat(events("0 invoke "+c.f+" "+c.argument, "0 ok "+c.f+" "+c.result), 2)
+		_, err := Importer{Ignored: &ignored}.Import(strings.NewReader(in), "h")
+		require.NoError(t, err)
+		if c.want == "" {
+			require.Empty(t, ignored, in)
+			continue
+		}
+		require.Len(t, ignored, 1, in)
+		require.Contains(t, ignored[0], c.want)
+	}
+}
+
 func TestWorkloadsThatAreRefused(t *testing.T) {
 	for in, says := range map[string]string{
 		events("0 invoke txn [[:append 1 1] [:w 1 2]]"):                            "both as a list and as a register",

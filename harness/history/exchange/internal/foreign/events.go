@@ -39,6 +39,18 @@ func NewEvents(from Source, how *Reading, known, answers func(*Event) bool) *Eve
 // Line returns the line of the latest event or error.
 func (s *Events) Line() int { return s.line }
 
+// UnknownFields returns the sorted names of the fields of ok completions that have no role and
+// that the user has not excluded.
+func (s *Events) UnknownFields() (names []string) {
+	for name, u := range s.evidence.fields {
+		if u.succeeded {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // Next returns an event that is valid until the next call, and io.EOF after the last one.
 func (s *Events) Next() (*Event, error) {
 	if s.how.Sorted {

@@ -20,6 +20,7 @@ type usage struct {
 	line, events int // the first event that has it, and how many do
 
 	invoked    bool            // an invocation has it
+	succeeded  bool            // an ok completion has it
 	beside     bool            // an answer that has a value has it
 	answerLine int             // of the first answer without a value that has it
 	answers    map[string]bool // its values in such answers
@@ -54,6 +55,7 @@ func (v *evidence) note(r *record, e *Event, answer, unpaired bool) {
 			continue
 		}
 		u.events++
+		u.succeeded = u.succeeded || e.Type == "ok"
 		if !v.timed && !u.noClock {
 			u.tick(s.value, e, unpaired)
 		}

@@ -61,14 +61,15 @@ func (fs *Fields) Valid() error {
 		if roleNamed(fs.Roles[name]) == noRole {
 			return fmt.Errorf("field %q: %w", name, textfmt.Unknown("role", fs.Roles[name], Roles()))
 		}
-		if fs.ignores(name) {
+		if fs.Ignores(name) {
 			return fmt.Errorf("field %q is both mapped and ignored", name)
 		}
 	}
 	return nil
 }
 
-func (fs *Fields) ignores(name string) bool {
+// Ignores reports whether the user has excluded a field.
+func (fs *Fields) Ignores(name string) bool {
 	return fs != nil && slices.ContainsFunc(fs.Ignore, func(n string) bool { return sameName(n, name) })
 }
 
@@ -133,11 +134,11 @@ func (fs *Fields) describe(name string, own bool) field {
 		f.unit = units[parts[n]]
 	}
 	switch mapped := fs.roleOf(name); {
-	case named != noRole && (own || mapped == noRole && !fs.ignores(name)):
+	case named != noRole && (own || mapped == noRole && !fs.Ignores(name)):
 		f.role, f.rank = named, byName
 	case mapped != noRole:
 		f.role, f.rank = mapped, byUser
-	case fs.ignores(name):
+	case fs.Ignores(name):
 		f.ignored = true
 	default:
 		f.role = alias(parts)

@@ -187,6 +187,7 @@ type Reading struct {
 	Lists       bool          // every read is one of all values, and what is no collection is garbage
 	Opaque      bool          // a collection that a read returns is one value
 	Numeric     bool          // values are numbers, and anything else that is read is garbage
+	Ignored     *[]string     // see exchange.Importer
 }
 
 // Again is the error that restarts an import with different options.
