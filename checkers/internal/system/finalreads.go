@@ -194,7 +194,7 @@ func oneSidedElement(h *history.History, a, b finalRead) string {
 		other := slices.Sorted(slices.Values(pair[1].values))
 		for _, v := range pair[0].values {
 			if _, found := slices.BinarySearch(other, v); !found {
-				return fmt.Sprintf(", but that of process %d lacks %s", pair[1].reader.process, h.ValueText(v))
+				return fmt.Sprintf(", and that of process %d lacks %s", pair[1].reader.process, h.ValueText(v))
 			}
 		}
 	}

@@ -31,6 +31,7 @@ type builder struct {
 	values   foreign.Names
 	origins  []origin // of the texts
 	numbers  bool     // there were values, and all are numbers
+	nilWrite int      // the line of the first write of nil, or 0
 	accounts foreign.Names
 	nemeses  []nemesisEvent
 	own      ownLines
@@ -103,7 +104,7 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 	} else if err != io.EOF {
 		return nil, events.Line(), err
 	}
-	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind} {
+	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind, b.requireValues} {
 		if line, err := end(); err != nil {
 			return nil, line, err
 		}
@@ -341,6 +342,10 @@ func (b *builder) arguments(p *pending, e *foreign.Event) (err error) {
 	switch p.op.F {
 	case history.Write, history.Add, history.Enqueue, history.Push:
 		p.op.Arg, err = b.written(e.Value)
+	case history.Delete:
+		if b.nilWrite == 0 && functions[p.f] == history.Write {
+			b.nilWrite = p.line
+		}
 	case history.Send:
 		p.op.Arg, err = b.value(e.Value)
 	case history.Raise:

@@ -1,6 +1,8 @@
 package exchange
 
 import (
+	"strings"
+
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
@@ -14,13 +16,14 @@ func markFinal(o *history.Op, e *foreign.Event) {
 	}
 }
 
-// saysFinal runs for every read of a file, so it looks at names only where a value is a boolean.
+// saysFinal runs for every read of a file, so it looks at names only where a value is true or 1.
 func saysFinal(fields []foreign.Datum) bool {
 	for i := 1; i < len(fields); i += 2 {
-		if fields[i].Kind == foreign.KindBool && fields[i].Text == "true" {
-			if name, _ := fields[i-1].Word(); name == "final?" || name == "final" {
-				return true
-			}
+		if fields[i].Text != "true" && fields[i].Num != 1 {
+			continue
+		}
+		if name, _ := fields[i-1].Word(); strings.EqualFold(strings.TrimSuffix(name, "?"), "final") {
+			return true
 		}
 	}
 	return false

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -63,7 +64,7 @@ func (v ignoredValues) describe(unknownFields []string) (phrases []string) {
 	}
 	var names []string
 	for _, name := range unknownFields {
-		if !slices.Contains(workloadFields, name) {
+		if !slices.Contains(workloadFields, strings.ToLower(name)) {
 			names = append(names, strconv.Quote(foreign.Short(name)))
 		}
 	}

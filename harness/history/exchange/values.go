@@ -74,6 +74,16 @@ func (b *builder) written(d foreign.Datum) (history.Value, error) {
 	return v, err
 }
 
+// requireValues rejects a file that writes nil and has no other value. Its values were probably
+// lost or are in another field, and it would pass every check.
+func (b *builder) requireValues() (line int, err error) {
+	if b.nilWrite == 0 || b.numbers || len(b.values.List) > 0 {
+		return 0, nil
+	}
+	return b.nilWrite, errors.New("a write has no value, and neither has any other operation: " +
+		"if a different field holds the values, use --field NAME=value; otherwise record a delete")
+}
+
 // oneKind rejects a history in which a value is written as one type and read as another, such as 1 and "1". The two are
 // not equal, so checkers would report a false violation. The line is that of the read.
 func (b *builder) oneKind() (line int, err error) {

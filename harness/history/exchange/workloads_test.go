@@ -125,6 +125,15 @@ func TestWriteOfNilDeletes(t *testing.T) {
 
 	_, err := Import(strings.NewReader(events("0 invoke write nil", "0 ok write 5")), "h")
 	require.ErrorContains(t, err, "line 1 invoked it with nil")
+	_, err = Import(strings.NewReader("process,type,f,value,data\n0,invoke,write,,1\n0,ok,write,,1\n"), "h")
+	require.ErrorContains(t, err, "h:2: a write has no value")
+}
+
+func TestFinalMarkInATable(t *testing.T) {
+	for mark, want := range map[string]bool{"TRUE": true, "1": true, "false": false, "0": false} {
+		h := importText(t, "PROCESS,TYPE,F,VALUE,FINAL\n0,invoke,read,,\n0,ok,read,1,"+mark+"\n")
+		require.Equal(t, want, h.Ops[0].Final(), mark)
+	}
 }
 
 func TestIgnoredValuesAreNamed(t *testing.T) {
