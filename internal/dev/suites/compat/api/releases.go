@@ -33,6 +33,7 @@ var releases = []release{
 	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
 	{commit: "7d02515"},
 	{commit: "2b31356c"},
+	{commit: "eb4bcba4"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is
