@@ -257,7 +257,7 @@ var registry = linked([]Definition{
 	{
 		Claim: NoLostElements, Meaning: "an acknowledged or observed element remains until it is removed",
 		Source: "Jepsen's set-full", Models: slices.Concat(elementModels, brokerModels), Ending: true,
-		Checker: func(JudgeOptions) Checker { return weak.CheckSets },
+		Checker: func(o JudgeOptions) Checker { return weak.NoLostElementsWith(o.Values) },
 	},
 	{
 		Claim: Counted, Meaning: "a counter includes every acknowledged addition, and none that cannot have happened",

@@ -52,7 +52,7 @@ func TestClaimsOfBrokers(t *testing.T) {
 		"delivered twice":        {ops{enq(1), deq(1), deq(1), empty}, Held, Broken, Held},
 		"perhaps enqueued twice": {ops{ended(history.Info, enq(1)), enq(1), deq(1), deq(1), empty}, Held, Held, Held},
 		"failed and delivered":   {ops{ended(history.Fail, enq(1)), deq(1)}, Unknown, Held, Broken},
-		"from the future":        {ops{deq(1), enq(1)}, Held, Held, Broken},
+		"from the future":        {ops{deq(1), enq(1)}, Unknown, Held, Broken},
 		"a stale poll":           {ops{send(1, 0), send(2, 1), poll(9, 1), poll(9, 2)}, Held, Held, Held},
 		"a short poll":           {ops{send(1, 0), send(2, 1), poll(9, 2), poll(0, 1)}, Held, Held, Held},
 		"truncated":              {ops{send(1, 0), send(2, 1), poll(9, 2), poll(9, 1)}, Broken, Held, Held},

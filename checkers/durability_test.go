@@ -100,7 +100,7 @@ func TestLostWritesOfEveryDatatype(t *testing.T) {
 		"the free permit was refused":  {held, answers{list()}, Unknown, 0},
 		"without the open transfer":    {moves, answers{list(5, 15, 10)}, Held, 0},
 		"with the open transfer":       {moves, answers{list(5, 14, 11)}, Held, 0},
-		"sorted by an older version":   {moves, answers{list(5, 11, 14)}, Held, 0},
+		"sorted by an older version":   {moves, answers{list(5, 11, 14)}, Unknown, 0},
 		"a transfer is gone":           {moves, answers{list(10, 9, 11)}, Broken, 1},
 		"the whole bank is gone":       {moves, answers{list()}, Broken, 1},
 		"money went the opposite way":  {moves, answers{list(15, 5, 10)}, Broken, 1},

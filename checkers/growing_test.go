@@ -121,3 +121,33 @@ func TestVisibilityOfElements(t *testing.T) {
 	require.Equal(t, []time.Duration{2 * time.Millisecond, 5 * time.Millisecond}, []time.Duration{got[1].From, max(got[1].To, 5*time.Millisecond)})
 	require.Equal(t, []int{1, 1}, []int{got[1].Seen, got[1].Of})
 }
+
+func TestUnrecordedReadIsNotAnEmptySet(t *testing.T) {
+	h := one(checktest.ParseCollection(t, "+1@1-2 [1]@3-4 [1]@5-6 []@7-8"))
+	h.Ops[3].Out = history.Nil
+	for nilRead, want := range map[NilRead]Verdict{NilAbsent: Broken, NilAny: Held} {
+		reading := Options{NilRead: nilRead}
+		opts := JudgeOptions{Values: reading, Sessions: SessionOptions{Options: reading}}
+		for _, r := range Check(Input{History: h}, []Claim{ReadYourWrites, MonotonicReads, NoLostElements}, Budget{}, opts) {
+			require.Equal(t, want, r.Verdict, r.Reason)
+		}
+	}
+}
+
+func TestPhantomElementAtReplica(t *testing.T) {
+	h := checktest.ParseCollection(t, "+1@1-2 [1]@3-4 +2@5? +3@6-7!")
+	for value, want := range map[history.Value]Verdict{2: Held, 3: Broken, 4: Broken} {
+		in := Input{History: h, Replicas: [][]harness.Replica{holding(1, value), nil}}
+		r := Check(in, []Claim{NoPhantoms}, Budget{}, JudgeOptions{})[0]
+		require.Equal(t, want, r.Verdict, r.Reason)
+	}
+}
+
+func TestListCopiesAtDifferentReplicas(t *testing.T) {
+	h := checktest.ParseCollection(t, "+1@1-2 +1@3-4 +2@5-6")
+	for want, other := range map[Verdict]history.List{Held: {1, 1}, Unknown: {1}, Broken: {1, 2}} {
+		in := Input{History: h, Replicas: [][]harness.Replica{holding(1, 2), holding(other...)}}
+		r := NoLostWritesWith(DurabilityOptions{Options: Options{Model: ModelList}})(in, Budget{})
+		require.Equal(t, want, r.Verdict, r.Reason)
+	}
+}

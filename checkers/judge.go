@@ -195,6 +195,10 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 			r.Minimal = slices.Clone(r.Ops) // two reads that differ
 			continue
 		}
+		if r.Rule != "" && SeveralValues(in.History) {
+			r.Minimal = slices.Clone(r.Ops) // omitting a read would change what a write replaced
+			continue
+		}
 		opts.Options = o.understanding(shown.Claim)
 		if r.Isolation != nil {
 			txn.Minimize(in.History, r, opts.Options, Budget{Time: cmp.Or(opts.Time, minimal.DefaultTime)})

@@ -154,3 +154,19 @@ func TestSeveralValues(t *testing.T) {
 	s.op(1, history.Read, 0)
 	require.False(t, SeveralValues(&s.h))
 }
+
+func TestSiblingCounterexampleNamesReplacedValues(t *testing.T) {
+	s := newSeveral()
+	s.add(1, 1).Return = 35
+	s.add(2, 2)
+	s.read(2, 2)
+	s.write(2, 3)
+	s.read(3, 3)
+	in := Input{History: &s.h, Replicas: [][]harness.Replica{holding(3)}}
+	results := Check(in, []Claim{FreshReads, NoLostWrites}, Budget{}, JudgeOptions{})
+	JudgeOptions{}.Minimize(in, results, MinimizeOptions{})
+	for _, r := range results {
+		require.Equal(t, "1 is missing, and no delete or remaining value replaced it: 3 replaced [2]; 2 replaced nothing", r.Rule)
+		require.Subset(t, r.Minimal, []int{0, 1, 2, 3})
+	}
+}

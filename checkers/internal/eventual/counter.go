@@ -134,7 +134,7 @@ func (c *counter) initial() int64 {
 }
 
 // explains answers whether a read saw base and some of the additions.
-func (c *counter) explains(read int, base int64, sums *subsetSums) answer {
+func (c *counter) explains(read int, base int64, sums *subsetSums) Answer {
 	o := &c.h.Ops[read]
 	if o.Out == history.Nil {
 		return sums.has(base, 0)
@@ -142,7 +142,7 @@ func (c *counter) explains(read int, base int64, sums *subsetSums) answer {
 	if n, ok := number(c.h, o.Out); ok && o.F == history.Read {
 		return sums.has(base, n)
 	}
-	return impossible
+	return Impossible
 }
 
 // checkLaggingReads checks the reads that are not final.
@@ -239,7 +239,7 @@ func (c *counter) checkFinalReads(out *outcome) {
 		out.cannotHold(code.NoEvidence, "no read of %s began after its last acknowledged addition, so a lost addition would go undetected", view.KeyText(c.h, c.key))
 	case final == 0:
 		for _, read := range slices.Sorted(maps.Values(last)) {
-			if s := settledAt(&c.h.Ops[read]); c.explains(read, s.sum, s.sums) != possible {
+			if s := settledAt(&c.h.Ops[read]); c.explains(read, s.sum, s.sums) != Possible {
 				out.cannotHold(code.NoEvidence, "%s is its last read of %s, and the acknowledged additions sum to %d; the read may be lagging, because it is not marked :final? true",
 					view.Describe(c.h, read), view.KeyText(c.h, c.key), s.sum)
 			}
@@ -256,13 +256,13 @@ func (out *outcome) cannotHold(c code.Code, format string, args ...any) {
 }
 
 // count records the answer for a read. why explains a violation.
-func (out *outcome) count(c *counter, read int, a answer, why func() string) {
+func (out *outcome) count(c *counter, read int, a Answer, why func() string) {
 	res := &out.res
 	res.Checked++
 	switch a {
-	case undecided:
+	case Undecided:
 		out.cannotHold(code.Budget, "the additions have too many distinct sums to decide %s; use smaller additions or allow more time", view.Describe(c.h, read))
-	case impossible:
+	case Impossible:
 		if res.Violations++; res.Violations == 1 {
 			res.Key, res.Ops, res.Rule = c.key, []int{read}, why()
 			res.Code, res.Reason = code.WrongCount, fmt.Sprintf("first on %s: %s, but %s", view.KeyText(c.h, c.key), view.Describe(c.h, read), res.Rule)

@@ -31,13 +31,14 @@ const maxRuns = 1 << 16
 // maxTotal bounds the sum of all magnitudes, so that nothing overflows.
 const maxTotal = 1 << 61
 
-// answer is what is known of a sum.
-type answer uint8
+// Answer is what is known of a sum.
+type Answer uint8
 
+// The answers.
 const (
-	undecided answer = iota
-	possible
-	impossible
+	Undecided Answer = iota
+	Possible
+	Impossible
 )
 
 func newSubsetSums(unit int64, deadline time.Time) *subsetSums {
@@ -50,22 +51,32 @@ func (s *subsetSums) add(delta int64) {
 }
 
 // has answers whether base and some of the additions sum to n.
-func (s *subsetSums) has(base, n int64) answer {
+func (s *subsetSums) has(base, n int64) Answer {
 	if n < base+s.least || n > base+s.most || (n-base)%s.unit != 0 {
-		return impossible
+		return Impossible
 	}
-	distance := min(n-base-s.least, base+s.most-n) / s.unit
+	return s.reaches(min(n-base-s.least, base+s.most-n) / s.unit)
+}
+
+// reaches answers whether some of the magnitudes sum to a distance, in units.
+func (s *subsetSums) reaches(distance int64) Answer {
 	for !s.contains(distance) {
 		switch {
 		case len(s.pending) == 0 && distance < s.exactBelow:
-			return impossible
-		case len(s.pending) == 0, !s.deadline.IsZero() && time.Now().After(s.deadline):
-			return undecided
+			return Impossible
+		case len(s.pending) == 0, s.late():
+			return Undecided
 		}
 		s.merge(s.pending[0])
 		s.pending = s.pending[1:]
 	}
-	return possible
+	return Possible
+}
+
+// late reports whether the deadline has passed. Merging a few runs is cheaper than reading the clock.
+func (s *subsetSums) late() bool {
+	const few = 16
+	return len(s.runs) > few && !s.deadline.IsZero() && time.Now().After(s.deadline)
 }
 
 func (s *subsetSums) contains(n int64) bool {

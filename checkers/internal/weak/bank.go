@@ -1,6 +1,7 @@
 package weak
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 
@@ -13,8 +14,8 @@ import (
 
 // BankOptions say what a bank must keep.
 type BankOptions struct {
-	// Total is what all accounts of a key hold together; 0: what most reads of
-	// that key saw, or of equally many sums the one seen first.
+	// Total is what all accounts of a key hold together; 0 means the sum of the initial balances or,
+	// if those are unknown, the sum that most reads of the key saw.
 	Total history.Value
 	// Overdraft allows accounts below zero.
 	Overdraft bool
@@ -70,14 +71,15 @@ func unfitForBanks(h *history.History) string {
 
 func bank(h *history.History, k view.KeyView, opts BankOptions, reading verdict.Options) tally {
 	t := tally{key: k.Key}
-	total, known := opts.Total, true
-	if total == 0 {
+	given := opts.Total != 0 || len(reading.Balances) > 0
+	total, known := cmp.Or(opts.Total, models.SumOf(reading.Balances)), true
+	if !given {
 		total, known = usualTotal(h, k)
 	}
 	for i := range k.Len() {
 		balances, saw := seenList(h, k.At(i))
 		unrecorded := k.At(i).Out == history.Nil && reading.NilRead == verdict.NilAny
-		if !saw || unrecorded || len(balances) == 0 && !known {
+		if !saw || unrecorded || (len(balances) == 0 && !known) {
 			continue
 		}
 		t.checked++
@@ -85,7 +87,7 @@ func bank(h *history.History, k view.KeyView, opts BankOptions, reading verdict.
 		if sum != total && models.InvalidBalance(balances, true) < 0 {
 			t.add(k.Key, func() (code.Code, []int, string) {
 				proof := []int{at}
-				if opts.Total == 0 {
+				if !given {
 					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
 				}
 				why := fmt.Sprintf("%s, with a total of %s instead of %s", view.Describe(h, at), sum, total)

@@ -1,6 +1,7 @@
 package weak
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -28,28 +29,13 @@ func tallyKeys(h *history.History, judge func(*history.History, view.KeyView) ta
 	return found
 }
 
-// offer is how often a value may have been inserted or sent, and the first call of those.
-type offer struct {
-	times int
-	call  int64
-}
-
-func offersOf(k view.KeyView) map[history.Value]offer {
-	offers := make(map[history.Value]offer)
-	for i := k.Len() - 1; i >= 0; i-- {
-		if o := k.At(i); (o.F.Inserts() || o.F == history.Send) && o.Outcome != history.Fail {
-			offers[o.Arg] = offer{offers[o.Arg].times + 1, o.Call}
-		}
-	}
-	return offers
-}
-
 // eachDelivery calls f for each value that was removed, polled or generated. op is a place
 // in History.Ops; the offset is history.Nil but in a log.
 func eachDelivery(h *history.History, k view.KeyView, f func(op int, offset, value history.Value)) {
 	for i := range k.Len() {
 		switch o := k.At(i); {
-		case o.Out == history.Nil || o.Outcome != history.OK && o.F != history.Poll: // an aborted poll may have records
+		case o.Out == history.Nil:
+		case o.Outcome != history.OK && o.F != history.Poll: // an aborted poll may have records
 		case o.F.Removes() || o.F == history.Generate:
 			f(k.Index(i), history.Nil, o.Out)
 		case o.F == history.Poll:
@@ -62,65 +48,122 @@ func eachDelivery(h *history.History, k view.KeyView, f func(op int, offset, val
 	}
 }
 
-// phantomDeliveries counts the deliveries of values that nobody had offered by then.
+// phantomDeliveries checks no-phantom on a container or log: each delivered value has an insertion that
+// did not fail and was called before the delivery returned.
 func phantomDeliveries(h *history.History, k view.KeyView) (t tally) {
-	offers := offersOf(k)
+	offered := offersOf(k)
 	eachDelivery(h, k, func(op int, _, value history.Value) {
 		if h.Ops[op].F == history.Generate {
 			return // identifiers come from the system
 		}
 		t.checked++
-		if o := offers[value]; o.times == 0 || o.call > h.Ops[op].Return {
-			t.add(k.Key, func() (code.Code, []int, string) {
-				return code.UnwrittenValue, []int{op}, fmt.Sprintf("%s returned %s, which was never inserted", view.Describe(h, op), h.ValueText(value))
-			})
+		if !offered.explain(offered.numberOf(value), 1, h.Ops[op].Return) {
+			t.add(k.Key, func() (code.Code, []int, string) { return describePhantom(h, k, op, value, "inserted") })
 		}
 	})
 	return t
 }
 
-// repeatedDeliveries counts the deliveries of a value beyond the times that it was offered.
-// To poll one record again is no new delivery, but to give its offset to another send is.
+// A delivery is one copy of a value: a removed element, a generated identifier or a record of a log.
+type delivery struct {
+	op    int
+	value history.Value
+	by    int64 // the latest time at which its insertion can have been called
+}
+
+// repeatedDeliveries checks no-duplicate on a container, a log or identifiers. Whenever n > 1 copies of
+// a value have been delivered, n insertions of it have been called that did not fail. In addition, no
+// two sends receive the same offset.
 func repeatedDeliveries(h *history.History, k view.KeyView) (t tally) {
-	offers := offersOf(k)
-	records := make(map[[2]history.Value]bool)
-	deliveries := make(map[history.Value][]int)
-	deliver := func(op int, offset, value history.Value) {
-		if r := [2]history.Value{offset, value}; offset != history.Nil {
-			if records[r] {
-				return
-			}
-			records[r] = true
-		}
-		t.checked++
-		ops := append(deliveries[value], op)
-		if deliveries[value] = ops; len(ops) > max(1, offers[value].times) {
-			t.add(k.Key, func() (code.Code, []int, string) {
-				anomaly := code.Duplicate
-				if h.Ops[op].F == history.Generate {
-					anomaly = code.DuplicateID
-				}
-				return anomaly, view.Sorted(slices.Clone(ops)...), fmt.Sprintf("%s has a duplicate of %s, which is also in %s", view.Describe(h, op), h.ValueText(value), view.Describe(h, ops[0]))
-			})
+	deliveries := deliveriesOf(h, k, sendsOfOffsets(h, k, &t))
+	t.checked += len(deliveries)
+	offered := offersOf(k)
+	numbers := make([]int32, len(deliveries))
+	for i, d := range deliveries {
+		numbers[i] = offered.numberOf(d.value)
+	}
+	copies := make([]int32, len(offered.calls))
+	for _, n := range numbers {
+		copies[n]++
+	}
+	var repeated []delivery
+	for i, d := range deliveries {
+		if copies[numbers[i]] > 1 {
+			repeated = append(repeated, d)
 		}
 	}
-	owners := make(map[history.Value]int) // of offsets
-	for i := range k.Len() {
-		o, op := k.At(i), k.Index(i)
-		if o.F != history.Send || o.Outcome != history.OK {
+	slices.SortStableFunc(repeated, func(a, b delivery) int { return cmp.Compare(a.by, b.by) })
+	delivered := make(map[history.Value][]int)
+	for _, d := range repeated {
+		ops := append(delivered[d.value], d.op)
+		delivered[d.value] = ops
+		if len(ops) == 1 || offered.explain(offered.numberOf(d.value), len(ops), d.by) {
 			continue
 		}
-		first, taken := owners[o.Out]
+		t.add(k.Key, func() (code.Code, []int, string) {
+			anomaly := code.Duplicate
+			if h.Ops[d.op].F == history.Generate {
+				anomaly = code.DuplicateID
+			}
+			why := fmt.Sprintf("%s has a duplicate of %s, which is also in %s",
+				view.Describe(h, d.op), h.ValueText(d.value), view.Describe(h, ops[0]))
+			return anomaly, view.Sorted(append(offered.invoked(d.value, d.by), ops...)...), why
+		})
+	}
+	return t
+}
+
+// sendsOfOffsets returns the first acknowledged send of each offset, and counts the others as violations.
+func sendsOfOffsets(h *history.History, k view.KeyView, t *tally) (sends []int) {
+	acknowledged := opsOf(k, history.OK, history.Send)
+	owners := make(map[history.Value]int, len(acknowledged))
+	for _, op := range acknowledged {
+		offset := h.Ops[op].Out
+		if !isOffset(offset) {
+			continue
+		}
+		first, taken := owners[offset]
 		if !taken {
-			owners[o.Out] = op
-			deliver(op, o.Out, o.Arg)
+			owners[offset] = op
+			sends = append(sends, op)
 			continue
 		}
 		t.checked++
 		t.add(k.Key, func() (code.Code, []int, string) {
-			return code.DuplicateOffset, []int{first, op}, fmt.Sprintf("%s got the same offset as %s", view.Describe(h, op), view.Describe(h, first))
+			why := fmt.Sprintf("%s got the same offset as %s", view.Describe(h, op), view.Describe(h, first))
+			return code.DuplicateOffset, []int{first, op}, why
 		})
 	}
-	eachDelivery(h, k, deliver)
-	return t
+	return sends
+}
+
+func isOffset(v history.Value) bool { return v != history.Nil && v != history.Garbage }
+
+// deliveriesOf returns the records of some sends, and all other deliveries whose values could be read.
+// A record is one delivery, however often it is polled.
+func deliveriesOf(h *history.History, k view.KeyView, sends []int) []delivery {
+	all := make([]delivery, 0, k.Len())
+	records := make(map[record]int, len(sends)) // indices into all
+	for _, op := range sends {
+		o := &h.Ops[op]
+		records[record{o.Out, o.Arg}] = len(all)
+		all = append(all, delivery{op, o.Arg, o.Call})
+	}
+	eachDelivery(h, k, func(op int, offset, value history.Value) {
+		if value == history.Garbage {
+			return
+		}
+		d := delivery{op, value, h.Ops[op].Return}
+		at, known := records[record{offset, value}]
+		switch {
+		case offset == history.Nil:
+			all = append(all, d)
+		case !known:
+			records[record{offset, value}] = len(all)
+			all = append(all, d)
+		case d.by < all[at].by:
+			all[at] = d
+		}
+	})
+	return all
 }

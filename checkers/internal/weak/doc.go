@@ -43,13 +43,13 @@
 // After a run, clients read back every written key. A write is lost if:
 //
 //	register         only older values are found
-//	set, list, feed  no answer has the element
+//	set, list, feed  no answer has the element or, in a list, a copy for each addition
 //	siblings         no answer has the value or one that replaced it
 //	transactions     as for lists and registers, with one transaction per key
-//	counter          the value is outside the range that acknowledged and unknown additions allow
+//	counter          no subset of unknown additions, with the acknowledged ones, gives the value
 //	bank             no subset of unknown transfers, with the acknowledged ones, gives the balances
 //	queue, stack     the drain never returns the element, and no unknown removal can have taken it
-//	log              no poll from offset 0 returns the record
+//	log              no poll from offset 0 returns the record at its offset
 //	unique-ids       a newly generated identifier had been returned before
 //	semaphore        more permits are granted than can be free
 //	max-register     the value is below the raised one

@@ -40,7 +40,7 @@ type DurabilityOptions struct {
 // not be read, or if a node that may have a missing write did not answer.
 //
 // What it means that a write is missing depends on the data type: see lostregisters.go,
-// loststructures.go and siblings.go.
+// loststructures.go, losttransfers.go and siblings.go.
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res := FindLosses(in, opts, false).Result
@@ -148,6 +148,7 @@ func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.
 		l := keyLoss{h: d.h, key: k.Key, end: ending{states: end.states[i : i+1], src: byClients}}
 		if t.judge(d, k, &l); l.missing > 0 {
 			return &verdict.Result{Verdict: verdict.Broken, Code: code.StaleRead, Checked: l.acknowledged, Violations: l.missing, Key: k.Key, Ops: l.proof,
+				Rule:   l.rule,
 				Reason: fmt.Sprintf("the nodes return different values for %s at the end: %s was acknowledged, and one value lacks it", view.KeyText(d.h, k.Key), l.what)}
 		}
 	}
@@ -220,7 +221,8 @@ func (d *durability) datatype(in verdict.Input) (datatype, string) {
 // counts reports whether a history is of counters.
 func (o DurabilityOptions) counts(h *history.History) bool {
 	has := func(f history.F) bool { return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == f }) }
-	return has(history.Add) && (o.Model == verdict.ModelCounter || has(history.Read))
+	named := o.Model == verdict.ModelCounter || slices.Contains(verdict.EventualCounters(), o.Model)
+	return has(history.Add) && (named || has(history.Read))
 }
 
 // keyLoss is what became of the acknowledged writes of one key.
@@ -234,6 +236,8 @@ type keyLoss struct {
 	unseen       int    // acknowledged writes of which the ending says nothing
 	proof        []int  // of the first missing write
 	what, why    string // that write, and what was found in its place
+	rule         string // see verdict.Result.Rule
+	undecided    string // why a write may be lost although none is missing
 	unfit        string // why the history cannot be judged at all
 }
 
@@ -266,7 +270,7 @@ func (l *keyLoss) missSome(n int, among []int, noun, why string) {
 // sum puts the keys together.
 func (d *durability) sum(t datatype, all []keyLoss) Losses {
 	out := Losses{Result: verdict.Result{Claim: verdict.NoLostWrites, Key: -1}, Minimizable: t.minimizable}
-	var lost, doubtful, unseen *keyLoss // the first of each
+	var lost, doubtful, unseen, undecided *keyLoss // the first of each
 	var inDoubt, notSeen, apart int
 	for i := range all {
 		l := &all[i]
@@ -284,6 +288,8 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 			inDoubt, doubtful, out.Undecided = inDoubt+l.missing, cmp.Or(doubtful, l), append(out.Undecided, l.key)
 		case l.unseen > 0:
 			notSeen, unseen, out.Undecided = notSeen+l.unseen, cmp.Or(unseen, l), append(out.Undecided, l.key)
+		case l.undecided != "":
+			undecided, out.Undecided = cmp.Or(undecided, l), append(out.Undecided, l.key)
 		}
 	}
 	noun := "acknowledged " + t.noun
@@ -295,7 +301,7 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 	case out.Checked == 0:
 		out.Code, out.Reason = code.NoEvidence, "no "+t.noun+" was acknowledged"
 	case lost != nil:
-		out.Verdict, out.Key, out.Ops = verdict.Broken, lost.key, lost.proof
+		out.Verdict, out.Key, out.Ops, out.Rule = verdict.Broken, lost.key, lost.proof, lost.rule
 		out.Code, out.Reason = code.LostWrite, fmt.Sprintf("%s of %s lost (%s), first on %s: %s was acknowledged and lost: %s",
 			textfmt.Count(out.Lost), textfmt.Plural(out.Checked, noun), out.Rate.Interval(), view.KeyText(d.h, lost.key), lost.what, lost.why)
 	case doubtful != nil:
@@ -305,6 +311,8 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 		out.Code, out.Reason = code.NoEvidence, "lost writes cannot be detected: no replica was inspected and no key was read back at the end"
 	case unseen != nil:
 		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read back at the end, first on %s", textfmt.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
+	case undecided != nil:
+		out.Code, out.Reason = code.Undecided, view.KeyText(d.h, undecided.key)+": "+undecided.undecided
 	default:
 		out.Verdict = verdict.Held
 		out.Reason = textfmt.Plural(out.Checked, noun) + "; " + d.src.noneMissing(apart, len(all))

@@ -5,91 +5,97 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-func phantomElements(h *history.History, k view.KeyView) tally {
-	var t tally
-	called := make(map[history.Value]int64)
-	failed := make(map[history.Value]int32)
-	for i, n := 0, k.Len(); i < n; i++ {
-		o := k.At(i)
-		if o.F != history.Add {
-			continue
-		}
-		if o.Outcome == history.Fail {
-			failed[o.Arg] = int32(i)
-			continue
-		}
-		if at, known := called[o.Arg]; !known || o.Call < at {
-			called[o.Arg] = o.Call
-		}
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
+// phantomElements checks no-phantom on a set or list: each element of a read has an addition that did
+// not fail and was called before the read returned. So has each element that a replica holds at the end.
+func phantomElements(in verdict.Input, k view.KeyView) (t tally) {
+	h, added := in.History, offersOf(k)
+	for i := range k.Len() {
 		o := k.At(i)
 		list, _ := seenList(h, o)
-		for _, e := range list {
+		for _, v := range list {
 			t.checked++
-			if at, known := called[e]; known && at <= o.Return {
-				continue
+			if !added.explain(added.numberOf(v), 1, o.Return) {
+				t.add(k.Key, func() (code.Code, []int, string) { return describePhantom(h, k, k.Index(i), v, "added") })
 			}
+		}
+	}
+	end := endingIn(in.Replicas, k.Key, atReplicas, nil)
+	for _, v := range end.values() {
+		t.checked++
+		if !added.explain(added.numberOf(v), 1, history.Never) {
 			t.add(k.Key, func() (code.Code, []int, string) {
-				at := k.Index(i)
-				if _, known := called[e]; known {
-					return code.FutureRead, []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
-				}
-				if f, known := failed[e]; known {
-					return code.FailedWriteRead, view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as failed", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
-				}
-				return code.UnwrittenValue, []int{at}, fmt.Sprintf("%s saw %s, which was never added", view.Describe(h, at), h.ValueText(e))
+				return code.UnwrittenValue, nil, fmt.Sprintf("a replica holds %s at the end, which was never added", h.ValueText(v))
 			})
 		}
 	}
 	return t
 }
 
-// seenTwice counts the elements that were seen, and those that stood in a read
-// more often than they were added.
-func seenTwice(h *history.History, k view.KeyView) tally {
-	var t tally
+// describePhantom returns the counterexample of an operation that returned a value without a source.
+func describePhantom(h *history.History, k view.KeyView, op int, v history.Value, verb string) (code.Code, []int, string) {
+	saw := fmt.Sprintf("%s saw %s", view.Describe(h, op), h.ValueText(v))
+	failed := -1
+	for i := range k.Len() {
+		o := k.At(i)
+		stores := isOffer(o) || o.F == history.Write
+		if !stores || o.Arg != v {
+			continue
+		}
+		if o.Outcome != history.Fail {
+			why := fmt.Sprintf("%s before it was %s by %s", saw, verb, view.Describe(h, k.Index(i)))
+			return code.FutureRead, view.Sorted(op, k.Index(i)), why
+		}
+		failed = k.Index(i)
+	}
+	if failed >= 0 {
+		why := fmt.Sprintf("%s: %s was reported as failed", saw, view.Describe(h, failed))
+		return code.FailedWriteRead, view.Sorted(op, failed), why
+	}
+	return code.UnwrittenValue, []int{op}, saw + ", which was never " + verb
+}
+
+// seenTwice checks no-duplicate on a set or list: a read that lists a value n > 1 times needs n additions
+// of it that did not fail and were called before the read returned. The tally counts values.
+func seenTwice(h *history.History, k view.KeyView) (t tally) {
 	type element struct {
-		adds, now int32
-		read      int32 // for which now counts
-		twice     bool
+		read, copies int // the latest read that listed it, and how often
+		reported     bool
 	}
-	known := make(map[history.Value]*element)
-	get := func(v history.Value) *element {
-		e := known[v]
-		if e == nil {
-			e = &element{read: -1}
-			known[v] = e
-		}
-		return e
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		if o := k.At(i); o.F == history.Add && o.Outcome != history.Fail {
-			get(o.Arg).adds++
-		}
-	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		list, _ := seenList(h, k.At(i))
+	added := offersOf(k)
+	elements := make([]element, len(added.calls))
+	for i := range k.Len() {
+		o := k.At(i)
+		list, _ := seenList(h, o)
 		for _, v := range list {
-			e := get(v)
-			if e.read < 0 {
-				t.checked++
-			}
-			if e.read != int32(i) {
-				e.read, e.now = int32(i), 0
-			}
-			// A stranger may stand once: it is a phantom, not a duplicate.
-			if e.now++; e.now <= max(e.adds, 1) || e.twice {
+			if v == history.Garbage {
 				continue
 			}
-			e.twice = true
+			number := added.numberOf(v)
+			if int(number) == len(elements) {
+				elements = append(elements, element{})
+			}
+			e := &elements[number]
+			if e.copies == 0 {
+				t.checked++
+			}
+			if e.read != i {
+				e.read, e.copies = i, 0
+			}
+			e.copies++
+			if e.copies == 1 || e.reported || added.explain(number, e.copies, o.Return) {
+				continue
+			}
+			e.reported = true
 			t.add(k.Key, func() (code.Code, []int, string) {
-				at := k.Index(i)
-				return code.Duplicate, []int{at}, fmt.Sprintf("%s saw %s more than once, but it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
+				adds := added.invoked(v, o.Return)
+				why := fmt.Sprintf("%s saw %s at least %s, but by then it was added %s",
+					view.Describe(h, k.Index(i)), h.ValueText(v), textfmt.Times(e.copies), textfmt.Times(len(adds)))
+				return code.Duplicate, view.Sorted(append(adds, k.Index(i))...), why
 			})
 		}
 	}

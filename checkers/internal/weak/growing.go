@@ -25,87 +25,133 @@ func growing(h *history.History) bool {
 	return kind == ofCollections
 }
 
-// perCollection judges each set or list of a history on its own.
-func perCollection(h *history.History, judge func(k view.KeyView) tally) []tally {
-	keys := view.ByKey(h.Ops)
-	found := make([]tally, len(keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = judge(keys[i]) })
-	return found
+// withoutUnrecordedReads returns a history in which the reads of all whose output was not recorded have failed.
+func withoutUnrecordedReads(h *history.History, opts verdict.Options) *history.History {
+	unrecorded := func(o history.Op) bool {
+		return o.F == history.ReadAll && o.Outcome == history.OK && o.Out == history.Nil
+	}
+	if opts.NilRead != verdict.NilAny || !slices.ContainsFunc(h.Ops, unrecorded) {
+		return h
+	}
+	changed := *h
+	changed.Ops = slices.Clone(h.Ops)
+	for i, o := range h.Ops {
+		if unrecorded(o) {
+			changed.Ops[i].Outcome = history.Fail
+		}
+	}
+	return &changed
 }
 
-// sessionsOfCollections makes a checker of what one client may rely on.
-func sessionsOfCollections(h *history.History, claim verdict.Claim) verdict.Result {
+// sessionsOfCollections checks read-your-writes or monotonic-reads on sets or lists.
+func sessionsOfCollections(h *history.History, claim verdict.Claim, opts verdict.Options) verdict.Result {
 	if why := sessionsOverlap(h); why != "" {
 		return view.Unsuitable(claim, why)
 	}
+	h = withoutUnrecordedReads(h, opts)
+	found := tallyKeys(h, func(h *history.History, k view.KeyView) tally { return missedInSessions(h, k, claim, opts) })
 	if claim == verdict.ReadYourWrites {
-		return together(h, claim, perCollection(h, func(k view.KeyView) tally { return seenBefore(h, k, false, true) }),
-			"read", "each including all of its session's additions", "no session read a key that it had added to")
+		return together(h, claim, found, "read",
+			"each including all of its session's additions", "no session read a key that it had added to")
 	}
-	return together(h, claim, perCollection(h, func(k view.KeyView) tally { return seenBefore(h, k, true, false) }),
-		"read", "each including everything that its session had seen", "no session read a key twice")
+	return together(h, claim, found, "read",
+		"each including everything that its session had seen", "no session read a key twice")
 }
 
-// seenBefore counts the reads that lack an element which their session had seen,
-// or had added and been told so.
-func seenBefore(h *history.History, k view.KeyView, reads, adds bool) tally {
-	t, anomaly := tally{key: k.Key}, code.MissedOwnWrite
-	if reads {
-		anomaly = code.NonMonotonicRead
+// sessionElements is what the reads of one session must include.
+type sessionElements struct {
+	copies map[history.Value]int
+	known  []knownCopy
+}
+
+// knownCopy is the nth copy of a value, with the operation by which a session knows it.
+type knownCopy struct {
+	value   history.Value
+	nth, op int
+}
+
+// require records that an operation shows a value to have at least n copies.
+func (s *sessionElements) require(v history.Value, n, op int) {
+	if s.copies[v] < n && v != history.Garbage {
+		s.copies[v] = n
+		s.known = append(s.known, knownCopy{v, n, op})
 	}
-	type session struct {
-		known []history.Value // in the order in which they became so
-		by    map[history.Value]int
-	}
-	sessions := make(map[int32]*session)
+}
+
+// missedInSessions counts the reads that lack an acknowledged addition of their session
+// (read-your-writes), or an element that it has read (monotonic-reads). In a list, each copy of a value
+// is an element. Their order is ignored.
+func missedInSessions(h *history.History, k view.KeyView, claim verdict.Claim, opts verdict.Options) (t tally) {
+	isList := opts.Model == verdict.ModelList
+	sessions := make(map[int32]*sessionElements)
 	for i := range k.Len() {
-		o := k.At(i)
+		o, op := k.At(i), k.Index(i)
 		s := sessions[o.Process]
 		if s == nil {
-			s = &session{by: make(map[history.Value]int)}
+			s = &sessionElements{copies: make(map[history.Value]int)}
 			sessions[o.Process] = s
 		}
-		learn := func(v history.Value) {
-			if _, knew := s.by[v]; !knew {
-				s.known, s.by[v] = append(s.known, v), k.Index(i)
+		if claim == verdict.ReadYourWrites && o.F == history.Add && o.Outcome == history.OK {
+			n := 1
+			if isList {
+				n += s.copies[o.Arg]
 			}
+			s.require(o.Arg, n, op)
 		}
 		list, saw := seenList(h, o)
-		switch {
-		case saw:
-			if len(s.known) > 0 {
-				t.checked++
-				if missed, found := lacks(list, s.known); found {
-					t.add(k.Key, func() (code.Code, []int, string) {
-						at, by := k.Index(i), s.by[missed]
-						return anomaly, []int{by, at}, fmt.Sprintf("%s is missing %s, which its session had observed in %s", view.Describe(h, at), h.ValueText(missed), view.Describe(h, by))
-					})
-				}
+		if !saw || (claim == verdict.ReadYourWrites && len(s.known) == 0) {
+			continue
+		}
+		listed := copiesIn(list)
+		if len(s.known) > 0 {
+			t.checked++
+		}
+		missed := slices.IndexFunc(s.known, func(c knownCopy) bool { return listed[c.value] < c.nth })
+		if missed >= 0 {
+			t.add(k.Key, func() (code.Code, []int, string) { return s.describe(h, claim, missed, op) })
+		}
+		if claim != verdict.MonotonicReads {
+			continue
+		}
+		for _, v := range list {
+			n := 1
+			if isList && len(listed) < len(list) {
+				n = listed[v]
 			}
-			if reads {
-				for _, v := range list {
-					learn(v)
-				}
-			}
-		case adds && o.F == history.Add && o.Outcome == history.OK:
-			learn(o.Arg)
+			s.require(v, n, op)
 		}
 	}
 	return t
 }
 
-// lacks returns the first of some values that a list has not.
-func lacks(list history.List, values []history.Value) (history.Value, bool) {
-	has := make(map[history.Value]bool, len(list))
-	for _, v := range list {
-		has[v] = true
-	}
-	for _, v := range values {
-		if !has[v] {
-			return v, true
+// describe returns the counterexample of a read that lacks one of the known copies.
+func (s *sessionElements) describe(h *history.History, claim verdict.Claim, missed, read int) (code.Code, []int, string) {
+	c := s.known[missed]
+	ops := []int{read}
+	for _, earlier := range s.known[:missed+1] {
+		if earlier.value == c.value {
+			ops = append(ops, earlier.op)
 		}
 	}
-	return history.Nil, false
+	what := h.ValueText(c.value)
+	if c.nth > 1 {
+		what = fmt.Sprintf("copy %d of %s", c.nth, what)
+	}
+	why := fmt.Sprintf("%s is missing %s, which its session had observed in %s",
+		view.Describe(h, read), what, view.Describe(h, c.op))
+	if claim == verdict.ReadYourWrites {
+		return code.MissedOwnWrite, view.Sorted(ops...), why
+	}
+	return code.NonMonotonicRead, view.Sorted(ops...), why
+}
+
+// copiesIn counts the copies of each value in a list.
+func copiesIn(list history.List) map[history.Value]int {
+	copies := make(map[history.Value]int, len(list))
+	for _, v := range list {
+		copies[v]++
+	}
+	return copies
 }
 
 // recentAdds is how many of the latest additions each read is asked about.

@@ -3,8 +3,11 @@ package weak
 import (
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -32,56 +35,109 @@ func setOf(values history.List) map[history.Value]bool {
 	return set
 }
 
-// expectAll requires the argument of each of some operations to be among the values found.
-func (l *keyLoss) expectAll(ops []int, found history.List) {
-	if !l.expect(len(ops)) {
+// collection: an addition to a set or list is lost if no state has its element. A list needs a copy
+// for each acknowledged addition of a value. Nodes that differ may each have some of the copies.
+func (d *durability) collection(k view.KeyView, l *keyLoss) {
+	adds := opsOf(k, history.OK, history.Add)
+	if !l.expect(len(adds)) {
 		return
 	}
-	set := setOf(found)
-	for _, op := range ops {
-		if !set[l.h.Ops[op].Arg] {
+	type copies struct {
+		state, inState int32 // the state that is being counted
+		most, total    int32 // in one state, and in all
+		added          int32
+	}
+	values := offersOf(k)
+	found := make([]copies, len(values.calls))
+	for state, r := range l.end.states {
+		for _, v := range r.Values {
+			n, added := values.number[v]
+			if !added {
+				continue
+			}
+			c := &found[n]
+			if c.state != int32(state) {
+				c.state, c.inState = int32(state), 0
+			}
+			c.inState++
+			c.total++
+			c.most = max(c.most, c.inState)
+		}
+	}
+	for _, op := range adds {
+		v := d.h.Ops[op].Arg
+		c := &found[values.number[v]]
+		c.added++
+		switch {
+		case c.total == 0:
+			l.miss(op, l.end.absent)
+		case d.opts.Model != verdict.ModelList || c.added <= c.most:
+		case l.end.differ && !d.fresh && c.added <= c.total:
+			l.undecided = "the nodes differ, and none has all copies of " + d.h.ValueText(v)
+		default:
+			l.miss(op, func() string {
+				return fmt.Sprintf("it added copy %d of the value, and at the end no node has more than %d", c.added, c.most)
+			})
+			if l.missing == 1 {
+				l.proof = values.invoked(v, d.h.Ops[op].Call)
+			}
+		}
+	}
+}
+
+// log: a send is lost unless a poll of the whole log has its value at its offset, or at any offset if
+// that is unknown. One record accounts for one send.
+func (d *durability) log(k view.KeyView, l *keyLoss) {
+	sends := opsOf(k, history.OK, history.Send)
+	if !l.expect(len(sends)) {
+		return
+	}
+	found := make(map[record]bool, len(sends))
+	for _, r := range l.end.states {
+		records := history.Records(r.Values)
+		for n := range records.Len() {
+			offset, value := records.At(n)
+			found[record{offset, value}] = true
+		}
+	}
+	var withoutOffset []int
+	for _, op := range sends {
+		switch r := (record{d.h.Ops[op].Out, d.h.Ops[op].Arg}); {
+		case !isOffset(r.offset):
+			withoutOffset = append(withoutOffset, op)
+		case found[r]:
+			delete(found, r)
+		default:
+			l.miss(op, func() string { return "at the end its offset is empty or belongs to another send" })
+		}
+	}
+	spare := make(map[history.Value]int)
+	for r := range found {
+		spare[r.value]++
+	}
+	for _, op := range withoutOffset {
+		spare[d.h.Ops[op].Arg]--
+		if spare[d.h.Ops[op].Arg] < 0 {
 			l.miss(op, l.end.absent)
 		}
 	}
 }
 
-// collection: an addition to a set or list is lost if no state has its element.
-func (d *durability) collection(k view.KeyView, l *keyLoss) {
-	l.expectAll(opsOf(k, history.OK, history.Add), l.end.values())
-}
-
-// log: a record is lost if no poll of the whole log has it.
-func (d *durability) log(k view.KeyView, l *keyLoss) {
-	var found history.List
-	for _, r := range l.end.states {
-		records := history.Records(r.Values)
-		for n := range records.Len() {
-			_, value := records.At(n)
-			found = append(found, value)
-		}
-	}
-	l.expectAll(opsOf(k, history.OK, history.Send), found)
-}
-
-// container: an element is lost if it was neither removed nor drained at the end. Each removal
-// of unknown outcome may have taken one.
+// container: an element is lost if it was neither removed after its insertion began, nor drained at the
+// end. Each removal of unknown outcome may have taken one.
 func (d *durability) container(k view.KeyView, l *keyLoss) {
 	inserts := opsOf(k, history.OK, history.Enqueue, history.Push)
 	if !l.expect(len(inserts)) {
 		return
 	}
-	removed := make(map[history.Value]int)
-	for _, op := range opsOf(k, history.OK, history.Dequeue, history.Pop) {
-		removed[d.h.Ops[op].Out]++
+	drained := l.end.values()
+	missing := removalsOf(k, drained).unmatched(d.h, inserts)
+	unknown := len(opsOf(k, history.Info, history.Dequeue, history.Pop))
+	for _, v := range drained {
+		if v == history.Other {
+			unknown++
+		}
 	}
-	for _, v := range l.end.values() {
-		removed[v]++
-	}
-	unknown := removed[history.Other] + len(opsOf(k, history.Info, history.Dequeue, history.Pop))
-	missing := slices.DeleteFunc(inserts, func(op int) bool {
-		removed[d.h.Ops[op].Arg]--
-		return removed[d.h.Ops[op].Arg] >= 0
-	})
 	// An interrupted drain says nothing of the elements that it did not reach.
 	l.end.conclusive = l.end.conclusive && slices.ContainsFunc(l.end.states, func(r harness.Replica) bool { return !r.Unanswered })
 	const why = "it was never removed, and the key was drained at the end"
@@ -98,7 +154,9 @@ func (d *durability) container(k view.KeyView, l *keyLoss) {
 // identifiers: the generation of an identifier is lost if a probe gets the same one.
 func (d *durability) identifiers(k view.KeyView, l *keyLoss) {
 	ops, again := opsOf(k, history.OK, history.Generate), setOf(l.end.values())
-	if delete(again, history.Other); len(again) == 0 {
+	delete(again, history.Other)
+	delete(again, history.Garbage)
+	if len(again) == 0 {
 		l.end.states = nil
 	}
 	if !l.expect(len(ops)) {
@@ -115,13 +173,13 @@ func (d *durability) identifiers(k view.KeyView, l *keyLoss) {
 // semaphore: an acquisition is lost if probes get more permits than can be free. If they get
 // fewer than must be free, nothing is known: a refusal cannot be told from an outage.
 func (d *durability) semaphore(k view.KeyView, l *keyLoss) {
-	acquired, released := opsOf(k, history.OK, history.Acquire), len(opsOf(k, history.OK, history.Release))
-	if !l.expect(len(acquired) + released) {
+	acquired, released := opsOf(k, history.OK, history.Acquire), opsOf(k, history.OK, history.Release)
+	if !l.expect(len(acquired) + len(released)) {
 		return
 	}
 	permits, probes := max(d.opts.Permits, 1), l.end.values()
-	leastHeld := max(len(acquired)-released-len(opsOf(k, history.Info, history.Release)), 0)
-	mostHeld := len(acquired) - released + len(opsOf(k, history.Info, history.Acquire))
+	leastHeld := max(unreleased(d.h, acquired, released)-len(opsOf(k, history.Info, history.Release)), 0)
+	mostHeld := len(acquired) - len(released) + len(opsOf(k, history.Info, history.Acquire))
 	granted := len(slices.DeleteFunc(slices.Clone(probes), func(v history.Value) bool { return v == history.Other }))
 	switch {
 	case leastHeld > 0 && leastHeld+granted > permits:
@@ -131,6 +189,21 @@ func (d *durability) semaphore(k view.KeyView, l *keyLoss) {
 	case mostHeld+len(probes) < permits:
 		l.unseen = l.acknowledged
 	}
+}
+
+// unreleased counts the acquisitions that remain if each release ends one that was called before it returned.
+func unreleased(h *history.History, acquired, released []int) int {
+	returns := make([]int64, len(released))
+	for i, op := range released {
+		returns[i] = h.Ops[op].Return
+	}
+	slices.Sort(returns)
+	for _, returned := range returns {
+		if len(acquired) > 0 && h.Ops[acquired[0]].Call <= returned {
+			acquired = acquired[1:]
+		}
+	}
+	return len(acquired)
 }
 
 // maxRegister: a raise is lost if every state is below it.
@@ -150,11 +223,17 @@ func (d *durability) maxRegister(k view.KeyView, l *keyLoss) {
 	}
 }
 
-// counter: additions are lost if every state is outside what the acknowledged ones allow,
-// together with any of unknown outcome. Nodes that differ may each have a part of them.
+// counter: additions are lost if no state is the sum of the acknowledged ones and some of unknown
+// outcome. A state beyond all those sums is no loss if omitting additions cannot lead there. Nodes that
+// differ may each have a part of the additions.
 func (d *durability) counter(k view.KeyView, l *keyLoss) {
 	ops := opsOf(k, history.OK, history.Add)
 	if !l.expect(len(ops)) {
+		return
+	}
+	window, fits := eventual.NewWindow(k, d.opts.CountsFrom(), time.Time{})
+	if !fits {
+		l.undecided = sumOverflows
 		return
 	}
 	var up, down history.Value // the largest steps
@@ -167,103 +246,34 @@ func (d *durability) counter(k view.KeyView, l *keyLoss) {
 	for _, op := range opsOf(k, history.Info, history.Add) {
 		low, high = low+min(d.h.Ops[op].Arg, 0), high+max(d.h.Ops[op].Arg, 0)
 	}
-	fewest, found := len(ops), history.Nil
+	finalRead := &history.Op{Call: history.Never, Return: history.Never}
+	fewest, found, undecided := len(ops), history.Nil, false
 	for _, r := range l.end.states {
-		n, missing := valueOf(r), 0
-		switch {
-		case n == history.Nil:
+		n, missing := valueOf(r), 1
+		if n == history.Nil {
 			n = d.opts.CountsFrom()
+		}
+		switch answer := window.Has(finalRead, n, low, high); {
 		case n == history.Garbage:
-			found = n
-			continue
+			missing = len(ops)
+		case n < low && up > 0:
+			missing = int(min((uint64(low-n)-1)/uint64(up)+1, uint64(len(ops))))
+		case n > high && down > 0:
+			missing = int(min((uint64(n-high)-1)/uint64(down)+1, uint64(len(ops))))
+		case n < low || n > high || answer == eventual.Possible:
+			return
+		case answer == eventual.Undecided:
+			undecided = true
 		}
-		if n < low && up > 0 {
-			missing = int((low - n + up - 1) / up)
-		} else if n > high && down > 0 {
-			missing = int((n - high + down - 1) / down)
-		}
-		if missing <= fewest || found == history.Nil {
-			fewest, found = min(missing, fewest), n
+		if missing <= fewest {
+			fewest, found = missing, n
 		}
 	}
-	if fewest > 0 {
-		l.end.conclusive = l.end.conclusive && (d.fresh || !l.end.differ)
-		l.missSome(fewest, ops, "addition", fmt.Sprintf("the final value of the counter is %s, but must be between %s and %s", found, low, high))
-	}
-}
-
-// bank: transfers are lost if no state has the balances that the acknowledged ones leave, together
-// with some of unknown outcome.
-func (d *durability) bank(k view.KeyView, l *keyLoss) {
-	done, open := opsOf(k, history.OK, history.Transfer), opsOf(k, history.Info, history.Transfer)
-	if d.opts.LostUpdates && len(done)+len(open) > 1 || !l.expect(len(done)) {
+	if undecided {
+		l.undecided = tooManySums
 		return
 	}
-	want := slices.Clone(d.opts.Balances)
-	for _, op := range slices.Concat(done, open) {
-		if from, to := d.h.Ops[op].Accounts(); from < 0 || max(from, to) >= len(want) {
-			l.unfit = "the initial balances of the accounts are not known"
-			return
-		}
-	}
-	for _, op := range done {
-		transfer(want, &d.h.Ops[op], 1)
-	}
-	for _, r := range l.end.states {
-		found := r.Values
-		if !r.Present {
-			found = d.opts.Balances
-		}
-		if d.reaches(want, open, found) {
-			return
-		}
-	}
 	l.end.conclusive = l.end.conclusive && (d.fresh || !l.end.differ)
-	why := fmt.Sprintf("the final balances are %s, but the acknowledged transfers produce %s", d.h.ListText(l.end.states[0].Values, history.Value.String), d.h.ListText(want, history.Value.String))
-	if len(open) > 0 {
-		why += fmt.Sprintf("; %s of unknown outcome cannot explain that", textfmt.Plural(len(open), "transfer"))
-	}
-	l.missSome(1, done, "transfer", why)
-}
-
-// transfer applies a transfer to balances, or with the sign -1 takes it back.
-func transfer(balances history.List, o *history.Op, sign history.Value) {
-	from, to := o.Accounts()
-	balances[from] -= sign * o.Arg2
-	balances[to] += sign * o.Arg2
-}
-
-// mostOpenTransfers is how many transfers of unknown outcome are tried in every combination.
-const mostOpenTransfers = 16
-
-// reaches reports whether some of the open transfers lead from the balances to those found. Of
-// too many to try, it only checks that each account is within their reach.
-func (d *durability) reaches(balances history.List, open []int, found history.List) bool {
-	if len(found) != len(balances) {
-		return false
-	}
-	// Older versions stored the balances in ascending order.
-	sorted := slices.IsSorted(found)
-	if len(open) > mostOpenTransfers {
-		low, high := slices.Clone(balances), slices.Clone(balances)
-		for _, op := range open {
-			from, to := d.h.Ops[op].Accounts()
-			low[from], high[to] = low[from]-d.h.Ops[op].Arg2, high[to]+d.h.Ops[op].Arg2
-		}
-		for i, v := range found {
-			if !sorted && (v < low[i] || v > high[i]) {
-				return false
-			}
-		}
-		return true
-	}
-	if len(open) == 0 {
-		return slices.Equal(balances, found) || sorted && slices.Equal(slices.Sorted(slices.Values(balances)), found)
-	}
-	if d.reaches(balances, open[1:], found) {
-		return true
-	}
-	transfer(balances, &d.h.Ops[open[0]], 1)
-	defer transfer(balances, &d.h.Ops[open[0]], -1)
-	return d.reaches(balances, open[1:], found)
+	why := fmt.Sprintf("the final value of the counter is %s, but must be %s", found, describeSums(found, low, high))
+	l.missSome(fewest, ops, "addition", why)
 }

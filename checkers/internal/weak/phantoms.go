@@ -30,7 +30,7 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 		case ofRegisters:
 			found = registersOf(in, opts).tally(func(r *register) tally { return phantoms(in, r) })
 		case ofCollections:
-			found = tallyKeys(h, phantomElements)
+			found = tallyKeys(h, func(_ *history.History, k view.KeyView) tally { return phantomElements(in, k) })
 		case ofDeliveries:
 			found = tallyKeys(h, phantomDeliveries)
 		default:

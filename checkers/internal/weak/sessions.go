@@ -82,7 +82,7 @@ func (o Order) readYourWrites(r *register) (t tally) {
 func sessionChecker(c verdict.Claim, opts SessionOptions, check func(*registerIndex) verdict.Result) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if growing(in.History) {
-			return sessionsOfCollections(in.History, c)
+			return sessionsOfCollections(in.History, c, opts.Options)
 		}
 		if why := unfitForSessions(in.History); why != "" {
 			return view.Unsuitable(c, why)

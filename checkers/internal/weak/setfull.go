@@ -31,9 +31,9 @@ import (
 // The original visits every element for each read. Here each read is visited
 // once, from the last to the first: an element that all of the latest k reads saw
 // was last missed by the one before them, so a counter for each element is
-// enough. O(n log n) beside the lists themselves. It takes an element's adds
-// together where it was added more than once, and leaves what was seen twice in
-// one read to [NoDuplicates], and what nobody added to [NoPhantoms].
+// enough. O(n log n) beside the lists themselves. In a set, all additions of a value are one
+// element. In a list, each addition is an element. Surplus copies are left to no-duplicate, and values
+// that were never added to no-phantom.
 
 // SetElements counts what became of the elements of all sets.
 type SetElements struct {
@@ -47,11 +47,12 @@ type SetElements struct {
 
 // elementFate is one element.
 type elementFate struct {
-	key          int32
 	value        history.Value
-	add          int   // the add that was acknowledged first, or called first; -1: seen, never added
-	called       int64 // the first of its adds
+	add          int   // the add that was acknowledged first, or called first
+	firstAdd     int   // the add that was called first
 	known        int64 // Never: it is not
+	witness      int   // the addition or read that made it known
+	next         int32 // the next copy of its value in a list; -1: none
 	seen, missed int32 // the last reads that saw and missed it, by call; -1: none
 	run          int32 // of the latest reads that saw it without a break
 }
@@ -70,40 +71,86 @@ func setReads(h *history.History, k view.KeyView) []int {
 	return reads
 }
 
-// fates follows the elements of one set, in the order of their adds.
-func fates(h *history.History, k view.KeyView) (all []elementFate, reads []int) {
-	at := make(map[history.Value]int)
-	for i, n := 0, k.Len(); i < n; i++ {
-		o := k.At(i)
-		if o.F != history.Add || o.Outcome == history.Fail {
-			continue
-		}
-		e, again := at[o.Arg]
-		if !again {
-			e = len(all)
-			at[o.Arg] = e
-			all = append(all, elementFate{key: k.Key, value: o.Arg, add: k.Index(i), called: o.Call, known: history.Never, seen: -1, missed: -1})
-		}
-		all[e].called = min(all[e].called, o.Call)
-		if o.Outcome == history.OK && o.Return < all[e].known {
-			all[e].known, all[e].add = o.Return, k.Index(i)
+// elementsOf returns the elements of a set or list, and the first copy of each value. Copies are
+// indistinguishable, so those that were acknowledged before the last read come first: a read that
+// is matched with them in this order shows a loss only if every matching does.
+func elementsOf(k view.KeyView, isList bool, lastRead int64) (all []elementFate, first map[history.Value]int32) {
+	var due, others []int
+	for i := range k.Len() {
+		switch o := k.At(i); {
+		case o.F != history.Add || o.Outcome == history.Fail:
+		case isList && o.End() >= lastRead:
+			others = append(others, k.Index(i))
+		default:
+			due = append(due, k.Index(i))
 		}
 	}
+	adds := append(due, others...)
+	all, first = make([]elementFate, 0, len(adds)), make(map[history.Value]int32, len(adds))
+	last := make([]int32, len(adds)) // by first copy
+	for _, op := range adds {
+		o, at := &k.Ops[op], int32(len(all))
+		head, repeated := first[o.Arg]
+		switch {
+		case !repeated:
+			first[o.Arg], last[at] = at, at
+		case isList:
+			all[last[head]].next = at
+			last[head] = at
+		default:
+			f := &all[head]
+			if o.Call < k.Ops[f.firstAdd].Call {
+				f.firstAdd = op
+			}
+			if o.End() < f.known {
+				f.known, f.add, f.witness = o.End(), op, op
+			}
+			continue
+		}
+		all = append(all, elementFate{
+			value: o.Arg, add: op, firstAdd: op, known: o.End(), witness: op, next: -1, seen: -1, missed: -1,
+		})
+	}
+	return all, first
+}
+
+// fates follows the elements of one set or list.
+func fates(h *history.History, k view.KeyView, isList bool) (all []elementFate, reads []int) {
 	reads = setReads(h, k)
+	lastRead := history.Never
+	if len(reads) > 0 {
+		lastRead = h.Ops[reads[0]].Call
+	}
+	all, first := elementsOf(k, isList, lastRead)
+	type cursor struct{ read, next int32 } // the next copy of a value that a read has not listed
+	cursors := slices.Repeat([]cursor{{read: -1}}, len(all))
 	for n, read := range reads {
 		o := &h.Ops[read]
 		list, _ := seenList(h, o)
 		for _, v := range list {
-			e, added := at[v]
-			if !added || o.Return < all[e].called { // a phantom
+			head, added := first[v]
+			if !added {
 				continue
 			}
-			f := &all[e]
-			f.known = min(f.known, o.Return)
+			c := &cursors[head]
+			if c.read != int32(n) {
+				*c = cursor{int32(n), head}
+			}
+			for c.next >= 0 && completedBefore(h.Ops, read, all[c.next].firstAdd) {
+				c.next = all[c.next].next
+			}
+			if c.next < 0 {
+				continue // a phantom or a duplicate
+			}
+			f := &all[c.next]
+			c.next = f.next
+			if o.Return < f.known {
+				f.known, f.witness = o.Return, read
+			}
 			if f.seen < 0 {
 				f.seen = int32(n)
 			}
-			if f.run == int32(n) { // once a read, however often it stands there
+			if f.run == int32(n) {
 				f.run++
 			}
 		}
@@ -111,7 +158,7 @@ func fates(h *history.History, k view.KeyView) (all []elementFate, reads []int) 
 	for e := range all {
 		// A read that had ended when the element's add was called could not
 		// have seen it.
-		if f := &all[e]; int(f.run) < len(reads) && h.Ops[reads[f.run]].Return >= f.called {
+		if f := &all[e]; int(f.run) < len(reads) && !completedBefore(h.Ops, reads[f.run], f.firstAdd) {
 			f.missed = f.run
 		}
 	}
@@ -144,9 +191,9 @@ type setFates struct {
 	stable, lost []int64 // latencies
 }
 
-func fatesOf(h *history.History, k view.KeyView) setFates {
+func fatesOf(h *history.History, k view.KeyView, isList bool) setFates {
 	var s setFates
-	all, reads := fates(h, k)
+	all, reads := fates(h, k, isList)
 	for e := range all {
 		f := &all[e]
 		switch late := f.latency(h, reads); {
@@ -160,7 +207,7 @@ func fatesOf(h *history.History, k view.KeyView) setFates {
 			s.Lost++
 			s.lost = append(s.lost, late)
 			s.add(k.Key, func() (code.Code, []int, string) {
-				proof, why := f.tell(h, reads)
+				proof, why := f.describe(h, all, reads)
 				return code.LostWrite, proof, why
 			})
 		default:
@@ -171,9 +218,20 @@ func fatesOf(h *history.History, k view.KeyView) setFates {
 	return s
 }
 
-func (f *elementFate) tell(h *history.History, reads []int) ([]int, string) {
+// describe returns the counterexample of a lost element, which includes the other copies of its value.
+func (f *elementFate) describe(h *history.History, all []elementFate, reads []int) ([]int, string) {
 	missed := reads[f.missed]
-	proof := []int{f.add, missed}
+	proof, copies := []int{missed}, 0
+	for _, other := range all {
+		if other.value == f.value && other.known < h.Ops[missed].Call {
+			proof = append(proof, other.add, other.witness)
+			copies++
+		}
+	}
+	if copies > 1 {
+		return view.Sorted(proof...), fmt.Sprintf("%d copies of %s were acknowledged or read, but the last read, %s, has fewer",
+			copies, h.ValueText(f.value), view.Describe(h, missed))
+	}
 	known := fmt.Sprintf("%s was acknowledged", view.Describe(h, f.add))
 	if f.seen >= 0 {
 		known = fmt.Sprintf("%s was seen by %s", view.Describe(h, f.add), view.Describe(h, reads[f.seen]))
@@ -183,12 +241,12 @@ func (f *elementFate) tell(h *history.History, reads []int) ([]int, string) {
 }
 
 // MeasureSets counts what became of the elements of all sets in a history.
-func MeasureSets(h *history.History) SetElements { return gather(setsOf(h)).SetElements }
+func MeasureSets(h *history.History) SetElements { return gather(setsOf(h, false)).SetElements }
 
-func setsOf(h *history.History) []setFates {
+func setsOf(h *history.History, isList bool) []setFates {
 	keys := view.ByKey(h.Ops)
 	found := make([]setFates, len(keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = fatesOf(h, keys[i]) })
+	view.InParallel(len(found), view.Shares, func(i int) { found[i] = fatesOf(h, keys[i], isList) })
 	return found
 }
 
@@ -208,7 +266,15 @@ func gather(found []setFates) setFates {
 // there. Elements that are not seen at once do not break it: the result counts
 // them, and tells how long they took.
 func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
-	h := in.History
+	return checkElements(in.History, verdict.Options{})
+}
+
+// NoLostElementsWith is [CheckSets] with options. Their model distinguishes lists from sets.
+func NoLostElementsWith(opts verdict.Options) verdict.Checker {
+	return func(in verdict.Input, _ verdict.Budget) verdict.Result { return checkElements(in.History, opts) }
+}
+
+func checkElements(h *history.History, opts verdict.Options) verdict.Result {
 	if res, fit := view.Answer(verdict.NoLostElements, h); !fit {
 		return res
 	}
@@ -220,7 +286,7 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 		}
 		return view.Unsuitable(verdict.NoLostElements, why)
 	}
-	found := setsOf(h)
+	found := setsOf(withoutUnrecordedReads(h, opts), opts.Model == verdict.ModelList)
 	tallies := make([]tally, len(found))
 	for i := range found {
 		tallies[i] = found[i].tally

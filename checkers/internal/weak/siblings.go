@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -11,14 +12,20 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// causes is what happened to one key with several values, by place in its view.
+// causes records which writes replaced which on a key with siblings; see [view.SeveralValues].
+// Operations are indices into the view, and -1 is none.
+//
+// A value that was written repeatedly stands for all of its writes that had been called when it was
+// read. A violation is then still certain, but its absence is not.
 type causes struct {
 	view.KeyView
-	h       *history.History
-	by      map[history.Value]int // the write of a value
-	over    [][]int               // the writes that a write or delete replaces
-	twice   int                   // the second write of a value; -1 if there is none
-	deletes []int
+	h        *history.History
+	latest   map[history.Value]int // the last write of a value
+	previous []int                 // by write: the previous write of its value
+	context  []int                 // by write or delete: the read whose values it replaces
+	seen     [][]int               // by read: the writes of its values
+	deletes  []int
+	repeated int // a write of a value that was written before
 
 	// Buffers of accounted.
 	done []bool
@@ -26,93 +33,93 @@ type causes struct {
 }
 
 func causesOf(h *history.History, k view.KeyView) *causes {
-	c := &causes{KeyView: k, h: h, by: make(map[history.Value]int), over: make([][]int, k.Len()), twice: -1}
-	last := make(map[int32]int) // ReadAll by process
-	for i, n := 0, k.Len(); i < n; i++ {
+	c := &causes{
+		KeyView: k, h: h, latest: make(map[history.Value]int), repeated: -1, seen: make([][]int, k.Len()),
+		previous: slices.Repeat([]int{-1}, k.Len()), context: slices.Repeat([]int{-1}, k.Len()),
+	}
+	lastRead := make(map[int32]int) // by process
+	for i := range k.Len() {
 		o := k.At(i)
-		switch {
-		case o.F == history.ReadAll:
-			if o.Outcome == history.OK {
-				last[o.Process] = i
-			}
+		if o.F == history.ReadAll && o.Outcome == history.OK {
+			lastRead[o.Process] = i
+		}
+		if o.F == history.ReadAll || o.Outcome == history.Fail {
 			continue
-		case o.Outcome == history.Fail:
-			continue
-		case o.F != history.Delete:
-			if _, again := c.by[o.Arg]; again && c.twice < 0 {
-				c.twice = i
-			}
-			c.by[o.Arg] = i
-		default:
+		}
+		if read, ok := lastRead[o.Process]; ok && o.F != history.Add {
+			c.context[i] = read
+		}
+		if o.F == history.Delete {
 			c.deletes = append(c.deletes, i)
+			continue
 		}
-		if read, ok := last[o.Process]; ok && o.F != history.Add { // a process does one thing at a time
-			c.over[i] = c.appendWrites(nil, c.listOf(read))
+		if earlier, ok := c.latest[o.Arg]; ok {
+			c.previous[i], c.repeated = earlier, i
 		}
+		c.latest[o.Arg] = i
 	}
 	return c
 }
 
-// listOf returns what an ok ReadAll saw.
-func (c *causes) listOf(i int) history.List {
-	o := c.At(i)
+// listOf returns the values of an ok read.
+func (c *causes) listOf(read int) history.List {
+	o := c.At(read)
 	if o.Out < 0 || int64(o.Out) >= int64(len(c.h.Lists)) {
 		return nil
 	}
 	return c.h.Lists[o.Out]
 }
 
-// appendWrites appends the writes of values, without those from nowhere.
-func (c *causes) appendWrites(all []int, l history.List) []int {
-	all = slices.Grow(all, len(l))
-	for _, v := range l {
-		if w, ok := c.by[v]; ok {
-			all = append(all, w)
+// writesOf returns, for each value, its last write that was called by a time, or -1.
+func (c *causes) writesOf(values history.List, by int64) []int {
+	writes := make([]int, len(values))
+	for i, v := range values {
+		w, written := c.latest[v]
+		if !written {
+			w = -1
 		}
+		for w >= 0 && c.At(w).Call > by {
+			w = c.previous[w]
+		}
+		writes[i] = w
 	}
-	return all
+	return writes
 }
 
-// accounted returns the writes that a set of values accounts for, together with the
-// deletes that were called no later than a time. The result is valid until the next call.
-func (c *causes) accounted(seen history.List, until int64) []bool {
+// seenBy returns the writes of a read's values.
+func (c *causes) seenBy(read int) []int {
+	if read < 0 {
+		return nil
+	}
+	if c.seen[read] == nil {
+		c.seen[read] = c.writesOf(c.listOf(read), c.At(read).Return)
+	}
+	return c.seen[read]
+}
+
+// accounted marks the visible writes, the deletes that were called by a time, and all writes that those
+// replaced, directly or not. The result is valid until the next call.
+func (c *causes) accounted(visible []int, by int64) []bool {
 	done := append(c.done[:0], make([]bool, c.Len())...)
-	open := c.appendWrites(c.open, seen)
+	open := append(c.open, visible...)
 	for _, i := range c.deletes {
-		if c.At(i).Call <= until {
-			open = append(open, c.over[i]...)
+		if c.At(i).Call <= by {
+			open = append(open, i)
 		}
 	}
 	for len(open) > 0 {
 		w := open[len(open)-1]
 		open = open[:len(open)-1]
-		if !done[w] {
+		for ; w >= 0 && !done[w]; w = c.previous[w] {
 			done[w] = true
-			open = append(open, c.over[w]...)
+			if read := c.context[w]; read >= 0 && !done[read] {
+				done[read] = true
+				open = append(open, c.seenBy(read)...)
+			}
 		}
 	}
 	c.done, c.open = done, open
 	return done
-}
-
-// siblings judges NoLostWrites: an acknowledged write is lost if all values
-// that are found in the end do not account for it.
-func (d *durability) siblings(k view.KeyView, l *keyLoss) {
-	c := causesOf(d.h, k)
-	if c.twice >= 0 {
-		twice := twiceWritten(verdict.Result{}, c)
-		l.proof, l.unfit = twice.Ops, twice.Reason
-		return
-	}
-	final := slices.Compact(slices.Sorted(slices.Values(l.end.values())))
-	there := c.accounted(final, history.Never)
-	for i := range k.Len() {
-		if c.acknowledged(i) && l.expect(1) && !there[i] {
-			l.miss(k.Index(i), func() string {
-				return fmt.Sprintf("at the end the nodes have %s: neither that write nor one that replaced it", d.h.ListText(final, d.h.ValueText))
-			})
-		}
-	}
 }
 
 func (c *causes) acknowledged(i int) bool {
@@ -120,54 +127,142 @@ func (c *causes) acknowledged(i int) bool {
 	return o.Outcome == history.OK && (o.F == history.Write || o.F == history.Add)
 }
 
-func twiceWritten(res verdict.Result, c *causes) verdict.Result {
-	res.Verdict, res.Key, res.Ops = verdict.Unknown, c.Key, []int{c.Index(c.twice)}
-	res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("%s: %s repeats an earlier value, so the writes cannot be distinguished", view.KeyText(c.h, c.Key), view.Describe(c.h, c.Index(c.twice)))
-	return res
+// ambiguity returns why a claim cannot hold, or "" if all values are distinct.
+func (c *causes) ambiguity() string {
+	if c.repeated < 0 {
+		return ""
+	}
+	return view.Describe(c.h, c.Index(c.repeated)) + " repeats an earlier value, so the writes cannot be distinguished"
 }
 
-// siblingsFresh judges FreshReads: what a read sees accounts for every write that
-// was acknowledged before it began.
+// mostReplacements is the number of writes for which a counterexample states what they replaced.
+const mostReplacements = 8
+
+// explain shows that the visible writes do not account for a missing one. It returns indices into
+// History.Ops, and a sentence with the values that each write replaced.
+func (c *causes) explain(missing int, visible []int) (ops []int, rule string) {
+	ops = []int{c.Index(missing)}
+	var clauses []string
+	visited := map[int]bool{-1: true}
+	for queue := slices.Clone(visible); len(queue) > 0; queue = queue[1:] {
+		w := queue[0]
+		if visited[w] {
+			continue
+		}
+		visited[w] = true
+		ops = append(ops, c.Index(w))
+		read, replaced := c.context[w], "nothing"
+		if len(c.seenBy(read)) > 0 {
+			replaced = c.h.ListText(c.listOf(read), c.h.ValueText)
+			// A read that ended before the missing write began cannot lead to it.
+			if c.At(read).Return >= c.At(missing).Call && len(clauses) < mostReplacements {
+				ops = append(ops, c.Index(read))
+				queue = append(queue, c.seenBy(read)...)
+			}
+		}
+		clauses = append(clauses, c.h.ValueText(c.At(w).Arg)+" replaced "+replaced)
+	}
+	if len(clauses) > mostReplacements {
+		clauses = append(clauses[:mostReplacements], "…")
+	}
+	rule = c.h.ValueText(c.At(missing).Arg) + " is missing, and no delete or remaining value replaced it"
+	if len(clauses) > 0 {
+		rule += ": " + strings.Join(clauses, "; ")
+	}
+	return view.Sorted(ops...), rule
+}
+
+// siblings: an acknowledged write is lost if the final values and the deletes do not account for it.
+func (d *durability) siblings(k view.KeyView, l *keyLoss) {
+	c := causesOf(d.h, k)
+	l.undecided = c.ambiguity()
+	final := slices.Compact(slices.Sorted(slices.Values(l.end.values())))
+	visible := c.writesOf(final, history.Never)
+	accounted := c.accounted(visible, history.Never)
+	for i := range k.Len() {
+		if !c.acknowledged(i) || !l.expect(1) || accounted[i] {
+			continue
+		}
+		l.missing++
+		if l.missing == 1 {
+			l.proof, l.rule = c.explain(i, visible)
+			l.what = view.Describe(d.h, k.Index(i))
+			l.why = fmt.Sprintf("at the end the nodes have %s: neither that write nor one that replaced it",
+				d.h.ListText(final, d.h.ValueText))
+		}
+	}
+}
+
+// siblingsFresh checks no-stale-read on siblings: a read returns only values that had been written, and
+// those account for every write that was acknowledged before it began. A replaced value may remain,
+// because a client may replace less than it has read.
 func siblingsFresh(in verdict.Input, selected func(*history.Op) bool) verdict.Result {
 	h := in.History
 	res, fit := view.Answer(verdict.FreshReads, h)
 	if !fit {
 		return res
 	}
-	why := ""
+	ambiguity := ""
 	for _, k := range view.ByKey(h.Ops) {
 		c := causesOf(h, k)
-		if c.twice >= 0 {
-			return twiceWritten(res, c)
+		if ambiguity == "" && c.repeated >= 0 {
+			ambiguity = view.KeyText(h, k.Key) + ": " + c.ambiguity()
 		}
-		for i, n := 0, k.Len(); i < n; i++ {
-			read := c.At(i)
-			if read.F != history.ReadAll || read.Outcome != history.OK || !selected(read) {
-				continue
-			}
-			res.Checked++
-			seen := c.accounted(c.listOf(i), read.Return)
-			for w := range i {
-				if seen[w] || !c.acknowledged(w) || c.At(w).Return >= read.Call {
-					continue
-				}
-				if res.Violations++; res.Violations == 1 {
-					res.Key, res.Ops = k.Key, view.Sorted(k.Index(w), k.Index(i))
-					why = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it", view.Describe(h, k.Index(i)), view.Describe(h, k.Index(w)), view.Span(h.RecordedTime(read.Call)-h.RecordedTime(c.At(w).Return)))
-				}
-				break
+		for i := range k.Len() {
+			o := k.At(i)
+			if o.F == history.ReadAll && o.Outcome == history.OK && selected(o) {
+				c.checkRead(i, &res)
 			}
 		}
 	}
+	reads := textfmt.Plural(res.Checked, "read")
 	switch {
+	case res.Violations > 0:
+		res.Verdict = verdict.Broken
+		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s",
+			textfmt.Count(res.Violations), reads, view.KeyText(h, res.Key), res.Reason)
+	case ambiguity != "":
+		res.Code, res.Reason = code.Unsuitable, ambiguity
 	case res.Checked == 0:
 		res.Code, res.Reason = code.NoEvidence, "the history has no ok reads"
-	case res.Violations == 0:
-		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s saw every completed write, or one that replaced it", textfmt.Plural(res.Checked, "read"))
 	default:
-		res.Verdict, res.Code = verdict.Broken, code.StaleRead
-		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), why)
+		res.Verdict = verdict.Held
+		res.Reason = reads + " saw every completed write, or one that replaced it"
 	}
 	return res
+}
+
+// checkRead counts a read in res, and describes it if it is the first violation.
+func (c *causes) checkRead(read int, res *verdict.Result) {
+	res.Checked++
+	phantom, missed := slices.Index(c.seenBy(read), -1), c.missedBy(read)
+	if phantom < 0 && missed < 0 {
+		return
+	}
+	res.Violations++
+	if res.Violations > 1 {
+		return
+	}
+	res.Key = c.Key
+	if phantom >= 0 {
+		res.Code, res.Ops, res.Reason = describePhantom(c.h, c.KeyView, c.Index(read), c.listOf(read)[phantom], "written")
+		return
+	}
+	ops, rule := c.explain(missed, c.seenBy(read))
+	res.Code, res.Ops, res.Rule = code.StaleRead, view.Sorted(append(ops, c.Index(read))...), rule
+	age := c.h.RecordedTime(c.At(read).Call) - c.h.RecordedTime(c.At(missed).Return)
+	res.Reason = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it",
+		view.Describe(c.h, c.Index(read)), view.Describe(c.h, c.Index(missed)), view.Span(age))
+}
+
+// missedBy returns the first write that a read must account for and does not, or -1.
+func (c *causes) missedBy(read int) int {
+	o := c.At(read)
+	accounted := c.accounted(c.seenBy(read), o.Return)
+	for w := range read {
+		if !accounted[w] && c.acknowledged(w) && c.At(w).Return < o.Call {
+			return w
+		}
+	}
+	return -1
 }

@@ -1,11 +1,8 @@
 package weak
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/kafka"
@@ -64,15 +61,12 @@ func checkUndelivered(h *history.History) verdict.Result {
 // hold while any is unaccounted for.
 func leftInside(h *history.History) (n, first int) {
 	for _, k := range view.ByKey(h.Ops) {
-		removed, unknown := removalsOf(k)
-		var missing []int
-		for i := range k.Len() {
-			if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK {
-				if removed[o.Arg]--; removed[o.Arg] < 0 {
-					missing = append(missing, k.Index(i))
-				}
-			}
+		insertions := opsOf(k, history.OK, history.Enqueue, history.Push)
+		if len(insertions) == 0 {
+			continue
 		}
+		missing := removalsOf(k, nil).unmatched(h, insertions)
+		unknown := opsOf(k, history.Info, history.Dequeue, history.Pop)
 		if len(missing) > len(unknown) && n == 0 {
 			first = missing[0]
 		}
@@ -81,142 +75,95 @@ func leftInside(h *history.History) (n, first int) {
 	return n, first
 }
 
-// removalsOf returns how often each value was removed, and the removals of unknown outcome.
-func removalsOf(k view.KeyView) (removed map[history.Value]int, unknown []int) {
-	removed = make(map[history.Value]int)
-	for i := range k.Len() {
-		if o := k.At(i); o.F.Removes() && o.Outcome == history.OK {
-			removed[o.Out]++
-		} else if o.F.Removes() && o.Outcome == history.Info {
-			unknown = append(unknown, k.Index(i))
-		}
-	}
-	return removed, unknown
-}
-
-// drainOf returns the last removal that found a container empty, or -1. A removal does not count
-// if an element that was acknowledged before it came out afterwards: the container was hiding
+// drainOf returns the last removal that found a container empty, or -1. It does not count if a later
+// removal may have returned an element that was acknowledged before it: the container was hiding
 // elements then, and may hide more.
 func drainOf(k view.KeyView) int {
-	last, inserted := -1, make(map[history.Value]int64) // when each value was first acknowledged
-	for i := range k.Len() {
-		o := k.At(i)
-		if _, again := inserted[o.Arg]; o.F.Inserts() && o.Outcome == history.OK && !again {
-			inserted[o.Arg] = o.Return
-		}
-		switch at, known := inserted[o.Out]; {
-		case o.FoundEmpty():
-			last = i
-		case last < 0 || !o.F.Removes() || o.Outcome != history.OK:
-		case known && at < k.At(last).Call && o.Call > k.At(last).Return:
-			last = -1
-		}
+	drain := k.Len() - 1
+	for drain >= 0 && !k.At(drain).FoundEmpty() {
+		drain--
 	}
-	if last < 0 {
+	if drain < 0 {
 		return -1
 	}
-	return k.Index(last)
+	precedes := func(a, b int) bool { return completedBefore(k.Ops, k.Index(a), k.Index(b)) }
+	removes := func(o *history.Op) bool { return o.F.Removes() && o.Outcome == history.OK }
+	type counts struct{ insertedBefore, otherInsertions, removedAfter, otherRemovals int32 }
+	late := make(map[history.Value]counts) // the values that were removed after the drain
+	for i := drain + 1; i < k.Len(); i++ {
+		if o := k.At(i); removes(o) && precedes(drain, i) {
+			late[o.Out] = counts{removedAfter: late[o.Out].removedAfter + 1}
+		}
+	}
+	for i := range k.Len() {
+		o := k.At(i)
+		v := o.Arg
+		if o.F.Removes() {
+			v = o.Out
+		}
+		c, isLate := late[v]
+		switch {
+		case !isLate || o.Outcome == history.Fail:
+			continue
+		case o.F.Inserts() && precedes(i, drain):
+			c.insertedBefore++
+		case o.F.Inserts():
+			c.otherInsertions++
+		case removes(o) && !precedes(drain, i):
+			c.otherRemovals++
+		}
+		late[v] = c
+	}
+	for _, c := range late {
+		allNew := c.otherRemovals >= c.insertedBefore && c.otherInsertions >= c.removedAfter
+		if c.insertedBefore > 0 && !allNew {
+			return -1
+		}
+	}
+	return k.Index(drain)
 }
 
-// lostInserts judges a container that was drained: what was acknowledged before must have been
-// removed. Each removal of unknown outcome may have taken one element. A history from
-// elsewhere, which has no phases, needs no drain if every element came out. O(n).
+// lostInserts checks no-lost-element on a container: each insertion that was acknowledged before the
+// drain has a removal of its own, which either returned its value or has an unknown outcome. An imported
+// history, which has no phases, needs no drain if every element was removed. O(n).
 func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
-	last, due := drainOf(k), history.Never
-	if last >= 0 {
-		due = h.Ops[last].Call
+	drain, due := drainOf(k), history.Never
+	if drain >= 0 {
+		due = h.Ops[drain].Call
 	}
-	if due < healed || last < 0 && len(h.Phases) > 0 {
+	imported := len(h.Phases) == 0
+	if due < healed || (drain < 0 && !imported) {
 		return t
 	}
-	removed, unknown := removalsOf(k)
-	var missing []int
-	for i := range k.Len() {
-		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return < due {
-			t.checked++
-			if removed[o.Arg]--; removed[o.Arg] < 0 {
-				missing = append(missing, k.Index(i))
-			}
+	var before, after []int
+	for _, op := range opsOf(k, history.OK, history.Enqueue, history.Push) {
+		if h.Ops[op].Return < due {
+			before = append(before, op)
+		} else {
+			after = append(after, op)
 		}
 	}
-	if last < 0 && missing != nil {
-		return tally{}
+	removed := removalsOf(k, nil)
+	missing := removed.unmatched(h, before)
+	if drain < 0 && len(missing) > 0 {
+		return t
 	}
-	for i := 0; i < k.Len() && len(h.Phases) == 0; i++ {
-		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return >= due && removed[o.Arg] > 0 {
-			removed[o.Arg]--
-			t.checked++
-		}
-	}
+	unknown := opsOf(k, history.Info, history.Dequeue, history.Pop)
 	excused := min(len(missing), len(unknown))
-	t.checked -= excused
+	t.checked = len(before) - excused
+	if imported {
+		t.checked += len(after) - len(removed.unmatched(h, after))
+	}
 	for range missing[excused:] {
 		t.add(k.Key, func() (code.Code, []int, string) {
-			why := fmt.Sprintf("%s was never removed, but %s found the container empty", view.Describe(h, missing[0]), view.Describe(h, last))
+			why := fmt.Sprintf("%s was never removed, but %s found the container empty",
+				view.Describe(h, missing[0]), view.Describe(h, drain))
 			if excused > 0 {
 				why += fmt.Sprintf("; %d are missing, and removals of unknown outcome explain only %d", len(missing), excused)
 			}
-			return code.LostWrite, view.Sorted(slices.Concat(missing[:excused+1], unknown, []int{last})...), why
+			ops := slices.Concat(withSameElements(k, missing[:excused+1]), unknown, []int{drain})
+			return code.LostWrite, view.Sorted(ops...), why
 		})
 	}
 	return t
-}
-
-// lostRecords judges each acknowledged record of a log by the last poll that passed its
-// offset or found the log to end before it. O((n + m) log n) for m polled records.
-func lostRecords(h *history.History, k view.KeyView, healed int64) (t tally) {
-	var sends []int
-	for i := range k.Len() {
-		if o := k.At(i); o.F == history.Send && o.Outcome == history.OK {
-			sends = append(sends, k.Index(i))
-		}
-	}
-	slices.SortStableFunc(sends, func(a, b int) int { return cmp.Compare(h.Ops[a].Out, h.Ops[b].Out) })
-	judged := make(skips, len(sends)+1)
-	for i := k.Len() - 1; i >= 0 && k.At(i).Call >= healed; i-- {
-		poll := k.At(i)
-		if poll.F != history.Poll || poll.Outcome != history.OK {
-			continue
-		}
-		has, reach := coverOf(h, poll)
-		at := sort.Search(len(sends), func(n int) bool { return h.Ops[sends[n]].Out >= poll.Arg })
-		for at = judged.next(at); at < len(sends) && h.Ops[sends[at]].Out <= reach; at = judged.next(at) {
-			judged[at] = 1
-			if send := &h.Ops[sends[at]]; has[[2]history.Value{send.Out, send.Arg}] {
-				t.checked++
-			} else if send.Return < poll.Call {
-				t.checked++
-				t.add(k.Key, func() (code.Code, []int, string) {
-					return code.LostWrite, view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing from the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
-				})
-			}
-		}
-	}
-	return t
-}
-
-// coverOf returns the records of a poll, and the highest offset that it tells of.
-func coverOf(h *history.History, poll *history.Op) (has map[[2]history.Value]bool, reach history.Value) {
-	seen, end := h.Polled(poll)
-	has, reach = make(map[[2]history.Value]bool, seen.Len()), history.Nil
-	for n := range seen.Len() {
-		offset, value := seen.At(n)
-		has[[2]history.Value{offset, value}], reach = true, max(reach, offset)
-	}
-	if end {
-		reach = math.MaxInt64
-	}
-	return has, reach
-}
-
-// skips says of each place how many may be skipped from it on; the last is 0.
-type skips []int
-
-// next returns the first place from i on that is not skipped, and halves the path to it.
-func (s skips) next(i int) int {
-	for s[i] > 0 {
-		s[i] += s[i+s[i]]
-		i += s[i]
-	}
-	return i
 }

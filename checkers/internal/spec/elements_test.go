@@ -1,0 +1,137 @@
+package spec
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+func init() {
+	lists := []history.List{{}, {1}, {1, 1}, {2, 1}}
+	adds := datatypeOutcomes(datatypeUpdate(history.Add, 1), datatypeUpdate(history.Add, 2))
+	for _, model := range []string{checkers.ModelSet, checkers.ModelList} {
+		e := elementRules{isList: model == checkers.ModelList}
+		datatype{
+			name: model, options: checkers.Options{Model: model},
+			alphabet: slices.Concat(adds, datatypeQueries(history.ReadAll, history.Nil, 1, 2, 3)),
+			lists:    lists, endings: datatypeStates(lists...),
+			object: func() datatypeObject { return &elementObject{elementRules: e} },
+		}.register(map[checkers.Claim]oracle{
+			checkers.NoPhantoms:     elementPhantom,
+			checkers.NoDuplicates:   elementDuplicate,
+			checkers.ReadYourWrites: e.missesOwnWrite,
+			checkers.MonotonicReads: e.shrinks,
+			checkers.NoLostElements: e.lostElement,
+		}, e.lostWrite)
+	}
+}
+
+type elementObject struct {
+	elementRules
+	all history.List
+}
+
+func (e *elementObject) choose(r *rand.Rand, v history.Value) history.Op {
+	if r.IntN(2) == 0 {
+		return datatypeUpdate(history.Add, v)
+	}
+	return datatypeUpdate(history.ReadAll, 0)
+}
+
+func (e *elementObject) apply(o *history.Op) history.List {
+	if o.F == history.Add && (e.isList || !slices.Contains(e.all, o.Arg)) {
+		e.all = append(e.all, o.Arg)
+	}
+	return e.all
+}
+
+func (e *elementObject) final() harness.Replica { return datatypeStates(e.all)[0] }
+
+// elementListed reports whether some value of some read has a wrong number of copies for its sources.
+func elementListed(in checkers.Input, wrong func(copies, sources int) bool) bool {
+	for _, read := range datatypeOps(in, history.OK, history.ReadAll) {
+		list := datatypeOutput(in, read)
+		for _, v := range list {
+			if wrong(datatypeCopies(list, v), len(datatypeSources(in, v, read))) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func elementPhantom(in checkers.Input) bool {
+	return elementListed(in, func(_, sources int) bool { return sources == 0 })
+}
+
+func elementDuplicate(in checkers.Input) bool {
+	return elementListed(in, func(copies, sources int) bool { return copies > max(1, sources) })
+}
+
+// elementRules has the oracles in which lists differ from sets.
+type elementRules struct{ isList bool }
+
+func (e elementRules) lacks(got, want history.List) bool {
+	return slices.ContainsFunc(want, func(v history.Value) bool {
+		return !slices.Contains(got, v) || (e.isList && datatypeCopies(got, v) < datatypeCopies(want, v))
+	})
+}
+
+// elementsAdded returns the values of the selected acknowledged additions.
+func elementsAdded(in checkers.Input, selected func(add int) bool) (values history.List) {
+	for _, add := range datatypeFilter(datatypeOps(in, history.OK, history.Add), selected) {
+		values = append(values, in.History.Ops[add].Arg)
+	}
+	return values
+}
+
+func (e elementRules) missesOwnWrite(in checkers.Input) bool {
+	ops := in.History.Ops
+	return slices.ContainsFunc(datatypeOps(in, history.OK, history.ReadAll), func(read int) bool {
+		own := elementsAdded(in, func(add int) bool { return add < read && ops[add].Process == ops[read].Process })
+		return e.lacks(datatypeOutput(in, read), own)
+	})
+}
+
+func (e elementRules) shrinks(in checkers.Input) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
+	for i, read := range reads {
+		for _, earlier := range reads[:i] {
+			if ops[earlier].Process == ops[read].Process && e.lacks(datatypeOutput(in, read), datatypeOutput(in, earlier)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// lostElement: the last read lacks an earlier addition, or what an earlier read saw plus the additions
+// between the two. Copies without a source do not count.
+func (e elementRules) lostElement(in checkers.Input) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
+	if len(reads) == 0 {
+		return false
+	}
+	last := reads[len(reads)-1]
+	due := func(op int) bool { return precedes(ops, op, last) }
+	for _, read := range datatypeFilter(reads, due) {
+		var seen history.List
+		for _, v := range datatypeOutput(in, read) {
+			if datatypeCopies(seen, v) < len(datatypeSources(in, v, read)) {
+				seen = append(seen, v)
+			}
+		}
+		between := elementsAdded(in, func(add int) bool { return precedes(ops, read, add) && due(add) })
+		if e.lacks(datatypeOutput(in, last), append(seen, between...)) {
+			return true
+		}
+	}
+	return e.lacks(datatypeOutput(in, last), elementsAdded(in, due))
+}
+
+func (e elementRules) lostWrite(in checkers.Input) bool {
+	return e.lacks(in.FinalReads[0][0].Values, elementsAdded(in, func(int) bool { return true }))
+}
