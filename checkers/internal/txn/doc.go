@@ -118,9 +118,9 @@
 // A value that failed transactions and at most one other wrote to a key, as in a retry, belongs to
 // that other transaction. A read that ended before the retry began is a G1a. Only read-uncommitted,
 // which may read either attempt, can become unknown. A value that several possibly committed
-// transactions wrote is harmless unless it is read. Then those register reads, or that list element,
-// are omitted, and the verdict is broken if the rest has an anomaly and unknown otherwise. The initial
-// value of a register counts as written once.
+// transactions wrote is harmless unless it is read after the second write began. Then those register
+// reads, or that list element, are omitted, and the verdict is broken if the rest has an anomaly and
+// unknown otherwise. The initial value of a register counts as written once.
 //
 // # Reports
 //

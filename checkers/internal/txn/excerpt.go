@@ -36,12 +36,26 @@ func Excerpt(read func(history.Sink) (cut, err error), ops []int) (*history.Hist
 	if err != nil {
 		return nil, err
 	}
-	others, failed, err := otherWrites(read, ops, keys)
+	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	inFlight := make(map[int]int) // the places of the other writers, by ID
+	_, err = read(history.Sink{Txns: true, Event: func(e *history.Event) error {
+		_, kept := slices.BinarySearch(ops, e.ID)
+		if at, isWriter := inFlight[e.ID]; isWriter {
+			h.Ops[at].Outcome = e.Op.Outcome
+			delete(inFlight, e.ID)
+		}
+		if kept || e.Done {
+			return nil
+		}
+		if writes := writesTo(keys, mopsOf(&e.Op, e.Txn)); writes != nil {
+			inFlight[e.ID] = len(h.Ops)
+			h.Ops = append(h.Ops, with(e.Op, writes))
+		}
+		return nil
+	}})
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
-	h.Ops = append(h.Ops, with(history.Op{}, others), with(history.Op{Outcome: history.Fail}, failed)) // to be erased
 	places := make([]int, len(ops))
 	for i := range places {
 		places[i] = i
@@ -49,27 +63,11 @@ func Excerpt(read func(history.Sink) (cut, err error), ops []int) (*history.Hist
 	return Project(h, places), nil
 }
 
-// otherWrites returns what other operations than ops were asked to write to some keys, with the
-// writes of those that failed apart.
-func otherWrites(read func(history.Sink) (cut, err error), ops []int, keys map[int32]bool) (writes, failed history.Txn, err error) {
-	asked := make(map[int]history.Txn)
-	_, err = read(history.Sink{Txns: true, Event: func(e *history.Event) error {
-		switch _, kept := slices.BinarySearch(ops, e.ID); {
-		case kept:
-		case !e.Done:
-			for _, m := range mopsOf(&e.Op, e.Txn) {
-				if keys[m.Key] && !m.F.ReadOnly() {
-					asked[e.ID] = append(asked[e.ID], m)
-				}
-			}
-		case e.Op.Outcome == history.Fail:
-			failed = append(failed, asked[e.ID]...)
-			delete(asked, e.ID)
+func writesTo(keys map[int32]bool, mops history.Txn) (writes history.Txn) {
+	for _, m := range mops {
+		if keys[m.Key] && !m.F.ReadOnly() {
+			writes = append(writes, m)
 		}
-		return nil
-	}})
-	for _, mops := range asked {
-		writes = append(writes, mops...)
 	}
-	return writes, failed, err
+	return writes
 }

@@ -11,7 +11,7 @@ import (
 // Project returns the history of some operations (indices into Ops, ascending; those that lead
 // nowhere are skipped) as if the others had never run: their elements leave the lists that were
 // read, and reads of their register values leave the transactions. Keeping their writers instead
-// would keep most of the history. Reads of values that have several writers leave too, and so do
+// would keep most of the history. Reads that do not identify their writer leave too, and so do
 // keys that are both list and register, since a part of their writes would look like all of them.
 //
 // An execution that keeps a level still does when transactions are erased from it in this way, so
@@ -28,16 +28,20 @@ func Project(h *history.History, ops []int) *history.History {
 			}
 		}
 	}
-	erased, ambiguous, mixed := erasures(h, ops, keys)
+	origins, mixed := originsOf(h, ops, keys)
 	for i := range part.Ops {
 		o := &part.Ops[i]
 		var asked, done history.Txn
 		for _, m := range mopsOf(o, h.TxnOf(o)).Clone() {
-			at := view.ValueAt{Key: m.Key, Value: m.Value}
-			if mixed[m.Key] || m.F == history.Read && erased[at] || m.F == history.Append && ambiguous[at] {
+			from := origins[view.ValueAt{Key: m.Key, Value: m.Value}]
+			initially := m.Value == history.Nil && o.End() < from.first
+			erasedRead := m.F == history.Read && from.erases(o) && !initially
+			if mixed[m.Key] || erasedRead || (m.F == history.Append && from.ambiguous) {
 				continue
 			}
-			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased[view.ValueAt{Key: m.Key, Value: v}] })
+			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool {
+				return origins[view.ValueAt{Key: m.Key, Value: v}].erases(o)
+			})
 			done = append(done, m)
 			if m.F.ReadOnly() {
 				m.Value, m.List = history.Nil, nil
@@ -53,15 +57,31 @@ func Project(h *history.History, ops []int) *history.History {
 	return &part
 }
 
-// erasures returns the values of some keys whose reads a projection on ops leaves out, those of
-// them whose appends it leaves out too, and the keys that are both list and register.
-func erasures(h *history.History, ops []int, keys map[int32]bool) (erased, ambiguous map[view.ValueAt]bool, mixed map[int32]bool) {
-	type fate struct {
-		writers           int  // that did not fail
-		kept, keptFailure bool // one of those is among ops, or a failed one
+// origin describes the writers of a value for a projection.
+type origin struct {
+	repeat
+	writers, failures int
+	// The projection keeps the first writer that did not fail, or some writer that did.
+	keptWriter, keptFailure bool
+	ambiguous               bool // it is an element of a list, and some read does not identify its writer
+}
+
+func (o origin) ambiguousFor(reader *history.Op) bool {
+	return o.writers > 1 && !o.onlyFirstBy(reader.End())
+}
+
+// erases reports whether the projection omits the value from the reads of an operation.
+func (o origin) erases(reader *history.Op) bool {
+	if o.writers == 0 {
+		return o.failures > 0 && !o.keptFailure
 	}
-	fates, isList := make(map[view.ValueAt]fate), make(map[int32]bool)
-	erased, ambiguous, mixed = make(map[view.ValueAt]bool), make(map[view.ValueAt]bool), make(map[int32]bool)
+	return !o.keptWriter || o.ambiguous || o.ambiguousFor(reader)
+}
+
+// originsOf returns the origins of the values of some keys for a projection on ops, and the keys that are
+// both list and register.
+func originsOf(h *history.History, ops []int, keys map[int32]bool) (map[view.ValueAt]origin, map[int32]bool) {
+	origins, isList, mixed := make(map[view.ValueAt]origin), make(map[int32]bool), make(map[int32]bool)
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		_, kept := slices.BinarySearch(ops, i)
@@ -70,31 +90,38 @@ func erasures(h *history.History, ops []int, keys map[int32]bool) (erased, ambig
 				continue
 			}
 			at, appends := view.ValueAt{Key: m.Key, Value: m.Value}, m.F == history.Append
-			f := fates[at]
+			from, known := origins[at]
+			if !known {
+				from.first, from.second = history.Never, history.Never
+			}
 			if o.Outcome == history.Fail {
-				f.keptFailure = f.keptFailure || kept
+				from.failures++
+				from.keptFailure = from.keptFailure || kept
 			} else {
-				f.writers, f.kept = f.writers+1, f.kept || kept
+				from.writers++
+				if o.Call < from.first {
+					from.keptWriter = kept
+				}
+				from.addWriter(o.Call)
 			}
 			if was, known := isList[m.Key]; known && was != appends {
 				mixed[m.Key] = true
 			}
-			fates[at], isList[m.Key] = f, appends
+			origins[at], isList[m.Key] = from, appends
 		}
-	}
-	for at, f := range fates {
-		erased[at] = f.writers > 1 || !f.kept && (f.writers == 1 || !f.keptFailure)
 	}
 	for i := range h.Ops {
 		for _, m := range h.TxnOf(&h.Ops[i]) {
 			for j := 0; keys[m.Key] && j < len(m.List); j++ {
-				if at := (view.ValueAt{Key: m.Key, Value: m.List[j]}); fates[at].writers > 1 {
-					ambiguous[at] = true
+				at := view.ValueAt{Key: m.Key, Value: m.List[j]}
+				if from := origins[at]; from.ambiguousFor(&h.Ops[i]) {
+					from.ambiguous = true
+					origins[at] = from
 				}
 			}
 		}
 	}
-	return erased, ambiguous, mixed
+	return origins, mixed
 }
 
 // Minimize sets r.Minimal of a broken result to transactions whose projection is broken too, and of

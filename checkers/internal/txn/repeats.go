@@ -17,9 +17,9 @@ import (
 // read it from another would be a G1a, so this is sound from read committed on. Under read
 // uncommitted the keys of such values order nothing.
 //
-// Otherwise each write is a version of its own. That loses nothing while nobody reads the value.
-// If somebody does, the value is ambiguous, and the history is analysed without those reads of
-// registers and without those elements of lists. What is broken then is broken, and the rest is
+// Otherwise each write is a version of its own. A read that ended when only one of the writes had begun
+// observed that write. Any other read of the value is ambiguous, and the history is analysed without those
+// reads of registers and without those elements of lists. What is broken then is broken, and the rest is
 // unknown.
 
 // versionOf names a version of a key.
@@ -44,49 +44,98 @@ func (x *index) noteRepeat(key int32, value history.Value) {
 	x.repeated[view.ValueAt{Key: key, Value: value}] = true
 }
 
-// ambiguousValues returns the repeated values that were read.
-func (x *index) ambiguousValues() map[view.ValueAt]bool {
-	found, keys := make(map[view.ValueAt]bool), make(map[int32]bool)
+// repeat describes a value that several possibly committed writes gave to one key.
+type repeat struct {
+	first, second int64 // the two earliest calls of its writers
+	read          bool
+}
+
+func (r *repeat) addWriter(call int64) {
+	r.second = min(r.second, max(r.first, call))
+	r.first = min(r.first, call)
+}
+
+// onlyFirstBy reports whether exactly one writer had begun at a time.
+func (r *repeat) onlyFirstBy(end int64) bool { return r.first <= end && end < r.second }
+
+// readRepeats returns the repeated values that were read.
+func (x *index) readRepeats() map[view.ValueAt]*repeat {
+	found, keys := make(map[view.ValueAt]*repeat), make(map[int32]bool)
 	for at := range x.repeated {
 		keys[at.Key] = true
-		if k := x.keys.at(at.Key); k.register && k.readInitial && at.Value == x.opts.Begins() {
-			found[at] = true
+		found[at] = &repeat{first: history.Never, second: history.Never}
+		if k := x.keys.at(at.Key); k.register && at.Value == x.opts.Begins() {
+			found[at].addWriter(view.Beginning)
+			found[at].read = k.readInitial
 		}
 	}
 	for key := range keys {
 		for _, v := range x.keys.at(key).versions {
-			if at := (view.ValueAt{Key: key, Value: v.value}); v.seen && x.repeated[at] {
-				found[at] = true
+			if r := found[view.ValueAt{Key: key, Value: v.value}]; r != nil {
+				r.addWriter(x.txns.at(v.writer).call)
+				r.read = r.read || v.seen
+			}
+		}
+	}
+	maps.DeleteFunc(found, func(_ view.ValueAt, r *repeat) bool { return !r.read })
+	return found
+}
+
+// ambiguousFor reports whether a read by transaction t does not identify the writer of a value. The repeat
+// is nil if the value has one writer.
+func (x *index) ambiguousFor(t int32, r *repeat) bool {
+	return r != nil && (x.unsorted || !r.onlyFirstBy(x.txns.at(t).ret))
+}
+
+// ambiguousElements returns the elements of lists that have an ambiguous read.
+func (a *analysis) ambiguousElements(repeats map[view.ValueAt]*repeat) map[view.ValueAt]bool {
+	found, lists := make(map[view.ValueAt]bool), make([]bool, a.keys.n)
+	for at := range repeats {
+		lists[at.Key] = a.keys.at(at.Key).list
+	}
+	for t := range a.txns.n {
+		for c, k := range a.of(t) {
+			if c.kind == write || !lists[c.key] {
+				continue
+			}
+			for _, v := range k.elements(c) {
+				at := view.ValueAt{Key: c.key, Value: k.version(v).value}
+				if a.ambiguousFor(t, repeats[at]) {
+					found[at] = true
+				}
 			}
 		}
 	}
 	return found
 }
 
-// dropAmbiguous replaces the analysis's index by one without what ambiguous values leave open.
+// dropAmbiguous replaces the analysis's index by one without what ambiguous values leave open. The new
+// index is built in the order of calls, so each remaining read is attributed to the first writer.
 func (a *analysis) dropAmbiguous() {
-	ambiguous := a.ambiguousValues()
-	if len(ambiguous) == 0 || !a.affords(a.bytes()) {
+	repeats := a.readRepeats()
+	if len(repeats) == 0 || !a.affords(a.bytes()) {
 		return
 	}
 	rest, failedWrites := &index{opts: a.opts, ended: a.ended, dropped: a.dropped}, a.failedWrites()
-	erased := func(key int32, v history.Value) bool {
-		at := view.ValueAt{Key: key, Value: v}
-		if ambiguous[at] && a.skipped == "" {
-			a.skipped = fmt.Sprintf("%s receives the value %s more than once, so a read does not identify its writer (%s); the rest has no anomaly",
-				a.keyText(key), a.names.ValueText(v), verdict.UniqueValues)
-		}
-		return ambiguous[at]
-	}
+	elements := a.ambiguousElements(repeats)
 	for t := range a.txns.n {
 		if t%stride == 0 && !a.affords(rest.bytes()) {
 			return
 		}
 		var mops history.Txn
 		for _, m := range slices.Concat(failedWrites[t], a.mopsOf(t)) {
-			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased(m.Key, v) })
-			if m.F != history.Read && m.F != history.Append || !erased(m.Key, m.Value) {
+			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool {
+				return elements[view.ValueAt{Key: m.Key, Value: v}]
+			})
+			at := view.ValueAt{Key: m.Key, Value: m.Value}
+			ambiguousRead := m.F == history.Read && a.ambiguousFor(t, repeats[at])
+			ambiguousAppend := m.F == history.Append && elements[at]
+			switch {
+			case !ambiguousRead && !ambiguousAppend:
 				mops = append(mops, m)
+			case a.skipped == "":
+				a.skipped = fmt.Sprintf("%s receives the value %s more than once, so a read does not identify its "+
+					"writer (%s); the rest has no anomaly", a.keyText(m.Key), a.names.ValueText(m.Value), verdict.UniqueValues)
 			}
 		}
 		tx := a.txns.at(t)
@@ -199,6 +248,7 @@ func (a *analysis) inspectRetry(t, key, v int32) {
 	if a.aborted(retry) || end >= a.txns.at(retry).call || end < a.txns.at(failed).call {
 		return
 	}
+	a.excused = a.excused || a.keys.at(key).list // the list does not show the position of the retry
 	if f := a.report(verdict.G1a, readCommitted, t, failed, retry); f != nil {
 		f.evidence = fmt.Sprintf("%s, written by %s, which failed; %s wrote it again only later", a.readText(t, key, v), a.name(failed), a.name(retry))
 	}

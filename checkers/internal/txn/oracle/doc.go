@@ -1,5 +1,5 @@
-// Package oracle has only tests. They compare the transaction checker with the definitions
-// of the isolation levels, and share no code with it:
+// Package oracle decides isolation levels by brute force, for tests. It shares no code with the
+// transaction checker. Package spec compares the two, and so do the tests here:
 //
 //	TestTable           hand-made histories, for each anomaly and level
 //	TestToyDatabases    each level of internal/dev/testutil/toydb is named, and each of its bugs

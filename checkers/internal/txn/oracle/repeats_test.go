@@ -31,6 +31,9 @@ func TestRepeatedValues(t *testing.T) {
 		{"a G0 beside a retry", "fail z+5; z+5; z:5; x+1 y+4; x+2 y+3; x:12 y:34", ru, verdict.Broken, "G0"},
 		{"a repeat that nobody reads", "x=1; x=1; x=2; x?2", si, verdict.Held, ""},
 		{"a repeat that is read", "x=1; x=1; x?1", si, verdict.Unknown, "more than once"},
+		{"a repeat after the read", "x=1; x?1; @10-11 x=1", si, verdict.Held, ""},
+		{"a repeat after a lost update", "x=1; x?1 x=2; x?1 x=3; @10-11 x=1; @12-13 x?1", si, verdict.Broken, "lost-update"},
+		{"a repeat after a duplicate", "x+1; x:11; @10-11 x+1", ru, verdict.Broken, "duplicate-elements"},
 		{"a retry after a timeout", "info x+1; x+1; x:11", si, verdict.Unknown, "more than once"},
 		{"a lost update of the same key", "x=1; x=1; x?1 x=2; x?2 x=3; x?2 x=4", si, verdict.Broken, "lost-update"},
 		{"a lost update behind a repeated element", "info x+1; x+1; x:11 x+2; x:11 x+3", si, verdict.Broken, "lost-update"},
@@ -42,26 +45,6 @@ func TestRepeatedValues(t *testing.T) {
 		require.Equal(t, c.want, r.Verdict, "%s: %s", c.name, r.Reason)
 		require.Contains(t, r.Reason, c.says, c.name)
 	}
-}
-
-// renamed returns a history in which one value of a key stands for another as well.
-func renamed(all txns, key int32, from, to history.Value) txns {
-	all = slices.Clone(all)
-	for i := range all {
-		all[i].mops = all[i].mops.Clone()
-		for j := range all[i].mops {
-			m := &all[i].mops[j]
-			if m.Key == key && m.Value == from {
-				m.Value = to
-			}
-			for k, v := range m.List {
-				if m.Key == key && v == from {
-					m.List[k] = to
-				}
-			}
-		}
-	}
-	return all
 }
 
 // Giving two writes one value takes information away, so it breaks no claim that held. An aborted

@@ -46,9 +46,11 @@ func (s *source) mop(key int32, writes bool) history.Mop {
 }
 
 // small returns two to six transactions that are serial but for a few accidents.
-func small(r *rand.Rand) txns {
+func small(r *rand.Rand) txns { return nearlySerial(r, 2+r.IntN(5)) }
+
+func nearlySerial(r *rand.Rand, n int) txns {
 	s := &source{Rand: r, keys: []int32{1, 2, 2, 3}[r.IntN(4)], lists: []int32{0, 1, keys, keys}[r.IntN(4)]}
-	all := make(txns, 2+r.IntN(5))
+	all := make(txns, n)
 	jitter := 1 + r.IntN(10)
 	for i := range all {
 		t := txn{call: int64(i + r.IntN(jitter)), outcome: history.OK, mops: s.mops()}
@@ -128,4 +130,56 @@ func (s *source) assignProcesses(all txns) {
 		}
 		latest[p], all[i].process = t, int32(p)
 	}
+}
+
+// renamed returns a history in which one value of a key stands for another as well.
+func renamed(all txns, key int32, from, to history.Value) txns {
+	all = slices.Clone(all)
+	for i := range all {
+		all[i].mops = all[i].mops.Clone()
+		for j := range all[i].mops {
+			m := &all[i].mops[j]
+			if m.Key == key && m.Value == from {
+				m.Value = to
+			}
+			for k, v := range m.List {
+				if m.Key == key && v == from {
+					m.List[k] = to
+				}
+			}
+		}
+	}
+	return all
+}
+
+// Random returns about n transactions. Some write a value again, or delete a register. None reads a value
+// before a write of it has begun.
+func Random(r *rand.Rand, n int) *history.History {
+	all := nearlySerial(r, max(n, 2))
+	for range r.IntN(3) {
+		key := r.Int32N(2)
+		var values history.List
+		for _, t := range all {
+			values = appendWritten(values, t.mops, key)
+		}
+		if values == nil {
+			continue
+		}
+		from, to := values[r.IntN(len(values))], values[r.IntN(len(values))]
+		if from == to && !all.isList(key) {
+			to = history.Nil
+		}
+		all = renamed(all, key, from, to)
+	}
+	for i, t := range all {
+		for _, m := range t.mops {
+			for _, v := range shown(m) {
+				begun, later := all.sources(t, m.Key, v)
+				if t.outcome == history.OK && begun == nil && later != nil {
+					all[i].outcome, all[i].process = history.Info, int32(len(all)+i)
+				}
+			}
+		}
+	}
+	return all.history()
 }
