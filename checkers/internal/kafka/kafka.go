@@ -84,7 +84,7 @@ type analysis struct {
 	unanswered []int
 
 	committed, delivered int // records
-	unseen               finding
+	unseen, ambiguous    finding
 }
 
 // Recorded reports whether a history has operations in the form of a Kafka client's.
@@ -144,6 +144,7 @@ func analyze(claim verdict.Claim, h *history.History) (verdict.Result, *analysis
 		l.checkPolls()
 		l.checkDelivery()
 		l.checkSendOrder()
+		l.noteGuesses()
 	}
 	a.checkCommitOrder()
 	return res, a
@@ -184,6 +185,10 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 	case a.unseen.count > 0:
 		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", textfmt.Count(a.unseen.count),
 			textfmt.Plural(a.committed, "committed record"), view.KeyText(a.h, a.unseen.key), a.unseen.why)
+	case a.ambiguous.count > 0:
+		res.Code = code.Unsuitable
+		res.Reason = fmt.Sprintf("several transactions of unknown outcome can have sent %s on %s, so their "+
+			"atomicity and order cannot be checked: send unique values", a.ambiguous.why, view.KeyText(a.h, a.ambiguous.key))
 	case a.delivered == 0:
 		res.Code, res.Reason = code.NoEvidence, "no record was committed and polled"
 	default:

@@ -28,15 +28,17 @@ func (l *partition) checkSendOrder() {
 		previous = r
 	}
 
+	// Guesses count too: they give the earliest sends to the lowest offsets, so no other choice does better.
 	var latest *record // of the records so far, the one whose send began last
 	for _, r := range l.records {
 		if by := l.firstReport(r); latest != nil && l.h.Ops[by].Return < l.h.Ops[latest.send].Call {
 			l.found[nonmonotonicSend].add(l.key, func() ([]int, string) {
-				return l.withProof(by, r.source, latest.send, latest.source), fmt.Sprintf("%s, but the later send of process %d appended %s",
+				ops := append(l.withRivals(latest), by, r.source)
+				return l.withProof(ops...), fmt.Sprintf("%s, but the later send of process %d appended %s",
 					l.did(by), l.h.Ops[latest.send].Process, l.text(latest))
 			})
 		}
-		if r.send != none && !r.guessed && (latest == nil || r.send > latest.send) {
+		if r.send != none && (latest == nil || r.send > latest.send) {
 			latest = r
 		}
 	}
@@ -70,7 +72,8 @@ func (a *analysis) reads() [][]read {
 				case r == nil || r.value != value || r.send == none:
 				case a.h.Ops[poll].Return < a.h.Ops[r.send].Call: // also of a guess, which is the earliest send
 					a.found[circularRead].add(l.key, func() ([]int, string) {
-						return []int{poll, r.send}, fmt.Sprintf("%s before the send of %s began", a.did(poll), l.text(r))
+						return append(l.withRivals(r), poll),
+							fmt.Sprintf("%s before the send of %s began", a.did(poll), l.text(r))
 					})
 				case r.guessed:
 				case a.txnOf[r.send] == t:

@@ -153,7 +153,9 @@ func (l *partition) findSends(onlyPolled []*record) {
 		switch left[r.value] = sends; {
 		case r.send != none:
 		case len(sends) > 0:
-			l.attribute(r, sends[0], len(unknown[r.value]) > 1)
+			all := unknown[r.value]
+			secondBegan := len(all) > 1 && l.h.Ops[all[1]].Call <= l.h.Ops[r.firstPoll].Return
+			l.attribute(r, sends[0], secondBegan || sends[0] != all[0])
 		default:
 			l.unexplained(r)
 		}
@@ -164,6 +166,36 @@ func (l *partition) attribute(r *record, send int, guessed bool) {
 	r.send, r.guessed, l.ofSend[send] = send, guessed, r
 	if t := l.txn(send); !guessed && !t.committed {
 		t.committed, t.proof = true, []int{send, r.source}
+	}
+}
+
+// withRivals returns the operations that show which send made a record. For a guess, these include the
+// other records of its value, which need the earlier sends.
+func (l *partition) withRivals(r *record) []int {
+	ops := []int{r.send, r.source}
+	for _, send := range l.byValue[r.value] {
+		if other := l.ofSend[send]; r.guessed && other != nil && send < r.send {
+			ops = append(ops, send, other.source)
+		}
+	}
+	return ops
+}
+
+// noteGuesses notes the records whose send matters but is not known. The earliest send is always the best
+// guess, unless the choice decides which transaction of several operations committed.
+func (l *partition) noteGuesses() {
+	inTransaction := func(send int) bool {
+		return l.h.Ops[send].Outcome == history.Info && len(l.h.Batch(l.txn(send).first)) > 1
+	}
+	examined := make(map[history.Value]bool)
+	for _, r := range l.records {
+		if !r.guessed || examined[r.value] {
+			continue
+		}
+		examined[r.value] = true
+		if slices.ContainsFunc(l.byValue[r.value], inTransaction) {
+			l.ambiguous.add(l.key, func() ([]int, string) { return nil, l.text(r) })
+		}
 	}
 }
 
