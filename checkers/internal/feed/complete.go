@@ -20,6 +20,8 @@ type cursor struct {
 	bound    []int   // the operations that bound the start of a watch from now
 }
 
+// checkComplete decides watch-complete: before a watch passes a revision, it delivers every change of its
+// keys from its start up to that revision.
 func (a *analysis) checkComplete(t *tally) {
 	lowest := a.lowestLater()
 	for _, s := range a.streams {
@@ -35,6 +37,35 @@ func (a *analysis) checkComplete(t *tally) {
 				c.received[it.Event] = true
 			}
 			a.advance(t, &c, i)
+		}
+		if s.From == 0 && len(c.items) > 0 && c.items[0].position == 0 && c.begin == 0 {
+			a.excludeEarlyStarts(t, &c)
+		}
+	}
+}
+
+// excludeEarlyStarts excludes the placements that would start a watch from now at or before an event that it
+// lacks. These are the placements of writes that began after the watch was open.
+func (a *analysis) excludeEarlyStarts(t *tally, c *cursor) {
+	for _, revision := range a.ambiguous {
+		for _, w := range a.fitting[revision] {
+			if revision > c.items[0].Revision || a.began(w, c.open) {
+				continue
+			}
+			for _, e := range upTo(from(a.entries, revision), c.items[0].Revision) {
+				happened := !e.tentative || (e.by == w && e.Revision == revision)
+				if !happened || !c.Covers(e.Key) {
+					continue
+				}
+				i := slices.IndexFunc(c.items, func(it item) bool { return it.passed(e.Revision) || it.Event == e.Event })
+				if i < 0 || c.items[i].Event == e.Event || a.superseded(t, c.stream, e, c.items[i].op) {
+					continue
+				}
+				t.exclude(placement{w, revision}, c.items[i].op, code.MissedEvent, func() (string, []int) {
+					return fmt.Sprintf("%v skipped %v", c.stream, e.Event), append(c.polls(i, e.Revision), e.proof()...)
+				})
+				break
+			}
 		}
 	}
 }
@@ -77,13 +108,18 @@ func (a *analysis) advance(t *tally, c *cursor, i int) {
 	var missed []entry
 	for ; len(c.pending) > 0; c.pending = c.pending[1:] {
 		e := c.pending[0]
-		if e.Revision > it.Revision || e.Revision == it.Revision && !it.notice && e.Event != it.Event {
+		if !it.passed(e.Revision) && e.Event != it.Event {
 			break
 		}
 		switch {
 		case c.received[e.Event]:
 			t.checked++
-		case c.Covers(e.Key) && !a.superseded(c.stream, e, it.op):
+		case !c.Covers(e.Key) || a.superseded(t, c.stream, e, it.op):
+		case e.tentative:
+			t.exclude(placement{e.by, e.Revision}, it.op, code.MissedEvent, func() (string, []int) {
+				return fmt.Sprintf("%v skipped %v", c.stream, e.Event), c.polls(i, e.Revision)
+			})
+		default:
 			missed = append(missed, e)
 		}
 	}
@@ -144,16 +180,34 @@ func (a *analysis) describeGap(c *cursor, i int, missed []entry, kind code.Code)
 }
 
 // superseded reports whether a stream may omit an entry, because its key may have changed again by the
-// time that a poll returned.
-func (a *analysis) superseded(s *stream, e entry, poll int) bool {
+// time that a poll returned. If that depends on the matching, it makes the claim undecided.
+func (a *analysis) superseded(t *tally, s *stream, e entry, poll int) bool {
 	if !s.coalesces {
 		return false
 	}
 	log := a.byKey[e.Key]
-	if slices.ContainsFunc(log[len(upTo(log, e.Revision)):], func(later entry) bool { return a.began(later.by, poll) }) {
+	replaces := func(later entry) bool {
+		if fitting := a.fitting[later.Revision]; fitting != nil {
+			later.by = fitting[len(fitting)-1] // the last to begin
+		}
+		return !later.tentative && a.began(later.by, poll)
+	}
+	if slices.ContainsFunc(log[len(upTo(log, e.Revision)):], replaces) {
 		return true
 	}
-	return slices.ContainsFunc(a.unknown[e.Key], func(w *write) bool {
-		return a.began(w, poll) && (w.revision == 0 || w.revision > e.Revision)
-	})
+	doubtful := false
+	for _, w := range a.unknown[e.Key] {
+		switch {
+		case !a.began(w, poll), w.revision != 0 && w.revision <= e.Revision, e.tentative && w == e.by:
+		case w.revision == 0 && w.possible == nil:
+			return true
+		default:
+			doubtful = true
+		}
+	}
+	if doubtful {
+		t.undecided = fmt.Sprintf("%v omitted %v, which only a write of unknown outcome can have replaced, "+
+			"and that write may be needed to explain other events", s, e.Event)
+	}
+	return doubtful
 }

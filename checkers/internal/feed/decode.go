@@ -36,6 +36,7 @@ type write struct {
 	// explains, or 0, and seenBy is the poll that showed that revision.
 	revision int64
 	seenBy   int
+	possible []int64 // the ambiguous revisions that it fits
 }
 
 func (w *write) allows(c watch.Change) bool {

@@ -3,7 +3,7 @@
 //
 // The checker first rebuilds the store's log, which is the changes at each revision (log.go). It then
 // compares each watch with the log (stream.go, complete.go), and checks the revisions of writes and the
-// reads at a revision (revisions.go). A revision that nobody reported is a gap. The time is linear in the
+// reads at a revision (revisions.go, reads.go). A revision that nobody reported is a gap. The time is linear in the
 // number of delivered and skipped events, apart from sorting and the matching described below.
 //
 // # Unknown outcomes
@@ -12,7 +12,8 @@
 // deliver it until some watcher has. The events of a revision that no acknowledged write owns must all fit
 // one such write, and different revisions need different writes. Deletes carry no identity, so this is a
 // bipartite matching. If only one write fits a revision, its other puts are expected at that revision too.
-// If several fit, they are not, so a lost part of such a transaction can go unnoticed.
+// If several fit, a claim holds only if some matching satisfies it (matching.go). For revision-reads, a bounded
+// search also places the writes that only reads observed, and the claim is unknown if the search gives up.
 //
 // # Where a watch starts and ends
 //
@@ -22,7 +23,8 @@
 //
 // A watch is checked up to its latest event or progress notice, so a watch that falls silent breaks no
 // claim. A refusal because of compaction is always valid. If a store coalesces, a watch may omit an event
-// whose key another write may have changed by the time of the next response.
+// whose key another write may have changed by the time of the next response. The verdict is unknown if
+// each such write has an unknown outcome and may be needed to explain other events.
 //
 // A progress notice must not overtake an event, because a watcher that resumed from the notice would
 // lose the event. A notice below a future start is valid.

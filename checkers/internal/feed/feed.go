@@ -44,6 +44,10 @@ var checks = map[verdict.Claim]check{
 type tally struct {
 	checked, violations int
 	reported            violation
+	// excluded has the placements that would violate the claim; see matching.go.
+	excluded map[placement]violation
+	// undecided is why the check may have missed a violation.
+	undecided string
 }
 
 // A violation is reported with ops, which break the claim by themselves.
@@ -93,6 +97,7 @@ func Checker(claim verdict.Claim) verdict.Checker {
 		}
 		var t tally
 		c.run(d.analysis, &t)
+		d.checkPlacements(&t)
 		res.Checked, res.Violations = t.checked, t.violations
 		switch {
 		case t.violations > 0:
@@ -101,6 +106,8 @@ func Checker(claim verdict.Claim) verdict.Checker {
 			if t.violations > 1 {
 				res.Reason += fmt.Sprintf("; %s in all", textfmt.Plural(t.violations, "violation"))
 			}
+		case t.undecided != "":
+			res.Code, res.Reason = code.Undecided, t.undecided
 		case t.checked == 0:
 			res.Code, res.Reason = code.NoEvidence, c.lacking
 		case claim != verdict.MonotonicRevisions && claim != verdict.RevisionReads && !d.deliveredAfterFaults():

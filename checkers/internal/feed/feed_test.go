@@ -3,50 +3,21 @@ package feed_test
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/watch"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/domain/watchop"
 )
 
 var allClaims = checkers.FeedClaims()
 
 func check(h *history.History, claims ...checkers.Claim) []checkers.Result {
 	return checkers.Check(checkers.Input{History: h}, claims, checkers.Budget{}, checkers.JudgeOptions{})
-}
-
-// builder makes a history in which each operation has its own process.
-type builder struct{ h history.History }
-
-func (b *builder) text(s string) history.Value {
-	b.h.Texts = append(b.h.Texts, s)
-	return history.Value(len(b.h.Texts) - 1)
-}
-
-func (b *builder) add(call, ret int64, outcome history.Outcome, in watchop.Input, out watchop.Output) {
-	op := history.Op{F: history.Query, Call: call, Return: ret, Outcome: outcome, Process: int32(len(b.h.Ops)),
-		Arg: b.text(watchop.Encode(in)), Arg2: b.text(in.Kind), Out: history.Nil}
-	if in.Kind == watchop.Write {
-		op.F = history.Update
-	}
-	if outcome == history.OK {
-		op.Out = b.text(watchop.Encode(out))
-	}
-	b.h.Ops = append(b.h.Ops, op)
-}
-
-func (b *builder) history() *history.History {
-	b.h.Model, b.h.Keys, b.h.Errors = watchop.Model, []string{"k"}, []string{""}
-	slices.SortStableFunc(b.h.Ops, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
-	return &b.h
 }
 
 // listing prints a history.
@@ -62,53 +33,7 @@ func (l listing) String() string {
 	return strings.Join(lines, "\n")
 }
 
-// parse reads consecutive operations, separated by semicolons. A change is a=1 or a=, which deletes.
-//
-//	write a=1 b= @2     acknowledged at revision 2; "?" and "!" in place of @2 mean unknown and failed
-//	watch 3             opens a watch of all keys from revision 3; "coalescing" does so on such a store
-//	got a=1@2 b=@2      one response of the latest watch; "notice 4" and "compacted 4" are the other answers
-//	read a=1@2          a read at revision 2
-func parse(script string) *history.History {
-	number := func(s string) int64 { n, _ := strconv.ParseInt(s, 10, 64); return n }
-	event := func(s string) watch.Event {
-		change, revision, _ := strings.Cut(s, "@")
-		key, value, _ := strings.Cut(change, "=")
-		return watch.Event{Change: watch.Change{Key: key, Value: value, Delete: value == ""}, Revision: number(revision)}
-	}
-	var b builder
-	poll := watchop.Input{Kind: watchop.Poll}
-	for n, line := range strings.Split(script, ";") {
-		words := strings.Fields(line)
-		verb, args, last := words[0], words[1:], words[len(words)-1]
-		in, out, outcome := poll, watchop.Output{}, history.OK
-		switch verb {
-		case "write":
-			in, out.Revision = watchop.Input{Kind: watchop.Write}, number(last[1:])
-			outcome = map[byte]history.Outcome{'@': history.OK, '?': history.Info, '!': history.Fail}[last[0]]
-			for _, arg := range args[:len(args)-1] {
-				in.Changes = append(in.Changes, event(arg).Change)
-			}
-		case "watch", "coalescing":
-			poll.Watch, poll.After, out.Can.Coalesces = poll.Watch+1, 0, verb == "coalescing"
-			in = watchop.Input{Kind: watchop.Open, Watch: poll.Watch, Request: watch.Request{Prefix: true, From: number(last)}}
-		case "got":
-			out.Responses = make([]watch.Response, 1)
-			for _, arg := range args {
-				out.Responses[0].Events = append(out.Responses[0].Events, event(arg))
-			}
-		case "notice":
-			out.Responses = []watch.Response{{Progress: number(last)}}
-		case "compacted":
-			out.Compacted = &watch.Compacted{Oldest: number(last)}
-		case "read":
-			e := event(last)
-			in, out.Value = watchop.Input{Kind: watchop.Read, Request: watch.Request{Key: e.Key}, At: e.Revision}, e.Value
-		}
-		poll.After += len(out.Responses)
-		b.add(int64(2*n), int64(2*n+1), outcome, in, out)
-	}
-	return b.history()
-}
+var parse = checktest.ParseFeed
 
 func TestViolations(t *testing.T) {
 	const three = "write a=1 @1; write a= @2; write b=2 @3; "
@@ -146,6 +71,12 @@ func TestViolations(t *testing.T) {
 		{"watch 0; notice 5; write a=1 @5", checkers.MonotonicRevisions, "revision-regression", []int{1, 2}, "had seen revision 5 before it began"},
 		{three + "read a=1@2", checkers.RevisionReads, "wrong-revision-read", []int{0, 1, 3},
 			"read 1 from a at revision 2, but the last change until then was delete a at revision 2"},
+		{"read a=1@1; write a=1 @1", checkers.RevisionReads, "wrong-revision-read", []int{0, 1}, "had not begun"},
+		{"write a=1 ?; read a=1@1; read a=@2", checkers.RevisionReads, "wrong-revision-read", []int{0, 1, 2}, "no choice"},
+		{"write a= b=1 ?; write a= b=2 ?; watch 1; got a=@1", checkers.WatchAtomic, "split-transaction",
+			[]int{0, 1, 2, 3}, "whichever write"},
+		{"write b=1 @2; write a= ?; write a= ?; watch 1; got a=@1", checkers.MonotonicRevisions, "revision-regression",
+			[]int{0, 1, 2, 4}, "whichever write"},
 		{"write a=9 ?; " + three + "read a=9@3", checkers.RevisionReads, "wrong-revision-read", []int{2, 4}, "read 9 from a at revision 3"},
 	} {
 		r := check(parse(c.script), c.claim)[0]
@@ -204,11 +135,11 @@ func FuzzOperations(f *testing.F) {
 		f.Add(uint8(i), optext.Text(seed, o.Arg), optext.Text(seed, o.Out))
 	}
 	f.Fuzz(func(t *testing.T, place uint8, input, output string) {
-		b := builder{*parse(script)}
-		o := &b.h.Ops[int(place)%len(b.h.Ops)]
-		o.Arg, o.Out = b.text(input), b.text(output)
-		require.NotEmpty(t, optext.Did(&b.h, o))
-		for _, r := range check(&b.h, allClaims...) {
+		b := checktest.FeedBuilder{History: *parse(script)}
+		o := &b.History.Ops[int(place)%len(b.History.Ops)]
+		o.Arg, o.Out = b.Text(input), b.Text(output)
+		require.NotEmpty(t, optext.Did(&b.History, o))
+		for _, r := range check(&b.History, allClaims...) {
 			require.NotEmpty(t, r.Reason)
 			require.Equal(t, r.Verdict == checkers.Broken, len(r.Ops) > 0)
 		}

@@ -20,15 +20,18 @@ type log struct {
 	unknown   map[string][]*write       // the writes of unknown outcome, by key
 	sightings map[int64][]sighting      // by revision
 	fitting   map[int64][]*write        // the writes of unknown outcome that fit a revision without an owner
+	ambiguous []int64                   // the revisions that several of them fit, ascending
 }
 
-// entry is a change that certainly happened.
+// entry is a change that certainly happened, unless it is tentative.
 type entry struct {
 	watch.Event
 	// by made the change; if several writes of unknown outcome fit, it is the first of them.
 	by *write
 	// seenBy is a poll that shows the revision, or none if the write was acknowledged.
 	seenBy int
+	// tentative means that no watcher saw the change, and that other writes also fit its revision.
+	tentative bool
 }
 
 // proof returns the operations that prove the entry.
@@ -54,7 +57,7 @@ func (a *analysis) rebuildLog() {
 		if w.outcome == history.OK {
 			a.owners[w.revision] = append(a.owners[w.revision], w)
 			for _, c := range w.must {
-				a.entries = append(a.entries, entry{watch.Event{Change: c, Revision: w.revision}, w, none})
+				a.entries = append(a.entries, entry{watch.Event{Change: c, Revision: w.revision}, w, none, false})
 			}
 		}
 	}
@@ -101,17 +104,22 @@ func (a *analysis) attribute(revision int64) {
 	}
 	w := fitting[0]
 	for _, s := range seen {
-		a.entries = append(a.entries, entry{s.Event, w, s.op})
+		a.entries = append(a.entries, entry{s.Event, w, s.op, false})
 	}
-	if len(fitting) > 1 {
-		return
-	}
-	if w.revision == 0 {
+	ambiguous := len(fitting) > 1
+	if ambiguous {
+		a.ambiguous = append(a.ambiguous, revision)
+	} else if w.revision == 0 {
 		w.revision, w.seenBy = revision, seen[0].op
 	}
-	for _, c := range w.must {
-		if !slices.ContainsFunc(seen, func(s sighting) bool { return s.Change == c }) {
-			a.entries = append(a.entries, entry{watch.Event{Change: c, Revision: revision}, w, seen[0].op})
+	for _, w := range fitting {
+		if ambiguous {
+			w.possible = append(w.possible, revision)
+		}
+		for _, c := range w.must {
+			if !slices.ContainsFunc(seen, func(s sighting) bool { return s.Change == c }) {
+				a.entries = append(a.entries, entry{watch.Event{Change: c, Revision: revision}, w, seen[0].op, ambiguous})
+			}
 		}
 	}
 }
@@ -132,7 +140,7 @@ func upTo(entries []entry, revision int64) []entry {
 
 // checkPhantoms looks for events that no write explains.
 func (a *analysis) checkPhantoms(t *tally) {
-	matched := make(map[*write]int64)
+	m := a.newMatching(nil)
 	for _, revision := range slices.Sorted(maps.Keys(a.sightings)) {
 		seen, owners := a.sightings[revision], a.owners[revision]
 		t.checked += len(seen)
@@ -148,34 +156,13 @@ func (a *analysis) checkPhantoms(t *tally) {
 			a.phantom(t, seen[max(0, slices.IndexFunc(seen, func(s sighting) bool {
 				return !slices.ContainsFunc(a.makers[s.Change], func(w *write) bool { return w.outcome == history.Info && a.explains(w, s) })
 			}))])
-		case !a.match(revision, matched, map[*write]bool{}):
-			w := a.fitting[revision][0]
-			earlier := a.sightings[matched[w]][0]
+		case !m.add(revision):
 			t.add(seen[0].op, code.PhantomEvent, func() (string, []int) {
-				return fmt.Sprintf("%v received %v, but every write that can have made it is needed for another revision, such as %d", seen[0].stream, seen[0].Event, earlier.Revision),
-					[]int{w.op, earlier.op}
+				return fmt.Sprintf("%v received %v, but every write that can have made it is needed for another "+
+					"revision, such as %d", seen[0].stream, seen[0].Event, m.revisions[a.fitting[revision][0]]), m.proof()
 			})
 		}
 	}
-}
-
-// match assigns a write to a revision along an augmenting path (Kuhn 1955).
-func (a *analysis) match(revision int64, matched map[*write]int64, visited map[*write]bool) bool {
-	for _, w := range a.fitting[revision] {
-		if matched[w] == 0 {
-			matched[w] = revision
-			return true
-		}
-	}
-	for _, w := range a.fitting[revision] {
-		if !visited[w] {
-			if visited[w] = true; a.match(matched[w], matched, visited) {
-				matched[w] = revision
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // phantom reports an event with the write that comes closest to explaining it.
@@ -199,6 +186,10 @@ func (a *analysis) phantom(t *tally, s sighting) {
 		case len(makers) == 0:
 			return head + "no write made that change", nil
 		}
-		return head + "no write can have made the changes of that revision", nil
+		var ops []int
+		for _, other := range a.sightings[s.Revision] {
+			ops = append(ops, other.op)
+		}
+		return head + "no write can have made the changes of that revision", ops
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/watch"
 	"github.com/assay-chaos/assay/internal/dev/testutil/property"
@@ -199,22 +200,22 @@ func (s *scenario) mutate(t *rapid.T) {
 }
 
 func (s *scenario) history() *history.History {
-	var b builder
+	var b checktest.FeedBuilder
 	for _, w := range s.writes {
-		b.add(w.call, w.ret, w.outcome, watchop.Input{Kind: watchop.Write, Changes: w.changes}, watchop.Output{Written: w.written})
+		b.Add(w.call, w.ret, w.outcome, watchop.Input{Kind: watchop.Write, Changes: w.changes}, watchop.Output{Written: w.written})
 	}
 	for id, st := range s.streams {
-		b.add(st.opened, st.opened, history.OK, watchop.Input{Kind: watchop.Open, Watch: id, Request: st.Request},
+		b.Add(st.opened, st.opened, history.OK, watchop.Input{Kind: watchop.Open, Watch: id, Request: st.Request},
 			watchop.Output{Can: watchop.Abilities{Features: watch.Features{Coalesces: s.coalesces}}})
 		for n := 0; n < len(st.responses); n += id + 1 { // the second stream takes two responses in a poll
 			at := afterWrites + int64(n)
-			b.add(at, at, history.OK, watchop.Input{Kind: watchop.Poll, Watch: id, After: n}, watchop.Output{Responses: st.responses[n:min(n+id+1, len(st.responses))]})
+			b.Add(at, at, history.OK, watchop.Input{Kind: watchop.Poll, Watch: id, After: n}, watchop.Output{Responses: st.responses[n:min(n+id+1, len(st.responses))]})
 		}
 	}
 	for _, r := range s.reads {
-		b.add(afterWrites, afterWrites, history.OK, watchop.Input{Kind: watchop.Read, Request: watch.Request{Key: r.key}, At: r.at}, watchop.Output{Value: r.value})
+		b.Add(afterWrites, afterWrites, history.OK, watchop.Input{Kind: watchop.Read, Request: watch.Request{Key: r.key}, At: r.at}, watchop.Output{Value: r.value})
 	}
-	return b.history()
+	return b.Build()
 }
 
 // explainable is the oracle. It tries every revision for every write of unknown outcome, with every subset

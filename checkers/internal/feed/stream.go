@@ -23,6 +23,11 @@ func (i item) String() string {
 	return i.Event.String()
 }
 
+// passed reports whether the item implies that all events of a revision have been delivered.
+func (i item) passed(revision int64) bool {
+	return i.Revision > revision || (i.notice && i.Revision == revision)
+}
+
 // items returns the events and notices in the order of delivery.
 func (s *stream) items() (all []item) {
 	for _, r := range s.responses {
@@ -102,6 +107,7 @@ func (a *analysis) checkRange(t *tally) {
 	}
 }
 
+// checkAtomic decides watch-atomic: a response with one change of a write has all its changes of the watched keys.
 func (a *analysis) checkAtomic(t *tally) {
 	for _, s := range a.streams {
 		for _, r := range s.responses {
@@ -127,16 +133,25 @@ func (a *analysis) checkTransaction(t *tally, s *stream, r response, events []wa
 	}
 	others := 0
 	for _, e := range entries {
-		if e.by != entries[i].by || e.Event == got || !s.Covers(e.Key) {
+		sameWrite := e.by == entries[i].by || e.tentative
+		if !sameWrite || e.Event == got || !s.Covers(e.Key) {
 			continue
 		}
-		others++
-		if !slices.Contains(events, e.Event) && !slices.Contains(r.Events, e.Event) && !a.superseded(s, e, r.op) {
-			t.add(r.op, code.SplitTransaction, func() (string, []int) {
-				return fmt.Sprintf("%v received %v in a response without %v of the same transaction", s, got, e.Change), append(e.proof(), s.open)
-			})
+		if !e.tentative {
+			others++
+		}
+		if slices.Contains(events, e.Event) || slices.Contains(r.Events, e.Event) || a.superseded(t, s, e, r.op) {
+			continue
+		}
+		report := func() (string, []int) {
+			why := fmt.Sprintf("%v received %v in a response without %v of the same transaction", s, got, e.Change)
+			return why, append(e.proof(), s.open)
+		}
+		if !e.tentative {
+			t.add(r.op, code.SplitTransaction, report)
 			break
 		}
+		t.exclude(placement{e.by, e.Revision}, r.op, code.SplitTransaction, report)
 	}
 	t.checked += min(others, 1)
 }
