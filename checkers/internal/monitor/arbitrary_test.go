@@ -2,10 +2,8 @@ package monitor_test
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"math/rand/v2"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,7 +19,7 @@ import (
 
 var extremes = history.List{math.MaxInt64, math.MaxInt64 - 1, history.Garbage + 1, -1, 0, 1, 1 << 32, -1 << 40, 7}
 
-const offsets = 4
+const offsets = checktest.Offsets
 
 // arbitrary returns a few operations with many equal times, extreme values and unknown outcomes.
 func arbitrary(model string, r *rand.Rand) *history.History {
@@ -66,72 +64,9 @@ func arbitrary(model string, r *rand.Rand) *history.History {
 	return h
 }
 
-// successors returns the states that an operation can lead to. A state is what came in, in order.
-func successors(model string, h *history.History, o history.Op, state history.List) (next []history.List) {
-	gives := func(v history.Value) bool { return o.Outcome == history.Info || o.Out == v }
-	allow := func(possible bool, parts ...history.List) {
-		if possible {
-			next = append(next, slices.Concat(parts...))
-		}
-	}
-	switch n := len(state); o.F {
-	case history.Dequeue, history.Pop:
-		allow(n == 0 && gives(history.Nil))
-		for i, v := range state {
-			first := model == verdict.ModelMultiset || model == verdict.ModelQueue && i == 0 ||
-				model == verdict.ModelStack && i == n-1 || model == verdict.ModelPriorityQueue && v == slices.Min(state)
-			allow(first && gives(v), state[:i], state[i+1:])
-		}
-	case history.Send:
-		for offset := range history.Value(offsets) {
-			allow(gives(offset) && (n == 0 || state[n-2] < offset), state, history.List{offset, o.Arg})
-		}
-	case history.Poll:
-		var got history.List
-		for record := range slices.Chunk(state, 2) {
-			if o.Outcome == history.OK && record[0] >= o.Arg && len(got) < cmp.Or(2*int(o.Arg2), len(h.Lists[o.Out])) {
-				got = append(got, record...)
-			}
-		}
-		allow(o.Outcome == history.OK && slices.Equal(got, h.Lists[o.Out]), state)
-	case history.Read:
-		allow(gives(slices.Max(append(history.List{history.Nil}, state...))), state)
-	case history.Generate:
-		allow(!slices.Contains(state, o.Arg), state, history.List{o.Arg})
-	case history.Release:
-		allow(n == 1)
-	default:
-		allow(o.F != history.Acquire || n == 0, state, history.List{o.Arg})
-	}
-	if model == verdict.ModelUniqueIDs || model == verdict.ModelMaxRegister {
-		for _, s := range next {
-			slices.Sort(s) // fewer states to try
-		}
-	}
-	return next
-}
-
 func bruteForce(model string, h *history.History) verdict.Verdict {
-	tried := make(map[string]bool)
-	var from func(done int, state history.List) bool
-	from = func(done int, state history.List) bool {
-		key, due := fmt.Sprintf("%d%d", done, state), history.Never
-		if tried[key] {
-			return false
-		}
-		tried[key] = true
-		for i, o := range h.Ops { // by call
-			if done>>i&1 == 1 || o.Outcome == history.Fail || o.Call > due {
-				continue
-			}
-			due = min(due, o.End())
-			if slices.ContainsFunc(successors(model, h, o, state), func(s history.List) bool { return from(done|1<<i, s) }) {
-				return true
-			}
-		}
-		return due == history.Never
-	}
-	return checktest.VerdictOf(from(0, nil))
+	precedes := func(ops []history.Op, a, b int) bool { return ops[a].End() < ops[b].Call }
+	return checktest.VerdictOf(checktest.ObjectOf(verdict.Options{Model: model}, h).Linearizable(h.Ops, precedes))
 }
 
 func TestDecisionsAgreeOnArbitraryHistories(t *testing.T) {
