@@ -25,6 +25,8 @@ func init() {
 	lock := objectAlphabet(nil, objectUpdates(history.Acquire, 0), objectUpdates(history.Release, 0))
 	collection := objectAlphabet([]history.List{{}, {1}, {1, 1}, {2, 1}},
 		objectUpdates(history.Add, 1, 2), objectResults(history.ReadAll, 0, 1, 2, 3))
+	// The set model ignores repeated elements of a read, so it does not imply no-duplicate for such a read.
+	set := objectAlphabet([]history.List{{}, {1}, {2}, {2, 1}}, collection.Ops)
 	counter := objectAlphabet(nil, objectUpdates(history.Add, 2, -1), objectResults(history.Read, 0, 1, 2))
 	maximum := objectAlphabet(nil, objectUpdates(history.Raise, 1, 2), objectResults(history.Read, history.Nil, 1, 2))
 	ids := objectAlphabet(nil, objectResults(history.Generate, 1, 2, 3), objectUpdates(history.Generate, 0)[1:])
@@ -44,7 +46,7 @@ func init() {
 		{checkers.Options{Model: checkers.ModelStack}, container(history.Push, history.Pop)},
 		{checkers.Options{Model: checkers.ModelMutex}, lock},
 		{checkers.Options{Model: checkers.ModelSemaphore, Permits: 2}, lock},
-		{checkers.Options{Model: checkers.ModelSet}, collection},
+		{checkers.Options{Model: checkers.ModelSet}, set},
 		{checkers.Options{Model: checkers.ModelList}, collection},
 		{checkers.Options{Model: checkers.ModelCounter}, counter},
 		{checkers.Options{Model: checkers.ModelMaxRegister}, maximum},
