@@ -182,7 +182,7 @@ func record(t *testing.T, w workloads.Workload, deletes bool) *run {
 	ideal := &subject.Subject{Name: "ideal", Workloads: []string{w.Name}, Settings: []subject.Setting{setting}}
 	s := experiment.Default(ideal, experiment.Sim)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = setting.Name, w.Name, "none", 1
-	s.Clients, s.Rate, s.OpTimeout = 3, 300, 200*time.Millisecond
+	s.Clients, s.Rate, s.OpTimeout = 3, 300, 200*time.Millisecond // more clients leave sequential-per-key unknown
 	s.SetDuration(4 * time.Second)
 	if deletes {
 		s.Deletes = 0.2
