@@ -57,7 +57,6 @@ type Isolation struct {
 	Strongest []Claim `json:"strongest,omitempty"`
 	// Assumed lists the assumptions behind the verdict. It is empty if the history has only lists.
 	Assumed []Assumption `json:"assumed,omitempty"`
-	// Exact means that no violation can have been missed. Otherwise, held means that no anomaly can be
-	// inferred and that a bounded search found none.
+	// Exact means that no violation can have been missed. Otherwise the verdict is broken or unknown.
 	Exact bool `json:"exact"`
 }

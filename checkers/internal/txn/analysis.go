@@ -40,6 +40,7 @@ type analysis struct {
 	proved            levelSet // hold under some order of versions, unless a pattern is yet to be found
 	visible           levelSet // pass the test of visibility.go
 	interrupted       bool     // time ran out in the search for such orders
+	claimWorkDone     int
 
 	readRetry map[int32]bool // keys from which a retried value was read
 	excused   bool           // that may explain an anomaly of read uncommitted
@@ -240,6 +241,7 @@ func (a *analysis) decide(l level) (why string) {
 			return why
 		}
 	}
+	a.solveClaim(l)
 	if a.interrupted && !a.exact(l) {
 		return a.limits.outOfTime()
 	}

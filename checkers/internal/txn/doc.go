@@ -87,7 +87,7 @@
 // kinds of edges are decided exactly. The two snapshot levels allow some cycles, and are decided
 // exactly if each list has at most one such appender. For registers the levels above causal
 // consistency are NP-complete (Papadimitriou 1979; Biswas and Enea 2019). What is left open
-// is decided by a complete search, unless that runs out of work; then the verdict is not exact.
+// is decided by a complete search, unless that runs out of work; then the verdict is unknown.
 //
 // A read that misses a visible write violates read-atomic or causal (Cerone, Bernardi and Gotsman
 // 2015; Biswas and Enea 2019). A transaction is visible to those that read from it, and a read of a
@@ -96,10 +96,10 @@
 // and are decided exactly; higher levels report the same violation as G-single. Above 50,000
 // transactions they are examined only on request.
 //
-// A held verdict is not exact in three cases:
+// A level without anomalies is not exact, and therefore unknown, in three cases:
 //
-//   - The search gave up, which can happen from a few thousand transactions, or was skipped, above
-//     50,000. Its bound is about one second of work, and is the same on every machine.
+//   - The search gave up, or was skipped, above 250,000 transactions. Its bound is about ten seconds of
+//     work, and is the same on every machine.
 //   - The level is below parallel snapshot isolation, registers have declared assumptions, and no
 //     higher level holds.
 //   - The level is read-uncommitted, and one list was read in more than 65,536 conflicting ways.

@@ -44,10 +44,22 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		r.Reason += ", every read empty"
 	}
 	if !r.Isolation.Exact {
-		r.Reason += "; no anomaly was found, but one may exist in write orders that no read observed"
+		r.Verdict, r.Code = verdict.Unknown, code.Undecided
+		r.Reason = "no anomaly was found in " + r.Reason + ", but one may exist " + a.blindSpot(l)
 	}
 	r.Reason += standing(r.Isolation)
 	return r
+}
+
+// blindSpot says where a violation of a level that is not exact can be.
+func (a *analysis) blindSpot(l level) string {
+	switch {
+	case l.tier > causal:
+		return "in write orders that no read observed, which are too many to search: use a shorter run"
+	case a.registers && a.declared != 0:
+		return "in the write orders that --assume implies: omit it to decide this level"
+	}
+	return "among reads that conflict in too many ways: use a shorter run"
 }
 
 // describeBroken sets Ops, the code and Reason from the anomalies.

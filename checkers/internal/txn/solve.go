@@ -14,6 +14,10 @@ import (
 const (
 	solverWork = 1 << 24 // edges looked at, for all levels together: about a second
 	solverTxns = 50_000  // beyond these that would be only a few rounds
+
+	// The levels that were requested share a second, larger allowance.
+	claimWork = 1 << 28
+	claimTxns = 250_000
 )
 
 // solve searches for orders of versions at the levels that inference leaves open, the strongest first.
@@ -39,6 +43,25 @@ func (a *analysis) solve() {
 				left -= s.work
 			}
 		}
+	}
+}
+
+// solveClaim searches again for a requested level that is still open. It tries stronger levels first, since
+// they leave fewer orders.
+func (a *analysis) solveClaim(l level) {
+	t := max(l.tier, parallelSnapshot)
+	for _, target := range slices.Compact([]level{{serializable, strict}, {t, strict}, {t, l.form}}) {
+		open := !a.exact(l) && !a.refutes(target)
+		if !open || a.failed != "" || a.judged > claimTxns {
+			continue
+		}
+		s := newSolver(a)
+		if s.inferred == nil {
+			return
+		}
+		s.allowance = (claimWork - a.claimWorkDone) / 2
+		s.solve(target)
+		a.claimWorkDone += s.work
 	}
 }
 

@@ -161,10 +161,13 @@ func TestSearchInALongHistory(t *testing.T) {
 	require.Equal(t, []int{5000, 5001}, r.Ops)
 }
 
-func TestHeldBeyondTheSearchSaysSo(t *testing.T) {
-	r := check(database{txns: solverTxns + 10, clients: 1, keys: 10, registers: 1}.history(), verdict.Options{}, verdict.Serializable)[0]
-	require.False(t, r.Isolation.Exact)
-	require.Contains(t, r.Reason, "one may exist")
+func TestUnknownBeyondTheSearch(t *testing.T) {
+	for txns, want := range map[int]verdict.Verdict{solverTxns + 10: verdict.Held, claimTxns + 10: verdict.Unknown} {
+		h := database{txns: txns, clients: 1, keys: 10, registers: 1}.history()
+		r := check(h, verdict.Options{}, verdict.Serializable)[0]
+		require.Equal(t, want, r.Verdict, r.Reason)
+		require.Equal(t, want == verdict.Held, r.Isolation.Exact)
+	}
 }
 
 // serial is a history of ok transactions on one key, each from a process of its own.

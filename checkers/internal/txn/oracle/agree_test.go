@@ -31,7 +31,7 @@ func TestOracleAgreesWithSerialExecution(t *testing.T) {
 }
 
 // The checker never breaks a claim that some order of versions keeps. It breaks all others, except that
-// below the snapshot levels it may miss a contradiction of what was assumed, and then says so.
+// below the snapshot levels an assumption may leave the verdict unknown.
 func TestDecisionsAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 0))
 	assumptions := [12]verdict.Assumption{verdict.WritesFollowReadsInTxn, verdict.SequentialKeys, verdict.LinearizableKeys}
@@ -56,7 +56,7 @@ func TestDecisionsAgree(t *testing.T) {
 			case holds && res.Verdict == verdict.Held, !holds && broken:
 			case len(o.txns) == 0 && res.Verdict == verdict.Unknown: // nothing has committed
 			case holds && res.Verdict == verdict.Unknown && o.txns.independent():
-			case holds || assume == "" || asked[i].level >= psi || res.Isolation != nil && res.Isolation.Exact:
+			case res.Verdict != verdict.Unknown || assume == "" || asked[i].level >= psi:
 				wrong++
 				t.Errorf("%s, assuming %q, is %v: %s\n%v", res.Claim, assume, res.Verdict, res.Reason, all)
 			default:
@@ -64,7 +64,7 @@ func TestDecisionsAgree(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("histories by level: %v; violations that need not be inferred, and were not: %d", drawn, missed)
+	t.Logf("histories by level: %v; unknown because of assumptions: %d", drawn, missed)
 	for level, n := range drawn {
 		require.Greater(t, n, histories()/1000, "histories of level %d", level)
 	}

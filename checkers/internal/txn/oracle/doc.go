@@ -10,7 +10,7 @@
 // The table includes the cases of Hermitage (github.com/ept/hermitage); in PMP and G2 a list stands for
 // the rows that match a predicate. The checker must never break a claim that some version order
 // satisfies. It must break all others, unless assumptions are declared below the snapshot levels and it
-// reports its verdict as inexact. Further tests require that:
+// reports its verdict as unknown. Further tests require that:
 //
 //   - saturation, as Biswas and Enea define it, agrees on read-atomic and causal;
 //   - merging two values breaks no claim that held;
