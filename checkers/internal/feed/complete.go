@@ -131,7 +131,11 @@ func (a *analysis) advance(t *tally, c *cursor, i int) {
 		kind = code.PrematureProgress
 	}
 	t.addSized(it.op, len(missed), kind, func() (string, []int) {
-		return a.describeGap(c, i, missed, kind), slices.Concat(missed[0].proof(), c.polls(i, missed[0].Revision))
+		ops := slices.Concat(missed[0].proof(), c.polls(i, missed[0].Revision))
+		if c.coalesces && a.fitting[it.Revision] != nil { // these writes might have replaced the event
+			ops = append(ops, a.evidence(it.Revision)...)
+		}
+		return a.describeGap(c, i, missed, kind), ops
 	})
 }
 
@@ -205,9 +209,15 @@ func (a *analysis) superseded(t *tally, s *stream, e entry, poll int) bool {
 			doubtful = true
 		}
 	}
-	if doubtful {
-		t.undecided = fmt.Sprintf("%v omitted %v, which only a write of unknown outcome can have replaced, "+
-			"and that write may be needed to explain other events", s, e.Event)
+	if !doubtful {
+		return false
 	}
-	return doubtful
+	why := fmt.Sprintf("%v omitted %v, which only a write of unknown outcome can have replaced, "+
+		"and that write may be needed to explain other events", s, e.Event)
+	if e.tentative { // the matching may avoid the entry
+		t.doubt = why
+		return false
+	}
+	t.undecided = why
+	return true
 }

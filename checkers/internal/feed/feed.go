@@ -46,6 +46,8 @@ type tally struct {
 	reported            violation
 	// excluded has the placements that would violate the claim; see matching.go.
 	excluded map[placement]violation
+	// doubt is why one of those placements may be valid after all.
+	doubt string
 	// undecided is why the check may have missed a violation.
 	undecided string
 }

@@ -37,6 +37,10 @@ func (a *analysis) checkPlacements(t *tally) {
 		if phantom || m.add(revision) {
 			continue
 		}
+		if t.doubt != "" {
+			t.undecided = t.doubt
+			return
+		}
 		example := m.obstacles[0]
 		t.add(example.at, example.code, func() (string, []int) {
 			return fmt.Sprintf("whichever write of unknown outcome made revision %d, there is a violation; "+
