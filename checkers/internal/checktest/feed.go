@@ -69,8 +69,8 @@ func ParseFeed(script string) *history.History {
 			}
 		case "watch", "coalescing":
 			poll.Watch, poll.After, out.Can.Coalesces = poll.Watch+1, 0, verb == "coalescing"
-			in = watchop.Input{Kind: watchop.Open, Watch: poll.Watch, Request: watch.Request{Prefix: true, From: number(last)}}
-			in.Key = strings.Join(args[:len(args)-1], "")
+			in = watchop.Input{Kind: watchop.Open, Watch: poll.Watch}
+			in.Request = watch.Request{Key: strings.Join(args[:len(args)-1], ""), Prefix: true, From: number(last)}
 		case "got":
 			out.Responses = make([]watch.Response, 1)
 			for _, arg := range args {
@@ -82,7 +82,8 @@ func ParseFeed(script string) *history.History {
 			out.Compacted = &watch.Compacted{Oldest: number(last)}
 		case "read":
 			e := event(last)
-			in, out.Value = watchop.Input{Kind: watchop.Read, Request: watch.Request{Key: e.Key}, At: e.Revision}, e.Value
+			in = watchop.Input{Kind: watchop.Read, Request: watch.Request{Key: e.Key}, At: e.Revision}
+			out.Value = e.Value
 		}
 		poll.After += len(out.Responses)
 		b.Add(int64(2*n), int64(2*n+1), outcome, in, out)

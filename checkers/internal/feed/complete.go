@@ -48,16 +48,17 @@ func (a *analysis) checkComplete(t *tally) {
 // lacks. These are the placements of writes that began after the watch was open.
 func (a *analysis) excludeEarlyStarts(t *tally, c *cursor) {
 	for _, revision := range a.ambiguous {
-		for _, w := range a.fitting[revision] {
+		for _, w := range slices.Backward(a.fitting[revision]) {
 			if revision > c.items[0].Revision || a.began(w, c.open) {
-				continue
+				break
 			}
 			for _, e := range upTo(from(a.entries, revision), c.items[0].Revision) {
 				happened := !e.tentative || (e.by == w && e.Revision == revision)
 				if !happened || !c.Covers(e.Key) {
 					continue
 				}
-				i := slices.IndexFunc(c.items, func(it item) bool { return it.passed(e.Revision) || it.Event == e.Event })
+				reaches := func(it item) bool { return it.passed(e.Revision) || it.Event == e.Event }
+				i := slices.IndexFunc(c.items, reaches)
 				if i < 0 || c.items[i].Event == e.Event || a.superseded(t, c.stream, e, c.items[i].op) {
 					continue
 				}

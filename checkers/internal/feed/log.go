@@ -118,7 +118,8 @@ func (a *analysis) attribute(revision int64) {
 		}
 		for _, c := range w.must {
 			if !slices.ContainsFunc(seen, func(s sighting) bool { return s.Change == c }) {
-				a.entries = append(a.entries, entry{watch.Event{Change: c, Revision: revision}, w, seen[0].op, ambiguous})
+				e := watch.Event{Change: c, Revision: revision}
+				a.entries = append(a.entries, entry{e, w, seen[0].op, ambiguous})
 			}
 		}
 	}
@@ -159,7 +160,8 @@ func (a *analysis) checkPhantoms(t *tally) {
 		case !m.add(revision):
 			t.add(seen[0].op, code.PhantomEvent, func() (string, []int) {
 				return fmt.Sprintf("%v received %v, but every write that can have made it is needed for another "+
-					"revision, such as %d", seen[0].stream, seen[0].Event, m.revisions[a.fitting[revision][0]]), m.proof()
+					"revision, such as %d",
+					seen[0].stream, seen[0].Event, m.revisions[a.fitting[revision][0]]), m.proof()
 			})
 		}
 	}

@@ -64,7 +64,8 @@ func (a *analysis) checkRevisions(t *tally) {
 		case w.outcome == history.OK && owners[0] != w:
 			t.add(w.op, code.ReusedRevision, func() (string, []int) {
 				other := owners[0].op
-				why := fmt.Sprintf("writes of %s and %s both got revision %d", a.process(other), a.process(w.op), w.revision)
+				why := fmt.Sprintf("writes of %s and %s both got revision %d",
+					a.process(other), a.process(w.op), w.revision)
 				return why, []int{other}
 			})
 		case w.revision <= highest.revision:

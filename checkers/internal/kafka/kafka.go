@@ -188,7 +188,8 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 	case a.ambiguous.count > 0:
 		res.Code = code.Unsuitable
 		res.Reason = fmt.Sprintf("several transactions of unknown outcome can have sent %s on %s, so their "+
-			"atomicity and order cannot be checked: send unique values", a.ambiguous.why, view.KeyText(a.h, a.ambiguous.key))
+			"atomicity and order cannot be checked: send unique values",
+			a.ambiguous.why, view.KeyText(a.h, a.ambiguous.key))
 	case a.delivered == 0:
 		res.Code, res.Reason = code.NoEvidence, "no record was committed and polled"
 	default:

@@ -135,7 +135,8 @@ func (a *analysis) dropAmbiguous() {
 				mops = append(mops, m)
 			case a.skipped == "":
 				a.skipped = fmt.Sprintf("%s receives the value %s more than once, so a read does not identify its "+
-					"writer (%s); the rest has no anomaly", a.keyText(m.Key), a.names.ValueText(m.Value), verdict.UniqueValues)
+					"writer (%s); the rest has no anomaly",
+					a.keyText(m.Key), a.names.ValueText(m.Value), verdict.UniqueValues)
 			}
 		}
 		tx := a.txns.at(t)
