@@ -128,7 +128,8 @@ func TestUnrecordedReadIsNotAnEmptySet(t *testing.T) {
 	for nilRead, want := range map[NilRead]Verdict{NilAbsent: Broken, NilAny: Held} {
 		reading := Options{NilRead: nilRead}
 		opts := JudgeOptions{Values: reading, Sessions: SessionOptions{Options: reading}}
-		for _, r := range Check(Input{History: h}, []Claim{ReadYourWrites, MonotonicReads, NoLostElements}, Budget{}, opts) {
+		claims := []Claim{ReadYourWrites, MonotonicReads, NoLostElements}
+		for _, r := range Check(Input{History: h}, claims, Budget{}, opts) {
 			require.Equal(t, want, r.Verdict, r.Reason)
 		}
 	}

@@ -166,7 +166,8 @@ func TestSiblingCounterexampleNamesReplacedValues(t *testing.T) {
 	results := Check(in, []Claim{FreshReads, NoLostWrites}, Budget{}, JudgeOptions{})
 	JudgeOptions{}.Minimize(in, results, MinimizeOptions{})
 	for _, r := range results {
-		require.Equal(t, "1 is missing, and no delete or remaining value replaced it: 3 replaced [2]; 2 replaced nothing", r.Rule)
+		require.Equal(t,
+			"1 is missing, and no delete or remaining value replaced it: 3 replaced [2]; 2 replaced nothing", r.Rule)
 		require.Subset(t, r.Minimal, []int{0, 1, 2, 3})
 	}
 }

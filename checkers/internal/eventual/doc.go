@@ -10,4 +10,6 @@
 // used, and the verdict is unknown if one of them lags. Reads need not be monotonic. Sums are decided
 // exactly, but if large, irregular additions give more than 65,536 separate ranges of sums, a read that
 // lags far behind is unknown. A grow-only counter rejects a history with a negative addition.
+//
+// [Window] decides the same sums for counters whose reads may not lag.
 package eventual

@@ -1,7 +1,6 @@
 package eventual
 
 import (
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -57,24 +56,27 @@ func (w *Window) Has(read *history.Op, n, low, high history.Value) Answer {
 	}
 	distance, unit := int64(min(n-low, high-n)), w.indeterminate.unit
 	switch {
-	case distance%unit != 0:
+	case unit > 1 && distance%unit != 0:
 		return Impossible
 	case distance == 0 || w.uniform:
 		return Possible
 	}
-	w.advance(read.Call)
+	w.advance(read)
+	// Most reads are near a bound, so try the sums below 64 as a bit set first.
+	small := uint64(1)
+	for _, magnitude := range w.overlapping {
+		small |= small << magnitude
+	}
+	if (small>>distance)&1 == 1 {
+		return Possible
+	}
 	answer := w.indeterminate.reaches(distance / unit)
-	if answer == Possible || w.indeterminate.late() {
+	timedOut := answer == Undecided && len(w.indeterminate.pending) > 0
+	if answer == Possible || timedOut {
 		return answer
 	}
-	w.overlapping = w.overlapping[:0]
-	for _, o := range w.inFlight {
-		w.overlapping = append(w.overlapping, int64(max(o.Arg, -o.Arg))/unit)
-	}
-	for i := w.next; i < w.key.Len() && w.key.At(i).Call <= read.Return; i++ {
-		if o := w.key.At(i); mayAdd(o) {
-			w.overlapping = append(w.overlapping, int64(max(o.Arg, -o.Arg))/unit)
-		}
+	for i := range w.overlapping {
+		w.overlapping[i] /= unit
 	}
 	w.sums.runs = append(w.sums.runs[:0], w.indeterminate.runs...)
 	w.sums.exactBelow, w.sums.deadline = w.indeterminate.exactBelow, w.indeterminate.deadline
@@ -82,16 +84,35 @@ func (w *Window) Has(read *history.Op, n, low, high history.Value) Answer {
 	return w.sums.reaches(distance / unit)
 }
 
-// advance moves the window to the call of a read.
-func (w *Window) advance(call int64) {
-	w.inFlight = slices.DeleteFunc(w.inFlight, func(o *history.Op) bool { return o.Return < call })
-	for ; w.next < w.key.Len() && w.key.At(w.next).Call < call; w.next++ {
-		switch o := w.key.At(w.next); {
-		case !mayAdd(o):
-		case o.Outcome == history.Info:
-			w.indeterminate.add(int64(o.Arg))
-		case o.Return >= call:
-			w.inFlight = append(w.inFlight, o)
+// advance moves the window to a read, and collects the magnitudes of the additions that overlap it.
+func (w *Window) advance(read *history.Op) {
+	w.overlapping = w.overlapping[:0]
+	inFlight := w.inFlight[:0]
+	for _, o := range w.inFlight {
+		if o.Return >= read.Call {
+			inFlight = append(inFlight, o)
+			w.overlapping = append(w.overlapping, int64(max(o.Arg, -o.Arg)))
 		}
 	}
+	for i := w.next; i < w.key.Len(); i++ {
+		o := w.key.At(i)
+		if o.Call > read.Return {
+			break
+		}
+		earlier := o.Call < read.Call
+		if earlier {
+			w.next = i + 1
+		}
+		switch {
+		case !mayAdd(o) || o.End() < read.Call:
+		case earlier && o.Outcome == history.Info:
+			w.indeterminate.add(int64(o.Arg))
+		default:
+			w.overlapping = append(w.overlapping, int64(max(o.Arg, -o.Arg)))
+			if earlier {
+				inFlight = append(inFlight, o)
+			}
+		}
+	}
+	w.inFlight = inFlight
 }

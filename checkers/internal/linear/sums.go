@@ -25,6 +25,7 @@ type Sums struct {
 
 // SumsOf returns the running sums of a counter, or why the key is none.
 func SumsOf(h *history.History, k view.KeyView) (s Sums, why string) {
+	s.upCalled, s.upDone = make([]prefixSum, 0, k.Len()), make([]prefixSum, 0, k.Len())
 	for i := range k.Len() {
 		o := k.At(i)
 		switch {

@@ -272,7 +272,8 @@ func TestCounterexamplesOfDatatypesAreComplete(t *testing.T) {
 					part.Ops = append(part.Ops, in.History.Ops[op])
 				}
 				if !f.oracles[result.Claim](checkers.Input{History: &part}) {
-					t.Fatalf("%s: operations %v do not break %s:\n%s", f.name, result.Minimal, result.Claim, describe(in))
+					t.Fatalf("%s: operations %v do not break %s:\n%s",
+						f.name, result.Minimal, result.Claim, describe(in))
 				}
 			}
 		}

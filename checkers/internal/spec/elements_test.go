@@ -100,7 +100,8 @@ func (e elementRules) shrinks(in checkers.Input) bool {
 	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
 	for i, read := range reads {
 		for _, earlier := range reads[:i] {
-			if ops[earlier].Process == ops[read].Process && e.lacks(datatypeOutput(in, read), datatypeOutput(in, earlier)) {
+			sameSession := ops[earlier].Process == ops[read].Process
+			if sameSession && e.lacks(datatypeOutput(in, read), datatypeOutput(in, earlier)) {
 				return true
 			}
 		}

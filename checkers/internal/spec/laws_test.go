@@ -19,7 +19,7 @@ var lawBudget = checkers.Budget{Work: 20_000}
 
 func TestLawsHoldForRandomHistories(t *testing.T) {
 	for _, f := range families {
-		if f.options.Model == "" {
+		if d, _ := checkers.Define(f.claims()[0]); d.Models == nil {
 			continue
 		}
 		t.Run(f.name, func(t *testing.T) {

@@ -21,10 +21,12 @@ func init() {
 	}.register(map[checkers.Claim]oracle{checkers.NoDuplicates: identifierDuplicate}, identifierLostWrite)
 
 	datatype{
-		name: checkers.ModelSemaphore, options: checkers.Options{Model: checkers.ModelSemaphore, Permits: semaphorePermits},
-		alphabet: datatypeOutcomes(datatypeUpdate(history.Acquire, 0), datatypeOutcomes(datatypeUpdate(history.Release, 0))...),
-		endings:  datatypeStates(nil, history.List{1, history.Other}, history.List{1, 1}),
-		object:   func() datatypeObject { return &semaphoreObject{} },
+		name:    checkers.ModelSemaphore,
+		options: checkers.Options{Model: checkers.ModelSemaphore, Permits: semaphorePermits},
+		alphabet: datatypeOutcomes(datatypeUpdate(history.Acquire, 0),
+			datatypeOutcomes(datatypeUpdate(history.Release, 0))...),
+		endings: datatypeStates(nil, history.List{1, history.Other}, history.List{1, 1}),
+		object:  func() datatypeObject { return &semaphoreObject{} },
 	}.register(nil, semaphoreLostWrite)
 
 	datatype{
@@ -93,7 +95,8 @@ func (s *semaphoreObject) final() harness.Replica {
 func semaphoreLostWrite(in checkers.Input) bool {
 	const permit = -1
 	left := slices.Repeat([]int{permit}, semaphorePermits-datatypeCopies(in.FinalReads[0][0].Values, 1))
-	ends := slices.Concat(datatypeOps(in, history.OK, history.Release), datatypeOps(in, history.Info, history.Release), left)
+	ends := slices.Concat(datatypeOps(in, history.OK, history.Release),
+		datatypeOps(in, history.Info, history.Release), left)
 	return !datatypeMatches(datatypeOps(in, history.OK, history.Acquire), ends, func(acquire, end int) bool {
 		return end == permit || !precedes(in.History.Ops, end, acquire)
 	})

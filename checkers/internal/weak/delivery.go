@@ -58,7 +58,10 @@ func phantomDeliveries(h *history.History, k view.KeyView) (t tally) {
 		}
 		t.checked++
 		if !offered.explain(offered.numberOf(value), 1, h.Ops[op].Return) {
-			t.add(k.Key, func() (code.Code, []int, string) { return describePhantom(h, k, op, value, "inserted") })
+			t.add(k.Key, func() (code.Code, []int, string) {
+				_, ops, why := describePhantom(h, k, op, value, "inserted")
+				return code.UnwrittenValue, ops, why // known failures are matched by this code
+			})
 		}
 	})
 	return t

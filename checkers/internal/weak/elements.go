@@ -29,7 +29,8 @@ func phantomElements(in verdict.Input, k view.KeyView) (t tally) {
 		t.checked++
 		if !added.explain(added.numberOf(v), 1, history.Never) {
 			t.add(k.Key, func() (code.Code, []int, string) {
-				return code.UnwrittenValue, nil, fmt.Sprintf("a replica holds %s at the end, which was never added", h.ValueText(v))
+				return code.UnwrittenValue, nil,
+					fmt.Sprintf("a replica holds %s at the end, which was never added", h.ValueText(v))
 			})
 		}
 	}
@@ -37,7 +38,9 @@ func phantomElements(in verdict.Input, k view.KeyView) (t tally) {
 }
 
 // describePhantom returns the counterexample of an operation that returned a value without a source.
-func describePhantom(h *history.History, k view.KeyView, op int, v history.Value, verb string) (code.Code, []int, string) {
+func describePhantom(
+	h *history.History, k view.KeyView, op int, v history.Value, verb string,
+) (code.Code, []int, string) {
 	saw := fmt.Sprintf("%s saw %s", view.Describe(h, op), h.ValueText(v))
 	failed := -1
 	for i := range k.Len() {

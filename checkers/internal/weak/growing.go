@@ -125,7 +125,9 @@ func missedInSessions(h *history.History, k view.KeyView, claim verdict.Claim, o
 }
 
 // describe returns the counterexample of a read that lacks one of the known copies.
-func (s *sessionElements) describe(h *history.History, claim verdict.Claim, missed, read int) (code.Code, []int, string) {
+func (s *sessionElements) describe(
+	h *history.History, claim verdict.Claim, missed, read int,
+) (code.Code, []int, string) {
 	c := s.known[missed]
 	ops := []int{read}
 	for _, earlier := range s.known[:missed+1] {

@@ -63,7 +63,8 @@ func lostRecords(h *history.History, k view.KeyView, healed int64) (t tally) {
 func describeLostRecord(h *history.History, records []knownRecord, at, poll int) (code.Code, []int, string) {
 	send, witness := int(records[at].send), int(records[at].witness)
 	ops := []int{send, witness, poll}
-	why := fmt.Sprintf("%s is missing from the last poll of its offset, %s", view.Describe(h, send), view.Describe(h, poll))
+	why := fmt.Sprintf("%s is missing from the last poll of its offset, %s",
+		view.Describe(h, send), view.Describe(h, poll))
 	if witness != send {
 		why += ", but was returned by " + view.Describe(h, witness)
 	}

@@ -76,7 +76,8 @@ func (d *durability) collection(k view.KeyView, l *keyLoss) {
 			l.undecided = "the nodes differ, and none has all copies of " + d.h.ValueText(v)
 		default:
 			l.miss(op, func() string {
-				return fmt.Sprintf("it added copy %d of the value, and at the end no node has more than %d", c.added, c.most)
+				return fmt.Sprintf("it added copy %d of the value, and at the end no node has more than %d",
+					c.added, c.most)
 			})
 			if l.missing == 1 {
 				l.proof = values.invoked(v, d.h.Ops[op].Call)
@@ -93,7 +94,10 @@ func (d *durability) log(k view.KeyView, l *keyLoss) {
 		return
 	}
 	found := make(map[record]bool, len(sends))
-	for _, r := range l.end.states {
+	for i, r := range l.end.states {
+		if i > 0 && slices.Equal(r.Values, l.end.states[0].Values) {
+			continue
+		}
 		records := history.Records(r.Values)
 		for n := range records.Len() {
 			offset, value := records.At(n)

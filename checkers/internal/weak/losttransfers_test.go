@@ -19,7 +19,8 @@ func TestManyOpenTransfersAreDecided(t *testing.T) {
 		found, open, share := slices.Clone(balances), make([]transfer, 1+r.IntN(300)), r.Float64()
 		for i := range open {
 			accounts := r.Perm(len(balances))
-			open[i] = transferOf(&history.Op{Arg: history.Accounts(accounts[0], accounts[1]), Arg2: history.Value(1 + r.IntN(5))})
+			amount := history.Value(1 + r.IntN(5))
+			open[i] = transferOf(&history.Op{Arg: history.Accounts(accounts[0], accounts[1]), Arg2: amount})
 			if r.Float64() < share {
 				open[i].apply(found, 1)
 			}

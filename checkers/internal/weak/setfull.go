@@ -229,8 +229,9 @@ func (f *elementFate) describe(h *history.History, all []elementFate, reads []in
 		}
 	}
 	if copies > 1 {
-		return view.Sorted(proof...), fmt.Sprintf("%d copies of %s were acknowledged or read, but the last read, %s, has fewer",
+		why := fmt.Sprintf("%d copies of %s were acknowledged or read, but the last read, %s, has fewer",
 			copies, h.ValueText(f.value), view.Describe(h, missed))
+		return view.Sorted(proof...), why
 	}
 	known := fmt.Sprintf("%s was acknowledged", view.Describe(h, f.add))
 	if f.seen >= 0 {

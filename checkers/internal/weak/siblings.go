@@ -245,13 +245,15 @@ func (c *causes) checkRead(read int, res *verdict.Result) {
 	}
 	res.Key = c.Key
 	if phantom >= 0 {
-		res.Code, res.Ops, res.Reason = describePhantom(c.h, c.KeyView, c.Index(read), c.listOf(read)[phantom], "written")
+		value := c.listOf(read)[phantom]
+		res.Code, res.Ops, res.Reason = describePhantom(c.h, c.KeyView, c.Index(read), value, "written")
 		return
 	}
 	ops, rule := c.explain(missed, c.seenBy(read))
 	res.Code, res.Ops, res.Rule = code.StaleRead, view.Sorted(append(ops, c.Index(read))...), rule
 	age := c.h.RecordedTime(c.At(read).Call) - c.h.RecordedTime(c.At(missed).Return)
-	res.Reason = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it",
+	res.Reason = fmt.Sprintf(
+		"%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it",
 		view.Describe(c.h, c.Index(read)), view.Describe(c.h, c.Index(missed)), view.Span(age))
 }
 
