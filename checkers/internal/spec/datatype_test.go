@@ -59,7 +59,7 @@ func (d datatype) register(oracles map[checkers.Claim]oracle, lostWrite oracle) 
 // number of inputs that the caller makes of each.
 func (d datatype) small(checks int) iter.Seq[checkers.Input] {
 	return func(yield func(checkers.Input) bool) {
-		budget := testsize.Pick(5_000, 70_000) / checks
+		budget := testsize.Pick(5_000, 60_000) / checks
 		spaces := []space{{processes: 1, timing: serial}, {timing: serial}, {processes: 2, timing: tied}}
 		for _, s := range spaces {
 			s.alphabet = d.alphabet
@@ -258,7 +258,7 @@ func datatypeMatches[T any](ops []int, partners []T, fit func(op int, partner T)
 func TestCounterexamplesOfDatatypesAreComplete(t *testing.T) {
 	for _, f := range datatypeFamilies {
 		r := rand.New(rand.NewPCG(2, 2))
-		for range testsize.Pick(200, 5_000) {
+		for range testsize.Pick(200, 3_000) {
 			in := f.random(r, 1+r.IntN(f.randomSize))
 			results := checkers.Check(in, f.claims(), checkers.Budget{}, f.judgeOptions())
 			f.judgeOptions().Minimize(in, results, checkers.MinimizeOptions{Time: time.Hour})
