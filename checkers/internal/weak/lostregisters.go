@@ -114,8 +114,9 @@ func txnWritesByKey(h *history.History) (keys []view.KeyView) {
 	return keys
 }
 
-// transactions judges one key of committed transactions. An append is lost if no list has its
-// element. A write is lost as that of a plain register is, with the times of its transaction.
+// transactions judges one key of committed transactions. Some list must have a copy of an element for each
+// append. A write is lost as that of a plain register is, with the times of its transaction, whose
+// intermediate values are older than its last.
 func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 	writes := func(each func(op int, m history.Mop)) {
 		for i := range k.Len() {
@@ -127,16 +128,28 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 		}
 	}
 	final := l.end.finalSighting()
-	writes(func(op int, m history.Mop) {
-		if m.F == history.Write {
-			l.end.attribute(&final, m.Value, d.h.Ops[op].End())
+	for i := range k.Len() {
+		for _, m := range slices.Backward(d.h.TxnOf(k.At(i))) {
+			if m.Key == k.Key && m.F == history.Write {
+				l.end.attribute(&final, m.Value, k.At(i).End())
+				break
+			}
 		}
-	})
-	elements := setOf(l.end.values())
+	}
+	copies, inState := make(map[history.Value]int), make(map[history.Value]int)
+	for _, state := range l.end.states {
+		clear(inState)
+		for _, v := range state.Values {
+			inState[v]++
+			copies[v] = max(copies[v], inState[v])
+		}
+	}
 	writes(func(op int, m history.Mop) {
 		switch o := &d.h.Ops[op]; {
 		case o.Outcome != history.OK || !l.expect(1):
-		case m.F == history.Append && !elements[m.Value]:
+		case m.F == history.Append && copies[m.Value] > 0:
+			copies[m.Value]--
+		case m.F == history.Append:
 			l.miss(op, func() string {
 				return fmt.Sprintf("it appended %s, and %s", d.h.ValueText(m.Value), l.end.absent())
 			})
