@@ -70,6 +70,7 @@ func (c comebackRule) check(r *register) (t tally) {
 	}
 	replacing = slices.DeleteFunc(replacing, func(w overwrite) bool { return w.since == history.Never })
 	over := newOverwrites(replacing)
+	now := overwriteCursor{all: over}
 	_, firstConfirmed := over.of(&r.of(initially)[0])
 	for i := range r.places() {
 		from := r.sources(i)
@@ -77,11 +78,11 @@ func (c comebackRule) check(r *register) (t tally) {
 			continue
 		}
 		t.checked++
-		newer, since := over.of(from.newest())
-		if since >= r.op(i).Call {
+		if !now.obsolete(from.newest(), r.op(i).Call) {
 			continue
 		}
 		t.add(r.Key, func() (code.Code, []int, string) {
+			newer, _ := over.of(from.newest())
 			old, observer := from.newest().place, confirmedBy[newer]
 			why := fmt.Sprintf("%s saw %s, although %s had replaced it and %s had observed that",
 				r.describe(i), r.describe(old), r.describe(newer), r.describe(observer))

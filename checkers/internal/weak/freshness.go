@@ -27,13 +27,11 @@ func FreshReadsAmong(opts verdict.Options, selected func(*history.Op) bool) verd
 		if why := unfitForRegisters(in.History); why != "" {
 			return view.Unsuitable(verdict.FreshReads, why)
 		}
-		index := registersOf(in, opts)
-		found := make([]tally, len(index.keys))
-		ages := make([]int64, len(index.keys))
-		view.InParallel(len(found), view.Shares, func(i int) {
-			found[i], ages[i] = staleReads(&index.keys[i], selected)
-		})
-		res := together(index.h, verdict.FreshReads, found, "read",
+		// This claim is often the only one, and a key is checked faster while it is still in the cache.
+		keys := view.ByKey(in.History.Ops)
+		found, ages := make([]tally, len(keys)), make([]int64, len(keys))
+		eachRegister(in.History, keys, opts, func(i int, r *register) { found[i], ages[i] = staleReads(r, selected) })
+		res := together(in.History, verdict.FreshReads, found, "read",
 			"each of a current value", "the history has no ok reads")
 		if res.Verdict == verdict.Broken && slices.Max(ages) > 0 {
 			res.Reason += "; maximum staleness " + view.Span(slices.Max(ages))
@@ -45,6 +43,7 @@ func FreshReadsAmong(opts verdict.Options, selected func(*history.Op) bool) verd
 // staleReads checks the selected reads of one key, and returns the greatest staleness in nanoseconds.
 func staleReads(r *register, selected func(*history.Op) bool) (t tally, maxAge int64) {
 	over := newOverwrites(r.acknowledgements())
+	now := overwriteCursor{all: over}
 	for i := range r.places() {
 		if !r.accesses[i].read || !selected(r.op(i)) {
 			continue
@@ -55,11 +54,11 @@ func staleReads(r *register, selected func(*history.Op) bool) (t tally, maxAge i
 			t.add(r.Key, func() (code.Code, []int, string) { return r.phantom(i) })
 			continue
 		}
-		newer, since := over.of(from.newest())
 		call := r.op(i).Call
-		if since >= call {
+		if !now.obsolete(from.newest(), call) {
 			continue
 		}
+		newer, since := over.of(from.newest())
 		age := r.h.RecordedTime(call) - r.h.RecordedTime(since)
 		maxAge = max(maxAge, age)
 		t.add(r.Key, func() (code.Code, []int, string) {

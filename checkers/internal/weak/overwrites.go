@@ -42,6 +42,23 @@ func (s overwrites) calledBy(t int64) int {
 	return sort.Search(len(s), func(i int) bool { return s[i].call > t })
 }
 
+// overwriteCursor needs no search for times that mostly ascend.
+type overwriteCursor struct {
+	all      overwrites
+	inEffect int
+}
+
+// obsolete reports whether a write was obsolete before a time.
+func (c *overwriteCursor) obsolete(w *write, t int64) bool {
+	for c.inEffect < len(c.all) && c.all[c.inEffect].since < t {
+		c.inEffect++
+	}
+	for c.inEffect > 0 && c.all[c.inEffect-1].since >= t {
+		c.inEffect--
+	}
+	return c.inEffect > 0 && c.all[c.inEffect-1].call > w.end
+}
+
 // acknowledgements lists the acknowledged writes of a register, each in effect since it returned.
 func (r *register) acknowledgements() []overwrite {
 	all := make([]overwrite, 0, len(r.writes))

@@ -20,11 +20,12 @@ type register struct {
 
 // access describes how an operation used a register.
 type access struct {
-	value   int32 // the number of the value that it wrote or read, or none
-	sources int32 // of a read: how many it has
-	session int32 // numbered within the key
-	wrote   bool  // it may have stored the value
-	read    bool  // it returned a value without writing: a read, or a failed compare-and-set
+	value        int32 // the number of the value that it wrote or read, or none
+	sources      int32 // of a read: how many it has
+	session      int32 // numbered within the key
+	wrote        bool  // it may have stored the value
+	acknowledged bool  // it certainly did
+	read         bool  // it returned a value without writing: a read, or a failed compare-and-set
 }
 
 // registerIndex is a history of registers.
@@ -63,6 +64,12 @@ func registersOf(in verdict.Input, opts verdict.Options) *registerIndex {
 func newRegisters(h *history.History, opts verdict.Options) *registerIndex {
 	views := view.ByKey(h.Ops)
 	index := &registerIndex{h: h, keys: make([]register, len(views))}
+	eachRegister(h, views, opts, func(i int, r *register) { index.keys[i] = *r })
+	return index
+}
+
+// eachRegister indexes some keys in parallel, and passes each to use.
+func eachRegister(h *history.History, views []view.KeyView, opts verdict.Options, use func(i int, r *register)) {
 	processes := view.SessionNumbers(h)
 	ties := sync.OnceValue(func() *view.Ties { return view.TiesOf(h) })
 	pool := sync.Pool{New: func() any {
@@ -70,10 +77,9 @@ func newRegisters(h *history.History, opts verdict.Options) *registerIndex {
 	}}
 	view.InParallel(len(views), view.Shares, func(i int) {
 		x := pool.Get().(*indexer)
-		x.index(&index.keys[i], views[i])
+		use(i, x.index(views[i]))
 		pool.Put(x)
 	})
-	return index
 }
 
 // tally applies a rule to each key.
@@ -98,9 +104,8 @@ type keySession struct {
 	number int32
 }
 
-func (x *indexer) index(r *register, k view.KeyView) {
-	r.h, r.KeyView = x.h, k
-	r.writeTable = newWriteTable(k.View, x.opts.Begins())
+func (x *indexer) index(k view.KeyView) *register {
+	r := &register{h: x.h, KeyView: k, writeTable: newWriteTable(k.View, x.opts.Begins())}
 	r.accesses = make([]access, k.Len())
 	for i := range r.accesses {
 		o, a := k.At(i), &r.accesses[i]
@@ -119,10 +124,12 @@ func (x *indexer) index(r *register, k view.KeyView) {
 		for _, w := range r.of(number) {
 			if !w.initial() {
 				r.accesses[w.place].wrote = true
+				r.accesses[w.place].acknowledged = w.end != history.Never
 				r.accesses[w.place].value = number
 			}
 		}
 	}
+	return r
 }
 
 // observable returns the writes of a read's value that the read does not precede.
@@ -145,9 +152,7 @@ func (r *register) places() int32 { return int32(len(r.accesses)) }
 func (r *register) op(place int32) *history.Op { return r.At(int(place)) }
 
 // acknowledged reports whether an operation is a write that succeeded.
-func (r *register) acknowledged(place int32) bool {
-	return r.accesses[place].wrote && r.op(place).Outcome == history.OK
-}
+func (r *register) acknowledged(place int32) bool { return r.accesses[place].acknowledged }
 
 // sources returns the writes that an operation can have read. It is empty for a phantom read, and for an
 // operation that is not a read.

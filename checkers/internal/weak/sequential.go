@@ -89,7 +89,9 @@ func sequential(r *register, opts verdict.Options, deadline time.Time) linear.Ru
 		if r.accesses[i].read && len(r.sources(i)) == 0 {
 			return *violation(r.phantom(i))
 		}
-		ambiguous = ambiguous || opts.Differs(r.op(i))
+		if a := r.accesses[i]; !a.read && !a.wrote && opts.Differs(r.op(i)) {
+			ambiguous = true
+		}
 	}
 	if ambiguous {
 		return sequentialWithRepeats(r, opts, deadline)

@@ -143,7 +143,7 @@ func (b *blocks) precedence() ([][]seqEdge, *linear.Ruling) {
 			continue
 		}
 		before := last[a.session]
-		if b.op(i).Outcome != history.Info { // otherwise it may take effect after its session's later operations
+		if a.read || a.acknowledged { // otherwise it may take effect after its session's later operations
 			last[a.session] = i
 		}
 		if before == none {
