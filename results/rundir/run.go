@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
@@ -184,6 +185,8 @@ type Test struct {
 	// HistoryHash is the hash of the history that failed, in a regression case or a known failure
 	// that records it. A run directory has it in [Verdicts].
 	HistoryHash string `json:"history_hash,omitempty"`
+	// Failures identifies what failed, in a regression case or a known failure that records it.
+	Failures []failure.Kind `json:"failures,omitempty"`
 
 	// Nemesis and Profile mirror Plan.Nemesis and Plan.Setting; see [Test.Synced].
 	//

@@ -28,10 +28,15 @@ const Policy = "at most 1 in 4 may be"
 
 // Tally counts a series of runs of one test.
 type Tally struct {
-	Runs      int // all of them, including the following
-	Broken    int
-	Failed    int
-	Undecided int
+	Runs      int `json:"runs"` // all of them, including the following
+	Broken    int `json:"broken,omitempty"`
+	Failed    int `json:"failed,omitempty"`
+	Undecided int `json:"undecided,omitempty"`
+}
+
+// Plus returns the sum of two tallies.
+func (t Tally) Plus(u Tally) Tally {
+	return Tally{t.Runs + u.Runs, t.Broken + u.Broken, t.Failed + u.Failed, t.Undecided + u.Undecided}
 }
 
 // Tolerated reports whether few enough of the runs were undecided.

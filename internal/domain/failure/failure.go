@@ -1,20 +1,25 @@
 // Package failure defines when two runs have the same failure: they break the same claim, with the
-// same code, and for the same log pattern, invariant or assertion. The keys, nodes, values and
+// same code, and for the same crash, log pattern, invariant or assertion. The keys, nodes, values and
 // times of the violations may differ.
 package failure
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 )
 
 // Kind identifies a failure across runs.
 type Kind struct {
+	// Claim is empty if the run could not be carried out.
 	Claim checkers.Claim `json:"claim"`
 	// Code is empty for a result that was stored before codes existed. It then matches any code.
 	Code checkers.Code `json:"code,omitempty"`
-	// Detail is the forbidden log pattern, the name of the invariant or the message of the assertion.
+	// Detail identifies a crash, a forbidden log pattern, an invariant, an assertion or an error.
 	// It is empty for other claims.
 	Detail string `json:"detail,omitempty"`
 }
@@ -22,16 +27,51 @@ type Kind struct {
 // Of returns the kind of a broken result.
 func Of(r *checkers.Result) Kind {
 	k := Kind{Claim: r.Claim, Code: r.Code}
-	if d, _ := checkers.Define(r.Claim); d.Watched() {
+	if d, _ := checkers.Define(r.Claim); d.Told {
 		k.Detail = r.Detail
 	}
 	return k
 }
 
+// variable matches the words of an error that differ between runs.
+var variable = regexp.MustCompile(`\S*\d\S*`)
+
+// OfError returns the kind of an error that ended a run.
+func OfError(err error) Kind {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return Kind{Detail: variable.ReplaceAllString(line, "#")}
+}
+
+// Covers reports whether other is the same failure. What an earlier release did not store matches anything.
+func (k Kind) Covers(other Kind) bool {
+	return k.Claim == other.Claim && (k.Code == "" || k.Code == other.Code) && (k.Detail == "" || k.Detail == other.Detail)
+}
+
+// Compare orders causes before their consequences. Crashes and failed assertions come first, because they
+// identify a bug most precisely.
+func (k Kind) Compare(other Kind) int {
+	if k.Claim == other.Claim {
+		return cmp.Or(cmp.Compare(k.Code, other.Code), cmp.Compare(k.Detail, other.Detail))
+	}
+	order := checkers.Claims()
+	return cmp.Or(
+		cmp.Compare(k.rank(), other.rank()),
+		cmp.Compare(slices.Index(order, k.Claim), slices.Index(order, other.Claim)),
+		cmp.Compare(k.Claim, other.Claim),
+	)
+}
+
+func (k Kind) rank() int {
+	d, _ := checkers.Define(k.Claim)
+	if d.Told {
+		return -1
+	}
+	return d.Symptom
+}
+
 // Matches reports whether r is a failure of this kind.
 func (k Kind) Matches(r *checkers.Result) bool {
-	return r.Verdict == checkers.Broken && r.Claim == k.Claim &&
-		(k.Code == "" || r.Code == k.Code) && (k.Detail == "" || r.Detail == k.Detail)
+	return r.Verdict == checkers.Broken && k.Covers(Of(r))
 }
 
 // In reports whether the results of a run include a failure of this kind. False does not mean that

@@ -37,7 +37,7 @@ var layers = [][]string{
 	{"harness/internal/realworld/namespaces"},
 	{"harness/sim", "harness/program", "harness/docker", "harness/local", "nemesis", "checkers"},
 	{"harness/cluster", "workloads", "internal/domain/failure", "internal/domain/violation"},
-	{"subject", "results/rundir"},
+	{"subject", "results/rundir", "internal/campaign/ledger"},
 	{"internal/diagnose/timeline", "subject/subjectfile", "store/theory"},
 	{"results", "store/sut"},
 	{"internal/run"},

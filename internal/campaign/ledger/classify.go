@@ -1,0 +1,112 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// Ending is what a run left behind.
+type Ending struct {
+	Requested []nemesis.Spec // its fault list
+	// Recorded and Results are nil if the run ended before it recorded anything.
+	Recorded *harness.Result
+	Results  []checkers.Result
+	Err      error
+	// Cancelled means that the run's context had ended, which may explain any error.
+	Cancelled bool
+	// Counts selects the claims that the campaign is about. Nil selects all but the informational ones.
+	Counts func(checkers.Claim) bool
+}
+
+// Classify returns the failures and the evidence of a run, however it ended. A violation always counts:
+// the checkers have already withdrawn those that an early end explains. Only a run that ended without
+// an error and tested enough is evidence for a claim.
+func Classify(e Ending) Run {
+	r := Run{Stopped: e.Err != nil && (e.Cancelled || errors.Is(e.Err, context.Canceled))}
+	tested := checkers.ResultOf(e.Results, checkers.Tested)
+	if tested.Verdict != checkers.Held {
+		r.Untested = tested.Reason
+	}
+	for i := range e.Results {
+		result := &e.Results[i]
+		if !e.counts(result) {
+			continue
+		}
+		a := Answer{result.Claim, result.Verdict, result.Reason}
+		switch {
+		case a.Verdict == checkers.Broken:
+			r.Findings = append(r.Findings, Finding{failure.Of(result), result.Reason})
+		case a.Verdict == checkers.Held && (e.Err != nil || tested.Verdict != checkers.Held):
+			a.Verdict, a.Reason = checkers.Unknown, "the run was incomplete"
+		}
+		r.Answers = append(r.Answers, a)
+	}
+	slices.SortFunc(r.Findings, func(a, b Finding) int { return a.Compare(b.Kind) })
+	if e.Err != nil && !r.Stopped && len(r.Findings) == 0 {
+		reason, _, _ := strings.Cut(e.Err.Error(), "\n")
+		r.Findings = []Finding{{failure.OfError(e.Err), reason}}
+	}
+	r.Verified, r.Unverified = e.faults(tested.Unverified)
+	return r
+}
+
+func (e *Ending) counts(r *checkers.Result) bool {
+	switch {
+	case r.Claim == checkers.Tested:
+		return false
+	case e.Counts != nil:
+		return e.Counts(r.Claim)
+	}
+	return !r.Informational
+}
+
+// FaultName returns the name of a list's entry in obligations: its kind, and its variant if promises can
+// depend on that. A pattern of sites is part of the name, because it may match nothing.
+func FaultName(f nemesis.Spec) string {
+	if strings.Contains(f.Options, "site=") {
+		return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
+	}
+	return f.Told().String()
+}
+
+// faults divides the faults of a run by whether they took effect. A variant is evidence for its kind too.
+// rejected is checkers.Result.Unverified.
+func (e *Ending) faults(rejected []string) (verified, unverified []string) {
+	if e.Recorded == nil || e.Recorded.Account == nil {
+		return nil, nil
+	}
+	planned := e.Recorded.Account.Planned
+	if len(planned) == 0 && len(e.Requested) == 0 {
+		return []string{NoFault}, nil
+	}
+	for _, p := range planned {
+		variant := FaultName(nemesis.Spec{Kind: p.Kind, Variant: p.Variant})
+		isRejected := func(name string) bool { return name == p.Kind || name == variant || name == p.Entry }
+		if !p.AfterOutage && tookEffect(&p, e.Recorded.History) && !slices.ContainsFunc(rejected, isRejected) {
+			verified = union(verified, p.Kind, variant)
+		}
+	}
+	for _, f := range e.Requested {
+		name := FaultName(f)
+		if slices.Contains(verified, f.Told().String()) && !slices.Contains(rejected, f.String()) {
+			verified = union(verified, name)
+		} else {
+			unverified = union(unverified, name, f.Kind)
+		}
+	}
+	return verified, slices.DeleteFunc(unverified, func(name string) bool { return slices.Contains(verified, name) })
+}
+
+func tookEffect(p *harness.PlannedFault, h *history.History) bool {
+	return p.ID != nil && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.ID == *p.ID && f.Effect.OK && f.InForce.OK
+	})
+}

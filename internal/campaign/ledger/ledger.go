@@ -1,0 +1,139 @@
+// Package ledger decides the verdict of a campaign from the evidence of its runs.
+//
+//	planner ──▶ run ──▶ Classify ──▶ Ledger ──▶ exit status, reports, known failures
+//	   ▲                               │
+//	   └──────────── Unmet ────────────┘
+//
+// A campaign first enters its obligations: each promise of each setting under each kind of fault. All
+// are unknown until a run in which that fault took effect holds that claim. A ledger holds only if
+// nothing failed, every required obligation is met, and few runs were undecided. An empty one is unknown.
+//
+// Every entry is a sum, a union or a minimum, so [Ledger.Merge] is associative and commutative, and
+// nothing removes a failure. Jobs, shards and stages need no rules of their own.
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+)
+
+// Scope is what a run is evidence about. Setting includes the quorums, if a campaign compares several.
+type Scope struct {
+	World   string `json:"world"`
+	Setting string `json:"setting"`
+}
+
+func (s Scope) compare(other Scope) int {
+	return cmp.Or(cmp.Compare(s.World, other.World), cmp.Compare(s.Setting, other.Setting))
+}
+
+// String returns the scope as in "abd in docker".
+func (s Scope) String() string { return s.Setting + " in " + s.World }
+
+// Series identifies runs of which only a few may be undecided, such as those of one mix of faults.
+type Series struct {
+	Scope
+	Name string `json:"name,omitempty"`
+}
+
+func (s Series) compare(other Series) int {
+	return cmp.Or(s.Scope.compare(other.Scope), cmp.Compare(s.Name, other.Name))
+}
+
+// String returns the series as in "abd in docker, partition".
+func (s Series) String() string {
+	if s.Name == "" {
+		return s.Scope.String()
+	}
+	return s.Scope.String() + ", " + s.Name
+}
+
+// Count counts the runs of a series.
+type Count struct {
+	tally.Tally
+	// FirstUndecided is zero if no run was undecided.
+	FirstUndecided Example `json:"first_undecided,omitzero"`
+}
+
+func (c Count) merge(other Count) Count {
+	return Count{c.Tally.Plus(other.Tally), c.FirstUndecided.earlier(other.FirstUndecided)}
+}
+
+// Ledger is the evidence of a campaign. The zero value is empty. It is not safe for concurrent use, and
+// is copied with [Ledger.Merge]. The fields are exported for JSON and for reading: only methods change them.
+type Ledger struct {
+	Evidence Table[Obligation, Evidence] `json:"evidence,omitempty"`
+	Counts   Table[Series, Count]        `json:"series,omitempty"`
+	Failures Table[Key, Failure]         `json:"failures,omitempty"`
+	Cases    Table[Case, Recheck]        `json:"cases,omitempty"`
+	// Gaps are the parts of the campaign that should have happened and did not, as sentences.
+	Gaps []string `json:"gaps,omitempty"`
+	// Omitted is what a default left out, as sentences.
+	Omitted     []string `json:"omitted,omitempty"`
+	Interrupted bool     `json:"interrupted,omitempty"`
+}
+
+// Add enters a run.
+func (l *Ledger) Add(r Run) {
+	for _, f := range r.Findings {
+		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason}
+		l.Failures.add(KeyOf(r.Series.Setting, f.Kind), Failure{Runs: 1, First: first})
+	}
+	count := Count{Tally: tally.Tally{Runs: 1}}
+	switch r.Status() {
+	case tally.Interrupted:
+		return
+	case tally.Broken:
+		count.Broken = 1
+	case tally.Failed:
+		count.Failed = 1
+	case tally.Unknown:
+		count.Undecided = 1
+		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason()}
+	}
+	l.Counts.add(r.Series, count)
+	for _, a := range r.Answers {
+		for _, fault := range r.Verified {
+			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(a))
+		}
+		for _, fault := range r.Unverified {
+			missed := Answer{Verdict: checkers.Unknown, Reason: "the fault did not take effect"}
+			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(missed))
+		}
+	}
+}
+
+// Gap records that a requested part of the campaign is missing, which keeps it from holding.
+func (l *Ledger) Gap(format string, args ...any) {
+	l.Gaps = union(l.Gaps, fmt.Sprintf(format, args...))
+}
+
+// Omit records what a default leaves out. It is named beside the verdict, and does not change it.
+func (l *Ledger) Omit(format string, args ...any) {
+	l.Omitted = union(l.Omitted, fmt.Sprintf(format, args...))
+}
+
+// Interrupt records that the user ended the campaign.
+func (l *Ledger) Interrupt() { l.Interrupted = true }
+
+// Merge adds the entries of another ledger.
+func (l *Ledger) Merge(other *Ledger) {
+	l.Evidence.addAll(other.Evidence)
+	l.Counts.addAll(other.Counts)
+	l.Failures.addAll(other.Failures)
+	l.Cases.addAll(other.Cases)
+	l.Gaps = union(l.Gaps, other.Gaps...)
+	l.Omitted = union(l.Omitted, other.Omitted...)
+	l.Interrupted = l.Interrupted || other.Interrupted
+}
+
+// Total counts the runs of all series.
+func (l *Ledger) Total() (total Count) {
+	for _, c := range l.Counts {
+		total = total.merge(c)
+	}
+	return total
+}

@@ -1,0 +1,80 @@
+package ledger
+
+import (
+	"cmp"
+
+	"github.com/assay-chaos/assay/checkers"
+)
+
+// NoFault is the fault of a run that has none.
+const NoFault = "none"
+
+// Obligation is a claim under a kind of fault; see [FaultName].
+type Obligation struct {
+	Scope
+	Claim checkers.Claim `json:"claim"`
+	Fault string         `json:"fault"`
+}
+
+func (o Obligation) compare(other Obligation) int {
+	return cmp.Or(o.Scope.compare(other.Scope), cmp.Compare(o.Claim, other.Claim), cmp.Compare(o.Fault, other.Fault))
+}
+
+// Need is how much the verdict depends on an obligation. The zero value means that nobody asked for it.
+type Need int
+
+const (
+	// Incidental is for a claim that only some runs can decide. Without evidence, it is named.
+	Incidental Need = iota + 1
+	// Default is for what a default asks for. It is named if the budget leaves no run for it, and keeps
+	// the campaign from holding if its runs were all undecided.
+	Default
+	// Required is for what the user asked for. The campaign cannot hold without evidence.
+	Required
+)
+
+// Evidence counts the runs that bear on an obligation.
+type Evidence struct {
+	Need           Need    `json:"need,omitempty"`
+	Held           int     `json:"held,omitempty"`
+	Broken         int     `json:"broken,omitempty"`
+	Undecided      int     `json:"undecided,omitempty"`
+	FirstUndecided Example `json:"first_undecided,omitzero"`
+}
+
+func (e Evidence) merge(other Evidence) Evidence {
+	return Evidence{
+		Need: max(e.Need, other.Need), Held: e.Held + other.Held, Broken: e.Broken + other.Broken,
+		Undecided: e.Undecided + other.Undecided, FirstUndecided: e.FirstUndecided.earlier(other.FirstUndecided),
+	}
+}
+
+// Decided reports whether some run decided the obligation.
+func (e Evidence) Decided() bool { return e.Held+e.Broken > 0 }
+
+// blocks reports whether the lack of evidence keeps the campaign from holding.
+func (e Evidence) blocks() bool {
+	triedInVain := e.Need == Default && e.Undecided > 0
+	return !e.Decided() && (e.Need == Required || triedInVain)
+}
+
+// Require enters an obligation.
+func (l *Ledger) Require(o Obligation, need Need) { l.Evidence.add(o, Evidence{Need: need}) }
+
+// Unmet returns the obligations that a planner should serve: those that no run has decided, except the
+// incidental ones.
+func (l *Ledger) Unmet() []Obligation {
+	return l.obligations(func(e Evidence) bool { return e.Need >= Default && !e.Decided() })
+}
+
+// Blocking returns the unmet obligations that keep the campaign from holding.
+func (l *Ledger) Blocking() []Obligation { return l.obligations(Evidence.blocks) }
+
+func (l *Ledger) obligations(selected func(Evidence) bool) (all []Obligation) {
+	for _, o := range l.Evidence.Keys() {
+		if selected(l.Evidence[o]) {
+			all = append(all, o)
+		}
+	}
+	return all
+}

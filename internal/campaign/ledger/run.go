@@ -1,0 +1,96 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/failure"
+)
+
+// Run is a classified run: all that a verdict may depend on.
+type Run struct {
+	Series Series
+	// Number orders the runs of a campaign, independently of when they finish. Name breaks ties.
+	Number int
+	Name   string
+	// Findings are the failures, the most serious first.
+	Findings []Finding
+	// Answers are the verdicts on the claims that count, without checkers.Tested.
+	Answers []Answer
+	// Verified are the faults that took effect, and Unverified the others that were requested.
+	Verified, Unverified []string
+	// Untested is why the run tested too little, or "".
+	Untested string
+	// Stopped means that a deadline or an interrupt ended the run. Only its findings count then.
+	Stopped bool
+}
+
+// Finding is a violation or, if its claim is empty, the error that ended a run.
+type Finding struct {
+	failure.Kind
+	Reason string
+}
+
+// Answer is the verdict of a run on a claim.
+type Answer struct {
+	Claim   checkers.Claim
+	Verdict checkers.Verdict
+	Reason  string
+}
+
+// Verdict returns the verdict on a claim, which is unknown if the claim did not count.
+func (r *Run) Verdict(c checkers.Claim) checkers.Verdict {
+	for _, a := range r.Answers {
+		if a.Claim == c {
+			return a.Verdict
+		}
+	}
+	return checkers.Unknown
+}
+
+// Status returns the exit status that the run has on its own.
+func (r *Run) Status() int {
+	switch {
+	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Claim != "" }):
+		return tally.Broken
+	case len(r.Findings) > 0:
+		return tally.Failed
+	case r.Stopped:
+		return tally.Interrupted
+	case r.Reason() != "":
+		return tally.Unknown
+	}
+	return tally.Held
+}
+
+// Reason returns why the run did not hold, or "".
+func (r *Run) Reason() string {
+	switch {
+	case len(r.Findings) > 0:
+		return r.Findings[0].Reason
+	case r.Stopped:
+		return "the run was stopped before it had a verdict"
+	case r.Untested != "":
+		return string(checkers.Tested) + ": " + r.Untested
+	case len(r.Answers) == 0:
+		return "no claim was checked"
+	}
+	for _, a := range r.Answers {
+		if a.Verdict != checkers.Held {
+			return string(a.Claim) + ": " + a.Reason
+		}
+	}
+	return ""
+}
+
+func (r *Run) evidence(a Answer) Evidence {
+	switch a.Verdict {
+	case checkers.Held:
+		return Evidence{Held: 1}
+	case checkers.Broken:
+		return Evidence{Broken: 1}
+	}
+	return Evidence{Undecided: 1, FirstUndecided: Example{r.Number, r.Name, cmp.Or(r.Untested, a.Reason)}}
+}

@@ -1,0 +1,68 @@
+package ledger
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+)
+
+type ordered[K any] interface {
+	comparable
+	compare(K) int
+}
+
+// A mergeable has an associative and commutative merge, whose identity is the zero value.
+type mergeable[V any] interface{ merge(V) V }
+
+// Table is a map whose values merge. Its JSON is a sorted list.
+type Table[K ordered[K], V mergeable[V]] map[K]V
+
+func (t *Table[K, V]) add(key K, value V) {
+	if *t == nil {
+		*t = Table[K, V]{}
+	}
+	(*t)[key] = (*t)[key].merge(value)
+}
+
+func (t *Table[K, V]) addAll(other Table[K, V]) {
+	for key, value := range other {
+		t.add(key, value)
+	}
+}
+
+// Keys returns the keys in order.
+func (t Table[K, V]) Keys() []K { return slices.SortedFunc(maps.Keys(t), K.compare) }
+
+type row[K, V any] struct {
+	Key   K `json:"of"`
+	Value V `json:"is"`
+}
+
+// MarshalJSON implements json.Marshaler.
+func (t Table[K, V]) MarshalJSON() ([]byte, error) {
+	var rows []row[K, V]
+	for _, key := range t.Keys() {
+		rows = append(rows, row[K, V]{key, t[key]})
+	}
+	return json.Marshal(rows)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (t *Table[K, V]) UnmarshalJSON(text []byte) error {
+	var rows []row[K, V]
+	if err := json.Unmarshal(text, &rows); err != nil {
+		return err
+	}
+	*t = nil
+	for _, r := range rows {
+		t.add(r.Key, r.Value)
+	}
+	return nil
+}
+
+// union returns a new sorted set.
+func union(set []string, more ...string) []string {
+	all := slices.Concat(set, more)
+	slices.Sort(all)
+	return slices.Compact(all)
+}

@@ -1,0 +1,91 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+)
+
+// Status returns the exit status of the campaign.
+func (l *Ledger) Status() int {
+	for k := range l.Failures {
+		if k.Claim != "" {
+			return tally.Broken
+		}
+	}
+	switch {
+	case l.Interrupted:
+		return tally.Interrupted
+	case len(l.Failures) > 0:
+		return tally.Failed
+	case len(l.Doubts()) > 0:
+		return tally.Unknown
+	}
+	return tally.Held
+}
+
+// Doubts returns why the campaign cannot hold even if nothing failed, as sentences.
+func (l *Ledger) Doubts() []string {
+	all := slices.Clone(l.Gaps)
+	for _, s := range l.Counts.Keys() {
+		if c := l.Counts[s]; !tally.Tolerated(c.Undecided, c.Runs) {
+			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
+		}
+	}
+	all = append(all, l.describe(l.Blocking())...)
+	met := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Decided() })
+	if len(all) == 0 && len(met) == 0 {
+		all = append(all, "no run decided a claim under the requested faults")
+	}
+	return all
+}
+
+// Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
+func (l *Ledger) Omissions() []string {
+	left := l.obligations(func(e Evidence) bool { return e.Need > 0 && !e.Decided() && !e.blocks() })
+	return slices.Concat(l.Omitted, l.describe(left))
+}
+
+// describe returns one sentence for the claims of a scope that lack evidence under the same faults.
+func (l *Ledger) describe(unmet []Obligation) (sentences []string) {
+	type group struct {
+		scope  Scope
+		faults string
+	}
+	var groups []group
+	claims, examples := map[group][]checkers.Claim{}, map[group]Example{}
+	for len(unmet) > 0 {
+		first := unmet[0]
+		var faults []string
+		var example Example
+		for len(unmet) > 0 && unmet[0].Scope == first.Scope && unmet[0].Claim == first.Claim {
+			faults = append(faults, faultText(unmet[0].Fault))
+			example = example.earlier(l.Evidence[unmet[0]].FirstUndecided)
+			unmet = unmet[1:]
+		}
+		g := group{first.Scope, textfmt.List(faults)}
+		if claims[g] == nil {
+			groups = append(groups, g)
+		}
+		claims[g] = append(claims[g], first.Claim)
+		examples[g] = examples[g].earlier(example)
+	}
+	for _, g := range groups {
+		text := fmt.Sprintf("%s: no run decided %s under %s", g.scope, checkers.ListClaims(claims[g]), g.faults)
+		if reason := examples[g].Reason; reason != "" {
+			text += " (" + reason + ")"
+		}
+		sentences = append(sentences, text)
+	}
+	return sentences
+}
+
+func faultText(fault string) string {
+	if fault == NoFault {
+		return "no fault"
+	}
+	return fault
+}

@@ -1,0 +1,100 @@
+package campaign
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// ScopeOf returns the scope of a run in a campaign that does not compare quorums.
+func ScopeOf(s *experiment.Spec) ledger.Scope {
+	return ledger.Scope{World: s.World, Setting: s.Setting}
+}
+
+// Classify classifies what experiment.Execute returned for a spec; see [ledger.Ending] for counts. The
+// caller numbers the run.
+func Classify(
+	ctx context.Context, s *experiment.Spec, out *trial.Outcome, err error, counts func(checkers.Claim) bool,
+) ledger.Run {
+	e := ledger.Ending{Err: err, Cancelled: ctx.Err() != nil, Counts: counts}
+	e.Requested, _ = s.FaultList() // an invalid list is the cause of err
+	if out != nil {
+		e.Recorded, e.Results = out.Run, out.Results
+	}
+	r := ledger.Classify(e)
+	r.Series.Scope, r.Name = ScopeOf(s), s.Name()
+	return r
+}
+
+// Require enters the obligations of a spec: under each entry of its fault list, the claims that would count
+// in a run with that fault alone.
+func Require(l *ledger.Ledger, scope ledger.Scope, s experiment.Spec, need ledger.Need) {
+	enter := func(alone experiment.Spec, fault string) {
+		for _, c := range countedClaims(&alone) {
+			o := ledger.Obligation{Scope: scope, Claim: c, Fault: fault}
+			if d, _ := checkers.Define(c); d.Incidental && s.Claims == nil {
+				l.Require(o, ledger.Incidental)
+			} else {
+				l.Require(o, need)
+			}
+		}
+	}
+	faults, _ := s.FaultList() // an invalid list fails the first run
+	if len(faults) == 0 {
+		enter(s, ledger.NoFault)
+	}
+	for _, f := range faults {
+		enter(withFaults(s, []nemesis.Spec{f}), ledger.FaultName(f))
+	}
+}
+
+// Narrow returns a spec that can meet an obligation. It keeps as many of the spec's faults as the claim is
+// promised under. It returns false if the spec does not have the fault, or does not check the claim under it.
+func Narrow(s experiment.Spec, o ledger.Obligation) (experiment.Spec, bool) {
+	checks := func(s experiment.Spec) bool { return slices.Contains(countedClaims(&s), o.Claim) }
+	faults, _ := s.FaultList()
+	if len(faults) == 0 {
+		return s, o.Fault == ledger.NoFault && checks(s)
+	}
+	needed := slices.IndexFunc(faults, func(f nemesis.Spec) bool {
+		return ledger.FaultName(f) == o.Fault && checks(withFaults(s, []nemesis.Spec{f}))
+	})
+	if needed < 0 || checks(s) {
+		return s, needed >= 0
+	}
+	var kept []nemesis.Spec
+	for i, f := range faults {
+		candidate := append(slices.Clone(kept), f)
+		if i < needed {
+			candidate = append(candidate, faults[needed])
+		}
+		if checks(withFaults(s, candidate)) {
+			kept = append(kept, f)
+		}
+	}
+	return withFaults(s, kept), true
+}
+
+// countedClaims returns the claims that decide the verdict of a run.
+func countedClaims(s *experiment.Spec) []checkers.Claim {
+	informational := s.Informational()
+	return slices.DeleteFunc(s.Answered(), func(c checkers.Claim) bool {
+		return c == checkers.Tested || slices.Contains(informational, c)
+	})
+}
+
+// withFaults returns a spec with some entries of its fault list. Their timing is dropped, because it may
+// refer to another entry.
+func withFaults(s experiment.Spec, faults []nemesis.Spec) experiment.Spec {
+	faults = slices.Clone(faults)
+	for i := range faults {
+		faults[i].When = nemesis.Timing{Boot: faults[i].When.Boot}
+	}
+	s.Nemesis, s.Schedule = nemesis.List(faults), nil
+	return s
+}
