@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -100,50 +99,6 @@ func CorpusFiles(dir string) (files []string, err error) {
 		}
 	}
 	return files, err
-}
-
-type listJSON struct {
-	Schema int      `json:"schema"`
-	Runs   []*Known `json:"runs"`
-}
-
-// ReadList returns only the failures in the [ListFile] of a directory.
-func ReadList(dir string) (all []Known, err error) {
-	const remedy = "(repair the file, or move it away to start again)"
-	path := filepath.Join(dir, ListFile)
-	text, err := results.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading the known failures: %w", err)
-	}
-	var list listJSON
-	switch err := formats.KnownFailures.DecodeJSON(path, text, &list); {
-	case errors.Is(err, formats.ErrLater):
-		return nil, err
-	case err != nil:
-		return nil, fmt.Errorf("the known failures cannot be read: %w %s", err, remedy)
-	case slices.Contains(list.Runs, nil):
-		return nil, fmt.Errorf("%s is damaged: one of its runs is null %s", path, remedy)
-	}
-	for i, k := range list.Runs {
-		k.File, k.Name = path, fmt.Sprintf("%s#%d", ListFile, i+1)
-		all = append(all, *k)
-	}
-	return all, nil
-}
-
-// WriteList replaces the [ListFile] of a directory. It writes nothing for an empty list.
-func WriteList(dir string, all []Known) error {
-	if len(all) == 0 {
-		return nil
-	}
-	list := listJSON{Schema: formats.KnownFailures.Current}
-	for i := range all {
-		list.Runs = append(list.Runs, &all[i])
-	}
-	return results.WriteJSON(filepath.Join(dir, ListFile), list)
 }
 
 // CaseOf returns the record of a run with the hash of its history. A run in real time is a recipe,

@@ -1,0 +1,18 @@
+//go:build unix && !aix && !solaris
+
+package filelock
+
+import (
+	"os"
+	"syscall"
+)
+
+var flags = [...]int{shared: syscall.LOCK_SH, exclusive: syscall.LOCK_EX, probe: syscall.LOCK_EX | syscall.LOCK_NB}
+
+func lock(f *os.File, m mode) (busy bool) {
+	for {
+		if err := syscall.Flock(int(f.Fd()), flags[m]); err != syscall.EINTR {
+			return err == syscall.EWOULDBLOCK
+		}
+	}
+}
