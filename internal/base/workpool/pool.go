@@ -25,6 +25,9 @@ type Pool struct {
 	// i-Window was delivered, and before any later one is. A source whose jobs depend on earlier
 	// results must set it. The default keeps all workers busy, and is 1 for one worker.
 	Window int
+	// Drain also delivers the jobs that had started when the series ended, so that a violation in one of
+	// them is not lost. Which jobs these are depends on timing.
+	Drain bool
 }
 
 // Workers returns how many jobs run at a time.
@@ -72,9 +75,16 @@ func (p Pool) Run(ctx context.Context, next func() Job) {
 			return
 		}
 		if deliver := <-pending[0].done; deliver == nil || !deliver() {
-			return
+			break
 		}
 		pending = pending[1:]
+	}
+	cancel()
+	for _, t := range pending[1:] {
+		deliver := <-t.done
+		if p.Drain && deliver != nil {
+			deliver()
+		}
 	}
 }
 

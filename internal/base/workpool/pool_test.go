@@ -85,3 +85,20 @@ func TestPoolStartsNothingAfterCancellation(t *testing.T) {
 	})
 	require.Equal(t, 1, ran)
 }
+
+func TestPoolDrainsJobsThatEndAfterTheSeries(t *testing.T) {
+	for _, ending := range []Delivery{nil, func() bool { return false }} {
+		delivered := false
+		started := make(chan struct{})
+		jobs := []Job{
+			func(context.Context) Delivery { <-started; return ending },
+			func(ctx context.Context) Delivery {
+				close(started)
+				<-ctx.Done()
+				return func() bool { delivered = true; return true }
+			},
+		}
+		Pool{Jobs: 2, Drain: true}.Run(t.Context(), Each(jobs))
+		require.True(t, delivered)
+	}
+}
