@@ -27,6 +27,9 @@ type Config struct {
 	Run   experiment.Options // of every run
 	// Progress is called after each run, never concurrently. It must not keep the report.
 	Progress func(*Report)
+	// Found, if not nil, is called as soon as the report gains a failure, before Progress and never concurrently.
+	// That includes a known case that fails again, and a run that could not be carried out.
+	Found func(*Failure)
 	// Log, if not nil, is called for each run, in order and never concurrently.
 	Log func(Entry)
 	// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
@@ -47,6 +50,9 @@ type Search struct {
 	ScenarioFile string `json:"scenario_file,omitempty"`
 	// Scenarios is a list of names, as on the command line. If it is not empty, every run has one of them.
 	Scenarios string `json:"scenarios,omitempty"`
+	// Partial means that the hunt is part of a campaign that merges its ledger, and may have little time. It then
+	// needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Shard is one of several parts of a hunt, counted from 0. The whole is {0, 1}.

@@ -58,10 +58,11 @@ type hunter struct {
 	swarm  *swarm   // of the default workload
 	swarms []*swarm // of all workloads, each repeated according to its weight
 	// rotation is the order in which the scenarios of servers take turns after the opening.
-	rotation []string
-	saved    []savedRun // the corpus of earlier hunts
-	unbuilt  error      // why the first run had no programs, or no world
-	report   *Report
+	rotation  []string
+	saved     []savedRun // the corpus of earlier hunts
+	unbuilt   error      // why the first run had no programs, or no world
+	report    *Report
+	announced int // failures of the report
 
 	// For real time. Tests replace the functions, which start clusters.
 	agenda    agenda
@@ -191,6 +192,7 @@ func (h *hunter) count(number int, o *observation, c *corpus) {
 	o.number = number
 	c.add(o)
 	h.report.add(number, o)
+	h.announce(o)
 	if h.Log != nil {
 		h.Log(o.entry())
 	}
@@ -198,6 +200,21 @@ func (h *hunter) count(number int, o *observation, c *corpus) {
 	if h.Progress != nil {
 		h.Progress(h.report)
 	}
+}
+
+// announce calls Found if a run has added a failure to the report, and reports whether it has.
+func (h *hunter) announce(o *observation) bool {
+	if o.failure == nil {
+		return false
+	}
+	added := h.report.Total().Failures[h.announced:]
+	h.announced += len(added)
+	for i := range added {
+		if h.Found != nil {
+			h.Found(&added[i])
+		}
+	}
+	return len(added) > 0
 }
 
 // finish completes the last block of the report, whose corpus is c. That is nil before the first block.

@@ -122,6 +122,7 @@ func (h *hunter) known(ctx context.Context) error {
 		if f := o.failure; f != nil {
 			f.Case = k.Name
 			h.report.Regressions = append(h.report.Regressions, *f)
+			h.announce(o)
 		}
 		if h.swarm.real && h.report.over() { // each further case would take another cluster
 			break

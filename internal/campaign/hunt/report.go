@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -44,6 +45,8 @@ type Failure struct {
 	Signature []string `json:"signature,omitempty"`
 	// Path is the run directory of a run in real time; see [Config.Out].
 	Path string `json:"path,omitempty"`
+	// Findings are all failures of the first run, starting with this one. Earlier releases did not record them.
+	Findings []ledger.Finding `json:"findings,omitempty"`
 
 	start   error
 	outcome *trial.Outcome
@@ -52,6 +55,9 @@ type Failure struct {
 // Outcome returns the run of a violation in real time. It is nil for all other failures, and for those
 // that were read from a file.
 func (f *Failure) Outcome() *trial.Outcome { return f.outcome }
+
+// Key identifies the failure in the hunt's ledger.
+func (f *Failure) Key() ledger.Key { return ledger.KeyOf(f.Test.Setting, f.findings()[0].Kind) }
 
 func (f *Failure) sameCause(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }
 

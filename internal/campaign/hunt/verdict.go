@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/results"
@@ -22,25 +23,45 @@ const fewestRealRuns, fewestEpisodes = 3, 5
 
 const huntLonger = "raise --for or --runs"
 
-// Doubts returns why a hunt without a failure is not green, as sentences.
-func (r *Report) Doubts() []string {
-	all, t := r.gaps(), r.Total()
-	all = append(all, r.crashPointDoubts(t)...)
-	if _, alone := r.namesCrashPoints(); alone { // its few runs only provide the states
-		return all
+// Ledger returns the evidence that decides the hunt. The caller may change the result.
+func (r *Report) Ledger() *ledger.Ledger {
+	l, t := new(ledger.Ledger), r.Total()
+	r.enterReleased(l, t)
+	for _, f := range t.Failures {
+		if l.Failures[f.Key()].Runs == 0 { // it was stored without a ledger
+			l.Add(ledger.Run{Series: r.series(), Number: f.Number, Name: f.Test.Name, Findings: f.findings()})
+		}
 	}
+	for _, gap := range slices.Concat(r.gaps(), r.crashPointDoubts(t), r.shortfalls(t)) {
+		l.Gap("%s", gap)
+	}
+	return l
+}
+
+func (q *Question) series() ledger.Series {
+	return ledger.Series{Scope: ledger.Scope{World: q.World, Setting: q.Setting}, Name: "hunt"}
+}
+
+// Doubts returns why a hunt without a failure is not green, as sentences.
+func (r *Report) Doubts() []string { return r.Ledger().Doubts() }
+
+// shortfalls returns sentences on what a hunt needs beyond its obligations: enough runs, in total and for each
+// claim, and its required scenarios.
+func (r *Report) shortfalls(t *Tally) (all []string) {
+	_, onlyCrashPoints := r.namesCrashPoints() // its few runs only provide the states
 	switch {
-	case !tally.Tolerated(t.Runs-t.Tested, t.Runs):
-		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s",
-			tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle))
+	case r.Partial, onlyCrashPoints:
+		return nil
+	case !tally.Tolerated(t.Runs-t.Tested, t.Runs): // the ledger reports that, and more runs would not help
+		return nil
 	case t.Tested >= fewestTested, t.Tested >= fewestRealRuns && t.Episodes >= fewestEpisodes:
 	case r.inRealTime():
-		return append(all, fmt.Sprintf("%s with %s tested enough, and a hunt needs %d runs with %d faults: %s",
+		return []string{fmt.Sprintf("%s with %s tested enough, and a hunt needs %d runs with %d faults: %s",
 			textfmt.Plural(t.Tested, "run"), textfmt.Plural(t.Episodes, "verified fault"),
-			fewestRealRuns, fewestEpisodes, huntLonger))
+			fewestRealRuns, fewestEpisodes, huntLonger)}
 	default:
-		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d",
-			textfmt.Plural(t.Tested, "run"), fewestTested))
+		return []string{fmt.Sprintf("%s tested enough, and a hunt needs %d",
+			textfmt.Plural(t.Tested, "run"), fewestTested)}
 	}
 	for _, c := range t.claims() {
 		if a := t.Claims[c]; (tally.Tally{Runs: a.Held + a.Unknown, Undecided: a.Unknown}).Status() != tally.Held {
@@ -48,24 +69,12 @@ func (r *Report) Doubts() []string {
 				c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; use more runs")))
 		}
 	}
-	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
-		// In real time most kinds get one run at most, so only those that were named are required.
-		if t.Faults[kind] == 0 && (!r.inRealTime() || slices.Contains(r.Faults, kind)) {
-			all = append(all, fmt.Sprintf("no run with the fault %s tested enough to decide a claim", kind))
-		}
-	}
-	all = append(all, r.scenarioDoubts(t)...)
-	for _, f := range r.Faults {
-		if _, tried := t.Faults[f]; !tried {
-			all = append(all, fmt.Sprintf("no run had the fault %s: it never took effect, nothing is promised under it, or the hunt was too short", f))
-		}
-	}
 	for _, c := range r.Claims {
 		if _, judged := t.Claims[c]; !judged && c != checkers.Tested {
 			all = append(all, fmt.Sprintf("%s counted in no run: it is not promised, or the hunt was too short", c))
 		}
 	}
-	return all
+	return append(all, r.scenarioDoubts(t)...)
 }
 
 // gaps returns sentences on the requested runs that are missing.
@@ -93,14 +102,7 @@ func (r *Report) Violations() []Failure {
 }
 
 // ExitStatus is as for all commands that judge; see package results.
-func (r *Report) ExitStatus() int {
-	violations := len(r.Violations())
-	status := tally.Tally{Runs: 1, Broken: violations, Failed: len(r.Total().Failures) - violations}.Status()
-	if r.Doubts() != nil {
-		return tally.Worst(status, tally.Unknown)
-	}
-	return status
-}
+func (r *Report) ExitStatus() int { return r.Ledger().Status() }
 
 // Word is the verdict.
 func (r *Report) Word() string { return tally.Word(r.ExitStatus()) }

@@ -61,6 +61,9 @@ func (e Evidence) blocks() bool {
 // Require enters an obligation.
 func (l *Ledger) Require(o Obligation, need Need) { l.Evidence.add(o, Evidence{Need: need}) }
 
+// Credit enters evidence that does not come from a whole run, such as the recovery from a crash point.
+func (l *Ledger) Credit(o Obligation, e Evidence) { l.Evidence.add(o, e) }
+
 // Unmet returns the obligations that a planner should serve: those that no run has decided, except the
 // incidental ones.
 func (l *Ledger) Unmet() []Obligation {

@@ -30,7 +30,7 @@ type Run struct {
 // Finding is a violation or, if its claim is empty, the error that ended a run.
 type Finding struct {
 	failure.Kind
-	Reason string
+	Reason string `json:"reason"`
 }
 
 // Answer is the verdict of a run on a claim.
