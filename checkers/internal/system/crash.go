@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/crashsig"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -132,19 +133,20 @@ func crashes(all []harness.Crash) string {
 // quoted strings, and words with digits.
 var variable = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
 
-// signature identifies a crash regardless of its node, its time and the values in its message.
+// signature identifies a crash regardless of its node, its time, its line and the values in its message.
 func signature(c *harness.Crash) string {
 	text, message, ok := strings.Cut(c.How, ": ")
 	if ok {
 		text += ": " + variable.ReplaceAllString(message, "#")
 	}
+	_, lastWords := harness.LastWords(c.Log)
+	cause := cmp.Or(lastWords, textfmt.Clip(crashsig.FatalLine(c.Log), 200), endOfLog(c.Log))
 	if call := panickedIn(c); call != "" {
-		return text + "; " + call
+		text += "; " + call
+	} else if !strings.Contains(c.How, cause) {
+		text += "; " + variable.ReplaceAllString(cause, "#")
 	}
-	if end := endOfLog(c.Log); !strings.Contains(c.How, end) {
-		return text + "; " + variable.ReplaceAllString(end, "#")
-	}
-	return text
+	return crashsig.Normalize(text)
 }
 
 func crashCount(n int) string {

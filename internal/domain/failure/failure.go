@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/crashsig"
 )
 
 // Kind identifies a failure across runs.
@@ -30,6 +31,14 @@ func Of(r *checkers.Result) Kind {
 	if d, _ := checkers.Define(r.Claim); d.Told {
 		k.Detail = r.Detail
 	}
+	return k.normalized()
+}
+
+// normalized converts the signature of a crash that an earlier release stored.
+func (k Kind) normalized() Kind {
+	if k.Claim == checkers.NoCrash {
+		k.Detail = crashsig.Normalize(k.Detail)
+	}
 	return k
 }
 
@@ -44,6 +53,7 @@ func OfError(err error) Kind {
 
 // Covers reports whether other is the same failure. What an earlier release did not store matches anything.
 func (k Kind) Covers(other Kind) bool {
+	k, other = k.normalized(), other.normalized()
 	return k.Claim == other.Claim && (k.Code == "" || k.Code == other.Code) && (k.Detail == "" || k.Detail == other.Detail)
 }
 
