@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -101,14 +102,19 @@ func CorpusFiles(dir string) (files []string, err error) {
 	return files, err
 }
 
-// CaseOf returns the record of a run with the hash of its history. A run in real time is a recipe,
-// which has another history each time.
+// CaseOf returns the record of a run with its failures and the hash of its history. A run in real time is a
+// recipe, which has another history each time.
 func CaseOf(out *trial.Outcome) results.Test {
-	t := out.Record()
+	t, broken := out.Record(), out.Broken()
 	if experiment.Simulated(t.World) {
 		t.HistoryHash = out.Hash
-	} else if broken := out.Broken(); len(t.Claims) > 1 && broken != nil { // an original run, which checked all claims
+	} else if len(t.Claims) > 1 && broken != nil { // an original run, which checked all claims
 		t.Claims, t.StopOnViolation = []checkers.Claim{broken[0].Claim}, false
+		broken = broken[:1]
+	}
+	t.Failures = nil
+	for _, r := range broken {
+		t.Failures = append(t.Failures, failure.Of(r))
 	}
 	return t
 }
@@ -123,11 +129,14 @@ func WriteCase(dir string, t results.Test) (string, error) {
 	}
 	// The name depends on the plan alone: saving a failure again replaces its file.
 	plan := t
-	plan.HistoryHash = ""
+	plan.HistoryHash, plan.Failures, plan.Recurrence = "", nil, nil
 	text, err := json.Marshal(plan)
 	if err != nil {
 		return "", err
 	}
 	file := filepath.Join(dir, fmt.Sprintf("%s-%d-%.3x.json", t.Claims[0], t.Seed, sha256.Sum256(text)))
+	if earlier, err := results.ReadTest(file); err == nil && t.Recurrence == nil {
+		t.Recurrence = earlier.Recurrence
+	}
 	return file, results.WriteJSON(file, t)
 }

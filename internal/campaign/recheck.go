@@ -2,9 +2,12 @@ package campaign
 
 import (
 	"context"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -32,12 +35,98 @@ type Executor func(context.Context, experiment.Spec) (run ledger.Run, hash strin
 // Recheck runs a known failure again, starting with its spec s. It calls execute for one run at a time, and
 // stops after the first that has a finding, which the caller enters and reports. It returns the evidence
 // that the failure is fixed, for [ledger.Ledger.Know].
+//
+// Any edit can give the stored seed a history without the failure, so Recheck goes on with variations. It ends
+// when so many have held that the stored rate would have shown the failure, or at the world's limit. Without
+// a stored rate, no number of runs shows that the failure is fixed.
 func (k *Known) Recheck(ctx context.Context, s experiment.Spec, execute Executor) ledger.Recheck {
-	run, _ := execute(ctx, s)
-	for _, c := range k.Claims {
-		if run.Verdict(c) != checkers.Held {
-			return ledger.Recheck{}
+	run, hash := execute(ctx, s)
+	sameHistory := hash != "" && hash == k.Test.HistoryHash
+	if endsSearch(run) || (sameHistory && k.Test.Recurrence == nil) {
+		return ledger.Recheck{}
+	}
+	search := k.planSearch(s)
+	evidence := ledger.Recheck{Needed: search.needed}
+	for n := 1; n <= search.runs && !evidence.Sufficient() && ctx.Err() == nil; n++ {
+		run, _ = execute(ctx, Variation(search.spec, n))
+		if endsSearch(run) {
+			break
+		}
+		if k.heldIn(run.AsRepetition(search.failed, k.Claims...)) {
+			evidence.Held++
 		}
 	}
-	return ledger.Recheck{Held: 1}
+	return evidence
+}
+
+func endsSearch(run ledger.Run) bool { return len(run.Findings) > 0 || run.Stopped }
+
+func (k *Known) heldIn(run ledger.Run) bool {
+	undecided := func(c checkers.Claim) bool { return run.Verdict(c) != checkers.Held }
+	return run.Status() == tally.Held && !slices.ContainsFunc(k.Claims, undecided)
+}
+
+// search is the plan for the variations of a known failure.
+type search struct {
+	spec   experiment.Spec
+	runs   int              // at most
+	needed int              // see ledger.Recheck
+	failed failure.Activity // see ledger.Run.AsRepetition
+}
+
+func (k *Known) planSearch(s experiment.Spec) search {
+	spec, measured := k.specToVary(s)
+	spec.InSeries = true
+	least, most := variationLimits(&spec)
+	if !measured {
+		// Simulated series start at seed 1 by default, so a high seed suggests a rare failure.
+		runs := least
+		if experiment.Simulated(s.World) {
+			runs = max(least, 4*int(min(s.Seed, uint64(most/4))))
+		}
+		return search{spec: spec, runs: runs}
+	}
+	rate := k.Test.Recurrence
+	plan := search{spec: spec, runs: most, failed: rate.Activity}
+	for n := 1; n <= most; n++ {
+		if confidence.AsFew(0, n, rate.Failed, rate.Runs) < Significance {
+			// A margin of two, because an edit may also lower the rate. Up to half of the runs may be undecided.
+			plan.needed, plan.runs = min(2*n, (n+most)/2), min(4*n, most)
+			break
+		}
+	}
+	return plan
+}
+
+// specToVary returns the spec whose seed is varied, and whether the stored rate applies to it.
+func (k *Known) specToVary(s experiment.Spec) (_ experiment.Spec, measured bool) {
+	if rate := k.Test.Recurrence; rate != nil && rate.Failed >= 0 && rate.Failed <= rate.Runs {
+		if rate.Plan == nil {
+			return s, true
+		}
+		t := k.Test.Synced()
+		t.Plan, t.Schedule = *rate.Plan, rate.Schedule
+		t.Claims, t.Checker, t.Release = s.Claims, s.Checker, s.Release
+		// This plan may have faults that the subject no longer supports, or that its promise now excepts.
+		spec, err := experiment.FromFailure(t, s.Subject)
+		if err == nil && (Promised(&spec) || !Promised(&s)) {
+			spec.Budget = s.Budget
+			return spec, true
+		}
+	}
+	unshrunk := s
+	unshrunk.SetDuration(s.Duration())
+	shrunk := s.MaxOps > 0 || s.Before != unshrunk.Before || s.Recovery != unshrunk.Recovery
+	if shrunk && len(k.Claims) > 0 {
+		return Widened(s, k.Claims[0]), false
+	}
+	return s, false
+}
+
+// Promised reports whether the setting promises all claims that a spec names, under its faults.
+func Promised(s *experiment.Spec) bool {
+	return !slices.ContainsFunc(s.Claims, func(c checkers.Claim) bool {
+		x, err := s.Expect(c)
+		return err != nil || !x.Holds
+	})
 }

@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // SaveOptions says how a run is shrunk and saved.
@@ -51,11 +54,35 @@ type Saved struct {
 // Save shrinks a simulated run and executes the result once more to write its run directory. If ctx
 // ends the search, the smallest run so far is still saved. In real time, the saved run is a failing run
 // of the search, or the original one.
-func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, err error) {
-	saved.Shrunk = experiment.Shrunk{Spec: s, Claim: o.Claim}
+//
+// After a search, the outcome's record also has the rate of the failure, for [Known.Recheck]. Measuring it
+// gets the time that the search left, and at least a quarter of o.Time.
+func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (Saved, error) {
 	if o.Claim != "" && !experiment.Simulated(s.World) {
 		return o.saveRecipe(ctx, s)
 	}
+	began := time.Now()
+	saved, err := o.saveSimulated(ctx, s)
+	if err == nil && saved.Runs > 0 {
+		ctx, cancel := context.WithTimeout(ctx, max(o.Time-time.Since(began), o.Time/4))
+		defer cancel()
+		trial.SetRecurrence(saved.Outcome, saved.measure(ctx, s, o.Run))
+	}
+	return saved, err
+}
+
+// measure returns the rate of the failure around the original run or the shrunk one, whichever is higher.
+// Shrinking may have removed what makes the failure likely with other seeds.
+func (s *Saved) measure(ctx context.Context, original experiment.Spec, o experiment.Options) *rundir.Recurrence {
+	result := s.Outcome.Result(s.Claim)
+	kind := failure.Of(&result)
+	kind.Code = ""                           // it depends on the load
+	original.Schedule, _ = original.Faults() // shrinking has drawn them without an error
+	return measure(ctx, kind, o, original, Widened(s.Spec, s.Claim))
+}
+
+func (o *SaveOptions) saveSimulated(ctx context.Context, s experiment.Spec) (saved Saved, err error) {
+	saved.Shrunk = experiment.Shrunk{Spec: s, Claim: o.Claim}
 	if o.Claim != "" && (o.Time != 0 || o.MustShrink) {
 		switch smaller, err := experiment.Shrink(ctx, s, o.Claim, o.ShrinkOptions); {
 		case smaller.Runs > 0:
@@ -93,6 +120,10 @@ func (o *SaveOptions) saveRecipe(ctx context.Context, s experiment.Spec) (Saved,
 	small, err := experiment.Shrink(ctx, s, o.Claim, o.ShrinkOptions)
 	if small.Recurrence == nil {
 		return Saved{}, err
+	}
+	if r := small.Recurrence; r.Runs > 1 { // the run for which the recipe was selected would inflate the rate
+		activity := Classify(ctx, &small.Spec, r.Example, nil, nil).Activity
+		trial.SetRecurrence(r.Example, &rundir.Recurrence{Failed: r.Failed - 1, Runs: r.Runs - 1, Activity: activity})
 	}
 	return Saved{Shrunk: small, ShrinkErr: err, Dir: small.Recurrence.ExampleDir, Outcome: small.Recurrence.Example}, nil
 }

@@ -187,6 +187,8 @@ type Test struct {
 	HistoryHash string `json:"history_hash,omitempty"`
 	// Failures identifies what failed, in a regression case or a known failure that records it.
 	Failures []failure.Kind `json:"failures,omitempty"`
+	// Recurrence is how often the failure recurred with other seeds, if that was measured when it was saved.
+	Recurrence *Recurrence `json:"recurrence,omitempty"`
 
 	// Nemesis and Profile mirror Plan.Nemesis and Plan.Setting; see [Test.Synced].
 	//
@@ -198,6 +200,17 @@ type Test struct {
 	Cuts []Cut `json:"cuts,omitempty"`
 
 	synced struct{ nemesis, profile string } // the mirrors after the last Synced
+}
+
+// Recurrence is the rate of a failure: Failed of Runs had it, not counting the run that was saved.
+type Recurrence struct {
+	Failed int `json:"failed"`
+	Runs   int `json:"runs"`
+	// Activity is that of a run that failed.
+	Activity failure.Activity `json:"activity,omitzero"`
+	// Plan and Schedule are what ran, with the seeds after the plan's. They are nil if that was the test itself.
+	Plan     *Plan           `json:"plan,omitempty"`
+	Schedule json.RawMessage `json:"schedule,omitempty"`
 }
 
 // ReplayCommand is the command that runs the test again, quoted for a shell.

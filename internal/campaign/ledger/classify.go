@@ -46,6 +46,8 @@ func Classify(e Ending) Run {
 			r.Findings = append(r.Findings, Finding{failure.Of(result), result.Reason})
 		case a.Verdict == checkers.Held && (e.Err != nil || tested.Verdict != checkers.Held):
 			a.Verdict, a.Reason = checkers.Unknown, "the run was incomplete"
+		case result.Code == checkers.Untested && e.Err == nil:
+			r.unviolated = append(r.unviolated, a.Claim)
 		}
 		r.Answers = append(r.Answers, a)
 	}
@@ -53,6 +55,9 @@ func Classify(e Ending) Run {
 	if e.Err != nil && !r.Stopped && len(r.Findings) == 0 {
 		reason, _, _ := strings.Cut(e.Err.Error(), "\n")
 		r.Findings = []Finding{{failure.OfError(e.Err), reason}}
+	}
+	if e.Recorded != nil {
+		r.Activity = failure.ActivityOf(e.Recorded.History, e.Recorded.Account, tested)
 	}
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
 	return r

@@ -25,6 +25,10 @@ type Run struct {
 	Untested string
 	// Stopped means that a deadline or an interrupt ended the run. Only its findings count then.
 	Stopped bool
+	// Activity is for [Run.AsRepetition].
+	Activity failure.Activity
+
+	unviolated []checkers.Claim // those that are unknown only because the run tested too little
 }
 
 // Finding is a violation or, if its claim is empty, the error that ended a run.

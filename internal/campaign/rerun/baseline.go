@@ -133,7 +133,7 @@ func parseBaselines(path string, text []byte) (file baselineFile, err error) {
 // readBaseline returns the stored baseline of a failure, or nil.
 func readBaseline(run *results.Run, kind failure.Kind) (*Count, error) {
 	all, err := readBaselines(run)
-	if i := slices.IndexFunc(all, func(b baseline) bool { return b.Kind == kind }); i >= 0 {
+	if i := slices.IndexFunc(all, func(b baseline) bool { return b.Covers(kind) }); i >= 0 {
 		return &all[i].Count, nil
 	}
 	return nil, err
@@ -155,7 +155,7 @@ func (s *series) storeBaseline(stored *Count) {
 	}
 	all, err := readBaselines(s.Stored)
 	if err == nil {
-		all = append(slices.DeleteFunc(all, func(b baseline) bool { return b.Kind == s.Failure }),
+		all = append(slices.DeleteFunc(all, func(b baseline) bool { return b.Covers(s.Failure) }),
 			baseline{s.Failure, *count})
 		err = results.WriteJSON(baselinePath(s.Stored),
 			baselineFile{formats.Rerun.Current, s.Stored.Verdicts.HistoryHash, all})

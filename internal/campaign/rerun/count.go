@@ -1,17 +1,13 @@
 package rerun
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // Class is what one run says about the failure.
@@ -26,91 +22,28 @@ const (
 	Failed       Class = "failed"    // it could not be carried out
 )
 
-// observation is what a rerun keeps of a run.
-type observation struct {
-	class  Class
-	others []failure.Kind
-	reason string // of Undecided and Failed
+func classOf(run ledger.Run, kind failure.Kind) Class {
+	switch status := run.Status(); {
+	case run.Has(kind):
+		return Recurred
+	case status == tally.Broken:
+		return OtherFailure
+	case status == tally.Failed:
+		return Failed
+	case status == tally.Held:
+		return Passed
+	}
+	return Undecided
 }
 
-func (s *series) observe(out *trial.Outcome, err error) (o observation) {
-	if out != nil {
-		for _, r := range out.Broken() {
-			if !s.Failure.Matches(r) {
-				o.others = append(o.others, failure.Of(r))
-			}
+// otherFailures returns the violations of a run that are not of a kind.
+func otherFailures(run ledger.Run, kind failure.Kind) (others []failure.Kind) {
+	for _, f := range run.Findings {
+		if f.Claim != "" && !kind.Covers(f.Kind) {
+			others = append(others, f.Kind)
 		}
 	}
-	switch {
-	case out != nil && s.Failure.In(out.Results):
-		o.class = Recurred
-	case o.others != nil:
-		o.class = OtherFailure
-	case err != nil:
-		o.class = Failed
-		o.reason, _, _ = strings.Cut(err.Error(), "\n")
-	default:
-		r := out.Result(s.Failure.Claim)
-		if o.class = Passed; r.Verdict != checkers.Held && (r.Code != checkers.Untested || !s.testsAsMuch(out)) {
-			o.class, o.reason = Undecided, r.Reason
-		}
-		// A node that never serves again hides the failure, and no further fault is injected.
-		if j := neverReady(out.Run.Account); j != nil && neverReady(s.Stored.Account) == nil {
-			o.class, o.reason = Undecided, fmt.Sprintf("the restarted node %d %s", j.Node, j.Error)
-		}
-	}
-	return o
-}
-
-// neverReady returns the first restart after which a node did not become ready, or nil.
-func neverReady(a *harness.Account) *harness.Rejoin {
-	for i := 0; a != nil && i < len(a.Rejoins); i++ {
-		if j := &a.Rejoins[i]; j.To == history.Never {
-			return j
-		}
-	}
-	return nil
-}
-
-// testsAsMuch reports whether a run that is too small for the claim tested still counts as a pass.
-// That requires a stored run that was too small as well, as shrunk runs are. The run must then match
-// it: the faults took effect, the same kinds of operation succeeded, at least half as many did, and
-// the system served after the faults.
-func (s *series) testsAsMuch(out *trial.Outcome) bool {
-	was, is := checkers.ResultOf(s.Stored.Verdicts.Results, checkers.Tested), out.Result(checkers.Tested)
-	if was.Verdict == checkers.Held || s.Stored.History == nil ||
-		slices.Contains(is.Causes, verdict.IncompleteRun) || 2*is.Checked < was.Checked {
-		return false
-	}
-	before, now := activityOf(s.Stored.History), activityOf(out.Run.History)
-	for f := range before.succeeded {
-		if !now.succeeded[f] {
-			return false
-		}
-	}
-	return now.recovered && tally.Tolerated(before.faults-now.faults, before.faults)
-}
-
-type activity struct {
-	faults    int // that took effect
-	succeeded map[history.F]bool
-	recovered bool // an operation of the last phase succeeded
-}
-
-func activityOf(h *history.History) activity {
-	a := activity{succeeded: map[history.F]bool{}}
-	for i := range h.Faults {
-		if h.Faults[i].Effect.OK {
-			a.faults++
-		}
-	}
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Outcome == history.OK {
-			a.succeeded[op.F] = true
-			a.recovered = a.recovered || len(h.Phases) > 0 && op.Call >= h.Phases[len(h.Phases)-1].Start
-		}
-	}
-	return a
+	return others
 }
 
 // Count counts the runs with consecutive seeds by class.
@@ -138,9 +71,9 @@ type Other struct {
 
 func (c *Count) decided() int { return c.Recurred + c.OtherFailure + c.Passed }
 
-func (c *Count) add(o observation) {
+func (c *Count) add(run ledger.Run, sought failure.Kind) {
 	c.Runs++
-	switch o.class {
+	switch classOf(run, sought) {
 	case Recurred:
 		c.Recurred++
 	case OtherFailure:
@@ -148,16 +81,18 @@ func (c *Count) add(o observation) {
 	case Passed:
 		c.Passed++
 	case Undecided:
-		if c.Undecided++; c.Undecided == 1 {
-			c.WhyUndecided = o.reason
+		c.Undecided++
+		if c.Undecided == 1 {
+			c.WhyUndecided = run.Reason()
 		}
 	case Failed:
-		if c.Failed++; c.Failed == 1 {
-			c.WhyFailed = o.reason
+		c.Failed++
+		if c.Failed == 1 {
+			c.WhyFailed = run.Reason()
 		}
 	}
-	for _, kind := range o.others {
-		i := slices.IndexFunc(c.Others, func(x Other) bool { return x.Kind == kind })
+	for _, kind := range otherFailures(run, sought) {
+		i := slices.IndexFunc(c.Others, func(x Other) bool { return x.Covers(kind) })
 		if i < 0 {
 			i, c.Others = len(c.Others), append(c.Others, Other{Kind: kind})
 		}
@@ -167,7 +102,8 @@ func (c *Count) add(o observation) {
 }
 
 func (c *Count) setRate() {
-	if c.Rate = nil; c.decided() > 0 {
+	c.Rate = nil
+	if c.decided() > 0 {
 		c.Rate = verdict.RateOf(c.Recurred, c.decided(), "run")
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -27,9 +29,6 @@ const (
 	NoBaseline   Conclusion = "no-baseline"
 	TestedLittle Conclusion = "tested-too-little"
 )
-
-// significance is the Chance below which a lower rate is attributed to the changes.
-const significance = 0.01
 
 // Report is the result of a rerun.
 type Report struct {
@@ -63,53 +62,66 @@ type Report struct {
 	Furthest   *Position `json:"furthest_unfinished,omitempty"`
 	// Saved is the directory of the first recurrence, or else of the first different failure.
 	Saved string `json:"saved,omitempty"`
+	// Ledger has the runs with the changes.
+	Ledger ledger.Ledger `json:"ledger"`
+}
+
+// require enters the only obligation of a rerun.
+func (r *Report) require(scope ledger.Scope) {
+	o := ledger.Obligation{Scope: scope, Claim: r.Failure.Claim, Fault: ledger.StoredFaults}
+	r.Ledger.Require(o, ledger.Required)
 }
 
 func (r *Report) conclude() {
 	c, u := &r.Changed, r.Unchanged
-	if r.Chance = 1; u != nil {
+	status := r.Ledger.Status()
+	r.Chance = 1
+	if u != nil {
 		r.Chance = confidence.AsFew(c.Recurred, c.decided(), u.Recurred, u.decided())
 	}
 	switch recurred := c.Recurred > 0 || r.StoredSeed == Recurred; {
-	case recurred && r.Chance < significance:
+	case recurred && r.Chance < campaign.Significance:
 		r.Conclusion = Rarer
 	case recurred:
 		r.Conclusion = StillOccurs
-	case c.OtherFailure > 0 || r.StoredSeed == OtherFailure:
+	case status == tally.Broken:
 		r.Conclusion = Replaced
 	case c.Runs == 0:
 		r.Conclusion = TooFewRuns
-	case c.Failed > 0 || !tally.Tolerated(c.Undecided, c.Runs):
+	case status != tally.Held:
 		r.Conclusion = TestedLittle
 	case u == nil:
 		r.Conclusion = NoBaseline
-	case r.Chance < significance && !r.Interrupted:
+	case r.Chance < campaign.Significance && !r.Interrupted:
 		r.Conclusion = Gone
 	default:
 		r.Conclusion = TooFewRuns
 	}
 }
 
-// fewestRecurrences is how many recurrences in the baseline are significant against none in as many runs.
-const fewestRecurrences = 7
+// finish concludes after the last run.
+func (r *Report) finish() {
+	r.conclude()
+	if r.Conclusion == NoBaseline || r.Conclusion == TooFewRuns {
+		r.Ledger.Gap("the runs do not show that the failure has become rarer")
+	}
+}
 
 // needsMoreRuns reports whether the runs are too few for a conclusion, or for a later rerun to use as its baseline.
 func (r *Report) needsMoreRuns() bool {
 	if len(r.Changes) == 0 && r.Unchanged == nil && r.Conclusion == StillOccurs {
-		return r.Changed.Recurred < fewestRecurrences && r.Changed.Passed > 0
+		return r.Changed.Recurred < campaign.FewestRecurrences && r.Changed.Passed > 0
 	}
 	return r.Conclusion == TooFewRuns
 }
 
 // ExitStatus returns the status of the command.
 func (r *Report) ExitStatus() int {
-	switch r.Conclusion {
-	case StillOccurs, Rarer, Replaced:
-		return tally.Broken
-	case Gone:
-		return tally.Held
+	status := r.Ledger.Status()
+	if status == tally.Failed { // the rerun itself was carried out
+		return tally.Unknown
 	}
-	return tally.Unknown
+	return status
 }
 
 // Text returns the report for people, wrapped to a width.
@@ -261,6 +273,6 @@ func (r *Report) advice() string {
 	case u.Recurred == 0:
 		return "It did not recur without the changes either: use more --runs, or search with the command hunt."
 	default:
-		return fmt.Sprintf("Try --runs %d.", max(2*r.Changed.Runs, (fewestRecurrences+3)*u.Runs/u.Recurred))
+		return fmt.Sprintf("Try --runs %d.", max(2*r.Changed.Runs, (campaign.FewestRecurrences+3)*u.Runs/u.Recurred))
 	}
 }

@@ -7,9 +7,8 @@
 // The stored seed is run first, and counts in neither rate. It was selected because it failed, so it
 // would make the baseline too high.
 //
-// Rates count only decided runs. A rate is lower if Fisher's exact test, one-sided, gives p < 0.01. A run is
-// undecided if a restarted node never becomes ready, unless that happened in the stored run too. [Source] lists the
-// origins of the baseline.
+// Rates count only decided runs. A rate is lower if Fisher's exact test, one-sided, gives p < 0.01.
+// [ledger.Run.AsRepetition] says which runs are decided, and [Source] lists the origins of the baseline.
 //
 // A shrunk simulated run gets back the clients and rate of a Go test, and some time around its faults. Except in
 // the program world, any code of its claim then counts as a recurrence.
@@ -26,6 +25,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -73,6 +74,7 @@ type series struct {
 	Config
 	world  experiment.World
 	report *Report
+	failed failure.Activity // of the stored run
 	// changed and unchanged are the runs whose seeds vary. unchanged is nil if it cannot be run.
 	changed, unchanged *experiment.Spec
 	// recurrence and other are the first changed runs with the failure and with a different one.
@@ -106,6 +108,9 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	s.report = &Report{Schema: reportSchema, Path: c.Stored.Path, Failure: s.Failure, Changes: c.Changes.describe()}
 	exact, changed := c.Changes.apply(c.Original), c.Changes.apply(s.widened(c.Original))
 	s.changed = &changed
+	tested := checkers.ResultOf(c.Stored.Verdicts.Results, checkers.Tested)
+	s.failed = failure.ActivityOf(c.Stored.History, c.Stored.Account, tested)
+	s.report.require(campaign.ScopeOf(&changed))
 	if err := cmp.Or(exact.Validate(), changed.Validate(), changed.FitsMemory(s.pool().Workers())); err != nil {
 		return nil, err
 	}
@@ -130,61 +135,59 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	s.report.Interrupted = ctx.Err() != nil
 	s.report.OutOfTime = ctx.Err() == nil && limited.Err() != nil
 	s.report.Unfinished, s.report.Furthest = s.unfinished, s.furthest
-	s.report.conclude()
+	s.report.finish()
 	s.storeBaseline(stored)
 	return s.report, s.saveFinding(context.WithoutCancel(ctx))
 }
 
 func (s *series) pool() campaign.Pool { return campaign.PoolFor(s.world.Name, s.Jobs) }
 
-// fewestOps is how many operations a shrunk run gets before and after its faults.
-const fewestOps = 20
-
-// widened undoes the cuts that fit a shrunk run to its own seed. With another seed the violation needs
-// more load and may come later, and a pass needs operations before and after the faults.
+// widened returns the spec whose seed is varied.
 func (s *series) widened(spec experiment.Spec) experiment.Spec {
-	wide := spec
-	var least time.Duration
-	if spec.Rate > 0 {
-		wide.Rate = max(spec.Rate, cmp.Or(spec.SettingDefaults().Rate, s.world.Campaign.Rate))
-		least = time.Duration(fewestOps / wide.Rate * float64(time.Second))
-	}
-	wide.MaxOps, wide.Before, wide.Recovery = 0, max(spec.Before, least), max(spec.Recovery, least, 2*spec.OpTimeout)
-	wide.Clients = max(spec.Clients, s.world.Campaign.Clients)
-	if s.Failure.Claim == checkers.NoLostWrites { // the longer load would overwrite the lost write
-		wide.WriteOnce = 0.5
-	}
-	if !s.Stored.Test.Small || !s.world.Simulated || wide.Validate() != nil {
+	if !s.Stored.Test.Small {
 		return spec
 	}
-	return wide
+	return campaign.Widened(spec, s.Failure.Claim)
+}
+
+// classify returns a run as evidence about the failure.
+func (s *series) classify(ctx context.Context, spec *experiment.Spec, out *trial.Outcome, err error) ledger.Run {
+	counts := func(c checkers.Claim) bool { return c == s.Failure.Claim || !out.Result(c).Informational }
+	return campaign.Classify(ctx, spec, out, err, counts).AsRepetition(s.failed, s.Failure.Claim)
 }
 
 // runStoredSeed runs the stored seed with the changes. That shows whether the source has changed, and
 // so which baseline there can be. The context limited also ends with the time limit, which is no error.
 func (s *series) runStoredSeed(ctx, limited context.Context, exact experiment.Spec, stored *Count) error {
 	out, err := s.execute(limited, exact, s.Run)
-	if limited.Err() != nil {
+	run := s.classify(limited, &exact, out, err)
+	class := classOf(run, s.Failure)
+	switch run.Status() {
+	case tally.Interrupted:
 		return ctx.Err()
-	}
-	o := s.observe(out, err)
-	if o.class == Failed {
+	case tally.Failed:
 		return fmt.Errorf("running the stored seed with the changes: %w", err)
+	case tally.Broken: // a pass of this seed is no evidence
+		s.report.Ledger.Add(run)
+	case tally.Unknown:
+		s.report.StoredSeedWhy = run.Reason()
 	}
-	s.report.StoredSeed = o.class
-	s.report.StoredSeedOthers, s.report.StoredSeedWhy = o.others, o.reason
-	if s.planSimulatedBaseline(ctx, out, stored); len(s.report.Changes) > 0 {
-		s.note(o, finding{spec: exact})
+	s.report.StoredSeed, s.report.StoredSeedOthers = class, otherFailures(run, s.Failure)
+	if limited.Err() == nil {
+		s.planSimulatedBaseline(ctx, out, stored)
+	}
+	if len(s.report.Changes) > 0 {
+		s.note(class, finding{spec: exact})
 	}
 	return ctx.Err()
 }
 
 // note remembers a changed run if it is the first with the failure, or with another one.
-func (s *series) note(o observation, f finding) (kept bool) {
+func (s *series) note(class Class, f finding) (kept bool) {
 	switch {
-	case o.class == Recurred && s.recurrence == nil:
+	case class == Recurred && s.recurrence == nil:
 		s.recurrence = &f
-	case o.class == OtherFailure && s.other == nil && s.recurrence == nil:
+	case class == OtherFailure && s.other == nil && s.recurrence == nil:
 		s.other = &f
 	default:
 		return false
@@ -203,7 +206,8 @@ func (s *series) runStages(ctx context.Context) error {
 		if err := s.runUpTo(ctx, runs); err != nil {
 			return err
 		}
-		if s.report.conclude(); runs >= most || ctx.Err() != nil || !s.report.needsMoreRuns() {
+		s.report.conclude()
+		if runs >= most || ctx.Err() != nil || !s.report.needsMoreRuns() {
 			return nil
 		}
 	}
@@ -233,7 +237,7 @@ func (s *series) runUpTo(ctx context.Context, runs int) (err error) {
 // job runs the nth seed after the stored one, and adds it to a count. It reports in fatal why the
 // series cannot go on.
 func (s *series) job(spec experiment.Spec, n int, count *Count, planned int, fatal *error) campaign.Job {
-	spec.Seed, spec.Forks = spec.Seed+uint64(n), nil
+	spec = campaign.Variation(spec, n)
 	isChanged := count == &s.report.Changed
 	return func(ctx context.Context) campaign.Delivery {
 		options := s.Run
@@ -248,18 +252,24 @@ func (s *series) job(spec experiment.Spec, n int, count *Count, planned int, fat
 			}
 		}
 		out, err := s.execute(ctx, spec, options)
-		if ctx.Err() != nil {
+		run := s.classify(ctx, &spec, out, err)
+		run.Number = n
+		if run.Status() == tally.Interrupted {
 			discard(options.Dir)
-			return nil
+			return func() bool { return true } // a later seed may have failed already
 		}
-		o := s.observe(out, err)
 		return func() bool {
-			if isChanged && !s.world.Simulated && n == 1 && o.class == Failed { // its directory has the logs
+			class := classOf(run, s.Failure)
+			if isChanged && !s.world.Simulated && n == 1 && class == Failed { // its directory has the logs
 				*fatal = err
 				return false
 			}
-			count.add(o)
-			if !isChanged || s.world.Simulated && len(s.report.Changes) == 0 || !s.note(o, finding{spec, options.Dir}) {
+			count.add(run, s.Failure)
+			if isChanged {
+				s.report.Ledger.Add(run)
+			}
+			mayDiffer := isChanged && (!s.world.Simulated || len(s.report.Changes) > 0)
+			if !mayDiffer || !s.note(class, finding{spec, options.Dir}) {
 				discard(options.Dir)
 			}
 			if s.Progress != nil {

@@ -14,10 +14,10 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
@@ -98,7 +98,9 @@ func TestFixNeedsABaseline(t *testing.T) {
 			r = rerun(t, run, version(t, "abd", func(s sim.System) sim.System { return crashing{s} }), Config{Runs: 3})
 			require.Equal(t, Replaced, r.Conclusion)
 			require.Equal(t, tally.Broken, r.ExitStatus())
-			require.Equal(t, []Other{{failure.Kind{Claim: checkers.NoCrash, Code: "crash"}, 3}}, r.Changed.Others)
+			const detail = "panicked: a message; github.com/assay-chaos/assay/internal/campaign/rerun.panicking.Receive"
+			crash := failure.Kind{Claim: checkers.NoCrash, Code: "crash", Detail: detail}
+			require.Equal(t, []Other{{crash, 3}}, r.Changed.Others)
 			require.DirExists(t, r.Saved)
 		})
 	}
@@ -143,17 +145,6 @@ func TestTimeLimitEndsARun(t *testing.T) {
 	require.Contains(t, r.Text(1000), "Undecided: the time ran out")
 }
 
-func TestNodeThatIsNeverReadyIsNoPass(t *testing.T) {
-	s := &series{Config: Config{Stored: &results.Run{}, Failure: failure.Kind{Claim: checkers.Linearizable}}}
-	out := &trial.Outcome{Run: &harness.Result{Account: new(harness.Account)}}
-	out.Results = []checkers.Result{{Claim: checkers.Linearizable, Verdict: checkers.Held}}
-	require.Equal(t, Passed, s.observe(out, nil).class)
-	out.Run.Account.Rejoins = []harness.Rejoin{{Node: 1, To: history.Never, Error: "was not ready"}}
-	require.Equal(t, observation{class: Undecided, reason: "the restarted node 1 was not ready"}, s.observe(out, nil))
-	s.Stored.Account = out.Run.Account
-	require.Equal(t, Passed, s.observe(out, nil).class, "the stored run had the failure nevertheless")
-}
-
 func TestRecurrenceIsSavedWithItsChanges(t *testing.T) {
 	run, of := losesWrites(t, 0), version(t, "abd-nofsync", nil)
 	changes := Changes{Recovery: 2 * time.Second}
@@ -178,6 +169,25 @@ func TestRecurrenceIsSavedWithItsChanges(t *testing.T) {
 	fresh := rerun(t, run, of, Config{Runs: 6, Jobs: 3, Changes: changes})
 	require.Equal(t, fresh.Unchanged, resumed.Unchanged, "a stored baseline is continued")
 	require.Equal(t, fresh.Changed, resumed.Changed)
+}
+
+// enterRuns fills the ledger of a report from its counts.
+func enterRuns(r *Report) {
+	r.Failure.Claim = checkers.Linearizable
+	r.require(ledger.Scope{})
+	enter := func(times int, run ledger.Run) {
+		for range times {
+			r.Ledger.Add(run.AsRepetition(failure.Activity{}))
+		}
+	}
+	recurred := ledger.Run{Findings: []ledger.Finding{{Kind: r.Failure}}}
+	if r.StoredSeed == Recurred {
+		enter(1, recurred)
+	}
+	enter(r.Changed.Recurred, recurred)
+	enter(r.Changed.Passed, ledger.Run{Answers: []ledger.Answer{{Claim: r.Failure.Claim, Verdict: checkers.Held}}})
+	enter(r.Changed.Undecided, ledger.Run{Untested: "too few operations"})
+	enter(r.Changed.Failed, ledger.Run{Findings: []ledger.Finding{{Reason: "an error"}}})
 }
 
 func TestConclusions(t *testing.T) {
@@ -209,7 +219,8 @@ func TestConclusions(t *testing.T) {
 		{Report{Changed: *count(0, 2, 0, 0)}, NoBaseline, "0 of 2 runs\n"},
 		{Report{Changed: *count(0, 20, 0, 0)}, NoBaseline, "go back to the code that failed"},
 	} {
-		c.report.conclude()
+		enterRuns(&c.report)
+		c.report.finish()
 		require.Equal(t, c.want, c.report.Conclusion, c.says)
 		require.Contains(t, c.report.Text(1000), c.says)
 		require.Equal(t, c.want == Gone, c.report.ExitStatus() == tally.Held)
@@ -228,7 +239,8 @@ func FuzzParseBaselines(f *testing.F) {
 		}
 		for _, b := range file.Baselines {
 			r := Report{Changed: Count{Runs: 5, Passed: 5}, Unchanged: &b.Count}
-			r.conclude()
+			enterRuns(&r)
+			r.finish()
 			require.True(t, r.Chance >= 0 && r.Chance <= 1, r.Chance)
 			require.NotEmpty(t, r.Text(80))
 		}

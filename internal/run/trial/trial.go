@@ -22,6 +22,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // Options configures a trial. Start and Claims are required.
@@ -114,6 +115,9 @@ func (o *Outcome) Broken() []*checkers.Result { return results.Broken(&o.report)
 
 // Record returns the test as a run directory stores it.
 func (o *Outcome) Record() results.Test { return o.report.Test }
+
+// SetRecurrence adds the rate of a run's failure to its record. It is no method, because Outcome is public.
+func SetRecurrence(o *Outcome, r *rundir.Recurrence) { o.report.Test.Recurrence = r }
 
 // Result returns the result of a claim. It is Unknown if the claim was not checked.
 func (o *Outcome) Result(c checkers.Claim) checkers.Result { return checkers.ResultOf(o.Results, c) }
