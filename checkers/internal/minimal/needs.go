@@ -311,6 +311,7 @@ func (g *grounds) need(op int32, t touch) need {
 	if l == nil {
 		return n
 	}
+	n.initial = n.initial && !l.summed // a count depends on every addition, even if it is the initial one
 	found := make(map[int32]bool)
 	g.collect(l, o.Call, o.Return, t, found)
 	delete(found, op)

@@ -18,3 +18,15 @@ func usedKeys(h *history.History) int {
 	}
 	return len(used)
 }
+
+// onSeveralKeys reports whether some operations have one key each, and not all the same one.
+func onSeveralKeys(h *history.History, ops []int) bool {
+	several := false
+	for _, i := range ops {
+		if h.Ops[i].F == history.Transact {
+			return false
+		}
+		several = several || h.Ops[i].Key != h.Ops[ops[0]].Key
+	}
+	return several && h.Model == ""
+}

@@ -114,8 +114,12 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	decimals := DecimalsFor(times)
 	why := newClauses(run, all, ops, len(r.Minimal) > 0)
 	why.ruled = r.Rule != ""
+	withKeys := onSeveralKeys(h, ops)
 	for _, i := range ops {
-		s := tellStep(h, i, decimals)
+		s := tellStep(h, i, decimals, withKeys)
+		if r.Claim == checkers.NoLostElements {
+			s.Text += drainResult(h, i)
+		}
 		if clause := why.clause(&h.Ops[i]); clause != "" && t.Anomaly == nil {
 			s.Text += clause
 			t.Plain = true
@@ -187,12 +191,15 @@ func extent(h *history.History, ops []int) (from, to int64) {
 	return from, to
 }
 
-func tellStep(h *history.History, i int, decimals int) Step {
+func tellStep(h *history.History, i int, decimals int, withKey bool) Step {
 	o := &h.Ops[i]
 	s := Step{Op: i, When: Between(o.Call, o.Return, decimals)}
 	place := ""
+	if withKey {
+		place = " on key " + textfmt.Printable(textfmt.Clip(h.KeyName(o.Key), 20))
+	}
 	if o.Node >= 0 {
-		place = " through node " + textfmt.Printable(h.NodeName(int(o.Node)))
+		place += " through node " + textfmt.Printable(h.NodeName(int(o.Node)))
 	}
 	s.Text = fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, place))
 	if node, known := o.Server(); known && node != int(o.Node) {
