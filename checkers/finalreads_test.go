@@ -55,6 +55,11 @@ func TestConvergesByFinalReads(t *testing.T) {
 		{ModelList, adds + "1 ok read [1 2]; 2 ok read [2 1]", Broken},
 		{ModelPNCounter, adds + "1 ok read 3; 2 ok read 2", Broken},
 		{ModelPNCounter, adds + `1 ok read "error"; 2 ok read "error"`, Unknown},
+		{ModelCounter, adds + "0 info add 2; 1 ok read 3; 2 ok read 5", Unknown},
+		{ModelCounter, adds + "0 info add 2; 1 ok read 3; 2 ok read 4", Broken},
+		{ModelCounter, adds + "0 info add 2; 1 ok read 3; 2 ok read nil", Broken},
+		{ModelPNCounter, adds + "0 info add 2; 3 info add -5; 1 ok read 3; 2 ok read 0", Unknown},
+		{ModelPNCounter, adds + "0 info add 2; 3 info add -5; 1 ok read 3; 2 ok read 1", Broken},
 		{ModelBank, "0 ok transfer [1 0 1]; 1 ok read {0 3, 1 0}; 2 ok read {0 3}", Held},
 		{ModelBank, "0 ok transfer [1 0 1]; 1 ok read {0 2, 1 1}; 2 ok read {0 1, 1 2}", Broken},
 		{ModelTxn, appends + "1 ok txn [[:r 0 [1 2]]]; 2 ok txn [[:r 0 [1 2]]]", Held},
@@ -91,4 +96,22 @@ func TestFinalReadsRaiseNoFalseAlarm(t *testing.T) {
 		}
 	}
 	require.Positive(t, broken)
+}
+
+func TestNoLostElementByFinalReads(t *testing.T) {
+	for operations, want := range map[string]Verdict{
+		"1 ok read []; 2 ok read [1]":                                   Broken,
+		"2 ok read [1]; 1 ok read []":                                   Broken,
+		"1 ok read []; 1 ok read [1]":                                   Held,
+		"1 ok read [] :node 0; 1 ok read [1] :node 1":                   Broken,
+		"1 ok read [1]; 0 ok add 2; 2 ok read [1 2]":                    Held,
+		"1 ok read [1]; 0 ok add 2; 1 info read nil":                    Unknown,
+		"1 ok read [1]; 0 info add 2":                                   Held,
+		"0 info add 2; 1 ok read [1]; 2 ok read [1 2]":                  Held,
+		"0 info add 2; 1 ok read [1 2]; 2 ok read [1]; 3 ok read [1 2]": Broken,
+	} {
+		in := Input{History: withFinalReads(t, "0 ok add 1; "+operations)}
+		got := Check(in, []Claim{NoLostElements}, Budget{}, JudgeOptions{Values: Options{Model: ModelSet}})[0]
+		require.Equal(t, want, got.Verdict, "%s: %s", operations, got.Reason)
+	}
 }

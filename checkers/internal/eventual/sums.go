@@ -45,6 +45,26 @@ func newSubsetSums(unit int64, deadline time.Time) *subsetSums {
 	return &subsetSums{unit: max(1, unit), runs: []run{{}}, exactBelow: maxTotal + 1, deadline: deadline}
 }
 
+// Reachable answers whether some of the additions change a counter from one value to another.
+func Reachable(from, to int64, additions []int64) Answer {
+	if from < -maxTotal || from > maxTotal {
+		return Undecided
+	}
+	var total, unit int64
+	for _, delta := range additions {
+		if delta > maxTotal-total || delta < total-maxTotal {
+			return Undecided
+		}
+		total += max(delta, -delta)
+		unit = gcd(unit, delta)
+	}
+	sums := newSubsetSums(unit, time.Time{})
+	for _, delta := range additions {
+		sums.add(delta)
+	}
+	return sums.has(from, to)
+}
+
 func (s *subsetSums) add(delta int64) {
 	s.least, s.most = s.least+min(0, delta), s.most+max(0, delta)
 	s.pending = append(s.pending, max(delta, -delta)/s.unit)

@@ -12,11 +12,13 @@ import (
 func init() {
 	lists := []history.List{{}, {1}, {1, 1}, {2, 1}}
 	adds := datatypeOutcomes(datatypeUpdate(history.Add, 1), datatypeUpdate(history.Add, 2))
+	final := datatypeQueries(history.ReadAll, history.Nil)
+	final[0].SetFinal()
 	for _, model := range []string{checkers.ModelSet, checkers.ModelList} {
 		e := elementRules{isList: model == checkers.ModelList}
 		datatype{
 			name: model, options: checkers.Options{Model: model},
-			alphabet: slices.Concat(adds, datatypeQueries(history.ReadAll, history.Nil, 1, 2, 3)),
+			alphabet: slices.Concat(adds, datatypeQueries(history.ReadAll, history.Nil, 1, 2, 3), final),
 			lists:    lists, endings: datatypeStates(lists...),
 			object: func() datatypeObject { return &elementObject{elementRules: e} },
 		}.register(map[checkers.Claim]oracle{
@@ -38,7 +40,11 @@ func (e *elementObject) choose(r *rand.Rand, v history.Value) history.Op {
 	if r.IntN(2) == 0 {
 		return datatypeUpdate(history.Add, v)
 	}
-	return datatypeUpdate(history.ReadAll, 0)
+	read := datatypeUpdate(history.ReadAll, 0)
+	if r.IntN(3) == 0 {
+		read.SetFinal()
+	}
+	return read
 }
 
 func (e *elementObject) apply(o *history.Op) history.List {
@@ -109,14 +115,23 @@ func (e elementRules) shrinks(in checkers.Input) bool {
 	return false
 }
 
-// lostElement: the last read lacks an earlier addition, or what an earlier read saw plus the additions
-// between the two. Copies without a source do not count.
+// lostElement: an element is missing from the last read, or from the last final read of a process.
 func (e elementRules) lostElement(in checkers.Input) bool {
 	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
-	if len(reads) == 0 {
-		return false
+	for i, read := range reads {
+		repeats := func(later int) bool { return ops[later].Final() && ops[later].Process == ops[read].Process }
+		lastFinal := ops[read].Final() && !slices.ContainsFunc(reads[i+1:], repeats)
+		if (lastFinal || i == len(reads)-1) && e.missingFrom(in, read) {
+			return true
+		}
 	}
-	last := reads[len(reads)-1]
+	return false
+}
+
+// missingFrom: a read lacks an earlier addition, or what an earlier read saw plus the additions
+// between the two. Copies without a source do not count.
+func (e elementRules) missingFrom(in checkers.Input, last int) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
 	due := func(op int) bool { return precedes(ops, op, last) }
 	for _, read := range datatypeFilter(reads, due) {
 		var seen history.List

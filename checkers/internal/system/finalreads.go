@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -127,6 +128,9 @@ func (k *finalState) mayBecome(from, to finalRead) bool {
 	if slices.Equal(from.values, to.values) {
 		return true
 	}
+	if from.counter && to.counter {
+		return k.mayCount(from.values[0], to.values[0])
+	}
 	added := make(map[history.Value]bool)
 	for _, w := range k.pending {
 		switch {
@@ -149,6 +153,18 @@ func (k *finalState) mayBecome(from, to finalRead) bool {
 		}
 	}
 	return len(kept) == 0
+}
+
+// mayCount is mayBecome for a counter.
+func (k *finalState) mayCount(from, to history.Value) bool {
+	var additions []int64
+	for _, w := range k.pending {
+		if w.f != history.Add {
+			return true
+		}
+		additions = append(additions, int64(w.value))
+	}
+	return eventual.Reachable(int64(from), int64(to), additions) != eventual.Impossible
 }
 
 // missingEvidence returns why the reads do not show that the key converged, or "" if they do.

@@ -30,6 +30,7 @@ type finalRead struct {
 	reader     reader
 	answered   bool // it returned a readable value
 	collection bool
+	counter    bool // values has one number
 	values     history.List
 }
 
@@ -131,8 +132,9 @@ func (k *finalState) addWrite(o *history.Op, m history.Mop) {
 func newFinalRead(index int, o *history.Op, m history.Mop, opts verdict.Options) finalRead {
 	r := finalRead{op: index, call: o.Call, reader: readerOf(o), values: m.List}
 	counter := opts.Model == verdict.ModelCounter || slices.Contains(verdict.EventualCounters(), opts.Model)
+	r.counter = counter && m.F == history.Read
 	switch {
-	case m.F == history.Read && m.Value == history.Nil && counter:
+	case r.counter && m.Value == history.Nil:
 		r.values = history.List{0}
 	case m.F == history.Read:
 		r.values = listOf(m.Value)

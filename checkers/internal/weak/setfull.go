@@ -28,6 +28,9 @@ import (
 //   - never read: neither; nobody can say.
 //   - stale: stable, but missed by a read that was called after it was known.
 //
+// Unlike in the original, an element is also lost if it was known before any reader's last final read,
+// and that read lacks it.
+//
 // The original visits every element for each read. Here each read is visited
 // once, from the last to the first: an element that all of the latest k reads saw
 // was last missed by the one before them, so a counter for each element is
@@ -114,9 +117,8 @@ func elementsOf(k view.KeyView, isList bool, lastRead int64) (all []elementFate,
 	return all, first
 }
 
-// fates follows the elements of one set or list.
-func fates(h *history.History, k view.KeyView, isList bool) (all []elementFate, reads []int) {
-	reads = setReads(h, k)
+// fates follows the elements of one set or list through some reads, the latest first.
+func fates(h *history.History, k view.KeyView, reads []int, isList bool) []elementFate {
 	lastRead := history.Never
 	if len(reads) > 0 {
 		lastRead = h.Ops[reads[0]].Call
@@ -162,7 +164,51 @@ func fates(h *history.History, k view.KeyView, isList bool) (all []elementFate, 
 			f.missed = f.run
 		}
 	}
+	return all
+}
+
+// decidingFates returns the fates as of the last read, unless only an earlier final read shows a loss.
+// It also returns the reads up to the deciding one.
+func decidingFates(h *history.History, k view.KeyView, isList bool) ([]elementFate, []int) {
+	reads := setReads(h, k)
+	all := fates(h, k, reads, isList)
+	finals := lastFinalReads(h, reads)
+	if len(finals) == 0 || anyLost(h, all, reads) {
+		return all, reads
+	}
+	for _, n := range finals {
+		mayBeMissing := func(f elementFate) bool { return int(f.run) <= n && f.known < h.Ops[reads[n]].Call }
+		if !slices.ContainsFunc(all, mayBeMissing) {
+			continue
+		}
+		earlier := fates(h, k, reads[n:], isList)
+		if anyLost(h, earlier, reads[n:]) {
+			return earlier, reads[n:]
+		}
+	}
 	return all, reads
+}
+
+// lastFinalReads returns the positions in reads of the last final read of each process at each node.
+func lastFinalReads(h *history.History, reads []int) (positions []int) {
+	seen := make(map[[2]int]bool)
+	for n, read := range reads {
+		o := &h.Ops[read]
+		node, known := o.Server()
+		if !known {
+			node = int(o.Node)
+		}
+		reader := [2]int{int(o.Process), node}
+		if o.Final() && !seen[reader] {
+			seen[reader] = true
+			positions = append(positions, n)
+		}
+	}
+	return positions
+}
+
+func anyLost(h *history.History, all []elementFate, reads []int) bool {
+	return slices.ContainsFunc(all, func(f elementFate) bool { return f.lost(h, reads) })
 }
 
 func (f *elementFate) stable() bool { return f.seen >= 0 && (f.missed < 0 || f.seen < f.missed) }
@@ -189,11 +235,12 @@ type setFates struct {
 	SetElements
 	tally
 	stable, lost []int64 // latencies
+	unchecked    []int   // the acknowledged additions among NeverRead
 }
 
 func fatesOf(h *history.History, k view.KeyView, isList bool) setFates {
 	var s setFates
-	all, reads := fates(h, k, isList)
+	all, reads := decidingFates(h, k, isList)
 	for e := range all {
 		f := &all[e]
 		switch late := f.latency(h, reads); {
@@ -212,6 +259,9 @@ func fatesOf(h *history.History, k view.KeyView, isList bool) setFates {
 			})
 		default:
 			s.NeverRead++
+			if h.Ops[f.add].Outcome == history.OK {
+				s.unchecked = append(s.unchecked, f.add)
+			}
 		}
 	}
 	s.checked = s.Stable + s.Lost
@@ -238,6 +288,9 @@ func (f *elementFate) describe(h *history.History, all []elementFate, reads []in
 		known = fmt.Sprintf("%s was seen by %s", view.Describe(h, f.add), view.Describe(h, reads[f.seen]))
 		proof = append(proof, reads[f.seen])
 	}
+	if h.Ops[missed].Final() {
+		return view.Sorted(proof...), fmt.Sprintf("%s, but a final read, %s, lacks it", known, view.Describe(h, missed))
+	}
 	return view.Sorted(proof...), fmt.Sprintf("%s, but neither %s nor any later read includes it", known, view.Describe(h, missed))
 }
 
@@ -257,6 +310,7 @@ func gather(found []setFates) setFates {
 		f := &found[i]
 		all.Stable, all.Lost, all.NeverRead, all.Stale = all.Stable+f.Stable, all.Lost+f.Lost, all.NeverRead+f.NeverRead, all.Stale+f.Stale
 		all.stable, all.lost = append(all.stable, f.stable...), append(all.lost, f.lost...)
+		all.unchecked = append(all.unchecked, f.unchecked...)
 	}
 	all.StableLatency = verdict.FigureOf("stable after", "ms", all.stable, 1e6)
 	all.LostLatency = verdict.FigureOf("lost after", "ms", all.lost, 1e6)
@@ -267,15 +321,16 @@ func gather(found []setFates) setFates {
 // there. Elements that are not seen at once do not break it: the result counts
 // them, and tells how long they took.
 func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
-	return checkElements(in.History, verdict.Options{})
+	return checkElements(in, verdict.Options{})
 }
 
 // NoLostElementsWith is [CheckSets] with options. Their model distinguishes lists from sets.
 func NoLostElementsWith(opts verdict.Options) verdict.Checker {
-	return func(in verdict.Input, _ verdict.Budget) verdict.Result { return checkElements(in.History, opts) }
+	return func(in verdict.Input, _ verdict.Budget) verdict.Result { return checkElements(in, opts) }
 }
 
-func checkElements(h *history.History, opts verdict.Options) verdict.Result {
+func checkElements(in verdict.Input, opts verdict.Options) verdict.Result {
+	h := in.History
 	if res, fit := view.Answer(verdict.NoLostElements, h); !fit {
 		return res
 	}
@@ -295,6 +350,13 @@ func checkElements(h *history.History, opts verdict.Options) verdict.Result {
 	all := gather(found)
 	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others initially missed by a read", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale)),
 		"no read began after an element was acknowledged or observed")
+	imported := len(h.Phases) == 0 && in.FinalReads == nil && in.Replicas == nil
+	if res.Verdict == verdict.Held && imported && len(all.unchecked) > 0 {
+		res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
+		res.Reason = fmt.Sprintf("no successful read followed %s, first %s, so a loss would go undetected: "+
+			"end with a read of every key",
+			textfmt.Plural(len(all.unchecked), "acknowledged addition"), view.Describe(h, all.unchecked[0]))
+	}
 	for _, f := range []verdict.Figure{all.StableLatency, all.LostLatency} {
 		if f.N > 0 {
 			res.Figures = append(res.Figures, f)
