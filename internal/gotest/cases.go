@@ -1,9 +1,11 @@
 package gotest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -33,10 +36,14 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	s.Claims = []checkers.Claim{claim}
 	seeded, asCase := k.command(&s), !k.flags.otherTest() && promised(&s)
 	o := k.saveOptions(seeded)
+	k.Logf("seed %d breaks %s; shrinking the run (repeat it with %s)", s.Seed, claim, textfmt.Command(seeded))
+	var unshrunk string
 	if asCase {
 		o = k.saveOptions(k.caseCommand())
+		unshrunk = k.saveUnshrunk(s)
 	}
-	if o.Claim, o.Time = claim, k.shrink; k.hunts {
+	o.Claim, o.Time = claim, k.shrink
+	if k.hunts {
 		o.Seeds = hunt.ShrinkSeeds
 	}
 	saved, err := campaign.Save(k.Context(), s, o)
@@ -52,6 +59,9 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		note = fmt.Sprintf("which cannot be saved as a regression case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "saved in " + file + ", which every go test runs first"
+		if unshrunk != "" && unshrunk != file {
+			_ = os.Remove(unshrunk) // if it remains, it is one more valid case
+		}
 	}
 	which := "the smallest failing run"
 	if saved.ShrinkErr != nil {
@@ -63,6 +73,18 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		note += "; after a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path()))
 	}
 	k.Fatalf("%s is broken with seed %d; below is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
+}
+
+// saveUnshrunk saves a failing run at once, in case the test is killed while the run is shrunk. It returns
+// the file if that is new. An error recurs with the shrunk run, and is reported then.
+func (k *test) saveUnshrunk(s experiment.Spec) string {
+	s.Schedule, _ = s.Faults() // the run has drawn them without an error
+	earlier, _ := campaign.CorpusFiles(k.caseDir())
+	file, err := campaign.WriteCase(k.caseDir(), hunt.Record(s))
+	if err != nil || slices.Contains(earlier, file) {
+		return ""
+	}
+	return file
 }
 
 // report repeats a simulated run to save it, and returns its failure report.
@@ -101,8 +123,8 @@ func promised(s *experiment.Spec) bool {
 	})
 }
 
-// knownCases runs the regression cases. A case is too small to establish a claim, so it passes if it no longer
-// breaks its claim.
+// knownCases runs the regression cases. They can only fail the test: the evidence for its claims comes from
+// its own runs.
 func (k *test) knownCases() {
 	k.Helper()
 	corpus, err := campaign.ReadCorpus(k.caseDir())
@@ -125,28 +147,49 @@ func (k *test) knownCases() {
 			k.Logf("skipped, because the claim is no longer promised: %s", c.File)
 			continue
 		}
+		if !experiment.Simulated(s.World) && experiment.Simulated(k.base.World) {
+			k.Logf("skipped, because it needs the %s world: %s", s.World, c.File)
+			continue
+		}
 		s.Checker = k.base.Checker
-		o := experiment.Options{Replay: k.caseCommand()}
-		if !experiment.Simulated(s.World) {
-			if experiment.Simulated(k.base.World) {
-				k.Logf("skipped, because it needs the %s world: %s", s.World, c.File)
-				continue
-			}
-			o.Dir = k.directory(&s)
-		}
-		out := k.execute(k.Context(), s, o)()
-		if ran++; !experiment.Simulated(s.World) && len(out.Broken()) > 0 {
-			k.Fatalf("a regression case fails again: %s\n%s", c.File, out.Story())
-		}
-		if change := c.Change(out.Hash); change != "" {
-			k.Logf("%s: %s", c.File, change)
-		}
-		if len(out.Broken()) > 0 {
-			k.Fatalf("a regression case fails again: %s\n%s", c.File, k.report(s, k.caseCommand()))
-		}
+		k.recheck(&c, s)
+		ran++
 	}
 	if ran > 0 {
 		k.Logf("%s in %s: none fails again", textfmt.Plural(ran, "regression case"), k.caseDir())
+	}
+}
+
+// recheck runs a regression case and its variations, and ends the test if one of them fails.
+func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
+	k.Helper()
+	runs := 0
+	evidence := c.Recheck(k.Context(), stored, func(ctx context.Context, s experiment.Spec) (ledger.Run, string) {
+		o := experiment.Options{Replay: k.caseCommand()}
+		if !experiment.Simulated(s.World) {
+			o.Dir = k.directory(&s)
+		}
+		out := k.execute(ctx, s, o)()
+		runs++
+		if change := c.Change(out.Hash); change != "" && runs == 1 {
+			k.Logf("%s: %s", c.File, change)
+		}
+		run := campaign.Classify(ctx, &s, out, nil, nil)
+		if len(run.Findings) > 0 {
+			report := out.Story()
+			if experiment.Simulated(s.World) {
+				report = k.report(s, k.caseCommand())
+			}
+			k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, s.Seed, report)
+		}
+		return run, out.Hash
+	})
+	held := textfmt.Plural(evidence.Held, "variation")
+	if evidence.Sufficient() {
+		k.Logf("%s: %s (%s held)", c.File, ledger.Fixed, held)
+	} else {
+		k.Logf("%s: %s in %s (%s held, which does not show that it is fixed)",
+			c.File, ledger.NotReproduced, textfmt.Plural(runs, "run"), held)
 	}
 }
 

@@ -101,6 +101,7 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 	mended, passed := planted(t, dir, "abd")
 	require.True(t, passed, mended)
 	require.Contains(t, mended, "1 regression case in")
+	require.Contains(t, mended, ".json: fixed (")
 	require.Contains(t, mended, "20 runs in the sim world, seeds 1 to 20")
 
 	for text, says := range map[string]string{"{": "is damaged", `{"schema": 99}`: "read it with the version that wrote it"} {
