@@ -155,6 +155,12 @@ type Crash struct {
 	// How is one line: "exited with status 2", "panicked: index out of range",
 	// "was killed for want of memory", "refused to start: …".
 	How string `json:"how"`
+	// Status is the exit status, or 128 plus Signal. It is 0 if the process has none, and in earlier releases' files.
+	Status int `json:"status,omitempty"`
+	// Signal is the Linux number of the signal that ended the process, or 0.
+	Signal int `json:"signal,omitempty"`
+	// Panicked reports that the world recovered a panic of the node. A program's panic is in Log; see [LastWords].
+	Panicked bool `json:"panicked,omitempty"`
 	// Log is the end of the node's log at that time.
 	Log string `json:"log,omitempty"`
 	// DiskError is "EIO" or "ENOSPC" if the process exited or called panic after a fault injected

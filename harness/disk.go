@@ -122,7 +122,9 @@ func (c *DiskCall) UnmarshalText(text []byte) error {
 // the disk has been healed. See [Crash].
 const GivingUp = time.Second
 
-var unintended = regexp.MustCompile(`(?m)^(\S+ )?(panic: runtime error|fatal error): `)
+// unintended matches the Go runtime's messages. Some of its panics lack the prefix "runtime error".
+var unintended = regexp.MustCompile(`(?m)^(\S+ )?(fatal error: |panic: (runtime error: |interface conversion: |` +
+	`assignment to entry in nil map|(close of|send on) (closed|nil) channel))`)
 
 // Unintended reports whether a log shows a runtime error, such as a nil dereference. A disk error
 // never excuses such a crash. The log's lines may begin with a timestamp.

@@ -148,6 +148,8 @@ func TestExitsDuringAChange(t *testing.T) {
 	for name, c := range map[string]struct {
 		node, when int
 		log        string
+		signal     int
+		panicked   bool
 		fails      error // the request
 		incomplete error // the wait for the change
 		excused    bool
@@ -156,6 +158,9 @@ func TestExitsDuringAChange(t *testing.T) {
 		"removed, later":          {node: 0, when: after, excused: true},
 		"removed, earlier":        {node: 0, when: before},
 		"removed, with a panic":   {node: 0, when: during, log: "panic: removed\n"},
+		"removed, sim panic":      {node: 0, when: during, panicked: true},
+		"removed, SIGSEGV":        {node: 0, when: during, signal: 11},
+		"removed, SIGTERM":        {node: 0, when: during, signal: 15, excused: true},
 		"added":                   {node: 3, when: during, excused: true},
 		"added, later":            {node: 3, when: after},
 		"added after a timeout":   {node: 3, when: during, fails: timeout, excused: true},
@@ -172,7 +177,9 @@ func TestExitsDuringAChange(t *testing.T) {
 			w.spares = 1
 			exit := func(when int) {
 				if when == c.when && w.crashes == nil {
-					w.crashes = append(w.crashes, harness.Crash{Node: c.node, At: w.Now(), How: "exited", Log: c.log})
+					w.crashes = append(w.crashes, harness.Crash{
+						Node: c.node, At: w.Now(), How: "exited", Log: c.log, Signal: c.signal, Panicked: c.panicked,
+					})
 				}
 			}
 			exit(before)

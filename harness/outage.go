@@ -254,15 +254,16 @@ func (r *run) excuseExits(ctx context.Context, until map[int]int64) {
 
 func panicked(c Crash) bool {
 	at, line := LastWords(c.Log)
-	return strings.Contains(c.How, "panicked") || at >= 0 && !strings.HasPrefix(line, "SIG")
+	return c.Panicked || (at >= 0 && !strings.HasPrefix(line, "SIG"))
 }
 
-// bySignal reports whether a signal, such as SIGSEGV or SIGABRT, ended the process.
+// bySignal reports whether a signal, such as SIGSEGV or SIGABRT, ended the process. SIGINT and SIGTERM do not count,
+// because a procedure may stop a node with them.
 func bySignal(c Crash) bool {
+	const sigint, sigterm = 2, 15
 	_, line := LastWords(c.Log)
-	var status int
-	_, _ = fmt.Sscanf(c.How, "exited with status %d", &status) // other endings have no status
-	return strings.HasPrefix(line, "SIG") || status > 128 && status < 160
+	fatal := c.Signal != 0 && c.Signal != sigint && c.Signal != sigterm
+	return fatal || strings.HasPrefix(line, "SIG")
 }
 
 // crashes returns the world's crashes, with [Crash.Outage] and [Crash.Reconfigured] set.

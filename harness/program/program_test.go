@@ -381,6 +381,7 @@ func TestCrashes(t *testing.T) {
 	crashes, err := c.Crashes(t.Context())
 	require.NoError(t, err)
 	require.Len(t, crashes, len(want))
+	require.Equal(t, 3, crashes[0].Status)
 	for node, x := range want {
 		require.Equal(t, node, crashes[node].Node)
 		require.Equal(t, x.how, crashes[node].How)

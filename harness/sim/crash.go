@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
@@ -23,7 +24,7 @@ func (w events) Recover() {
 	case *harness.BootInterruption:
 		m.life.Interrupt(r)
 	default:
-		m.crashed(fmt.Sprintf("panicked: %v", r), stack.Callers(), "")
+		m.panicked(r, stack.Callers())
 	}
 }
 
@@ -33,13 +34,21 @@ func (w *World) guard(f func()) {
 	f()
 }
 
-// crashed ends a process that has ended by itself. The machine goes on, and its disk
-// keeps what it was given.
-func (m *machine) crashed(how, stack, diskError string) {
+// panicked ends a process that panicked with a value. Damaged files excuse only a deliberate panic.
+func (m *machine) panicked(value any, stack string) {
+	_, isRuntimeError := value.(runtime.Error)
+	deliberate := !isRuntimeError && !harness.Unintended(fmt.Appendf(nil, "panic: %v", value))
+	how := fmt.Sprintf("panicked: %v", value)
+	m.crashed(harness.Crash{How: how, Panicked: true}, stack, deliberate)
+}
+
+// crashed ends a process that has crashed. The machine keeps running, so its disk loses nothing.
+func (m *machine) crashed(c harness.Crash, stack string, deliberate bool) {
 	m.end()
-	m.Logf("%s%s", how, stack)
-	how, _, _ = strings.Cut(how, "\n")
-	damaged := diskError == "" && m.felt.Betrayed() && !strings.HasPrefix(how, "panicked: runtime error")
-	m.life.Exited(harness.Crash{How: how, Log: string(m.log.Tail(nodelog.CrashLimit)), DiskError: diskError, Damaged: damaged}, stack != "")
-	m.w.trace(Event{Kind: EventCrash, Node: m.id, Peer: -1, ID: uint64(m.inc), Note: how})
+	m.Logf("%s%s", c.How, stack)
+	c.How, _, _ = strings.Cut(c.How, "\n")
+	c.Log = string(m.log.Tail(nodelog.CrashLimit))
+	c.Damaged = deliberate && c.DiskError == "" && m.felt.Betrayed()
+	m.life.Exited(c, c.Panicked)
+	m.w.trace(Event{Kind: EventCrash, Node: m.id, Peer: -1, ID: uint64(m.inc), Note: c.How})
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"errors"
+	"runtime"
 	"testing"
 	"time"
 
@@ -102,12 +103,18 @@ func TestPanicWhileStarting(t *testing.T) {
 }
 
 func TestDamageExcusesNoRuntimeError(t *testing.T) {
-	for how, excused := range map[string]bool{"panicked: bad checksum": true, "panicked: runtime error: index out of range": false} {
+	for value, excused := range map[any]bool{
+		"bad checksum":                      true,
+		"runtime error: index out of range": false,
+		"assignment to entry in nil map":    false,
+		&runtime.PanicNilError{}:            false,
+	} {
 		w, d := diskWorld(t, 1, DiskConfig{})
 		d.m.felt.AddDamage(1, 1)
-		d.m.crashed(how, "", "")
+		d.m.panicked(value, "")
 		crashes, err := w.Crashes(bg)
 		require.NoError(t, err)
-		require.Equal(t, excused, crashes[0].Excused(), how)
+		require.Equal(t, excused, crashes[0].Excused(), value)
+		require.True(t, crashes[0].Panicked)
 	}
 }

@@ -186,7 +186,7 @@ func (m *machine) Boot() error {
 	w.acting = nil
 	switch {
 	case err != nil:
-		m.crashed("refused to start: "+err.Error(), "", disk.Errno(err))
+		m.crashed(harness.Crash{How: "refused to start: " + err.Error(), DiskError: disk.Errno(err)}, "", true)
 		return nil
 	case node == nil:
 		m.fail(fmt.Errorf("boot: System.Boot returned no node and no error"))

@@ -36,6 +36,7 @@ type crash struct {
 	told         chan struct{}
 	read         bool // its container is no longer needed; under the watcher's lock
 	stopping     bool // it had been asked to stop
+	oomKilled    bool // according to the runtime
 	void         bool // not a crash: a clean stop, a job, or a lost disk
 }
 
@@ -222,9 +223,10 @@ func (w *World) tellCrash(c *crash, e backend.Event) {
 	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 	defer cancel()
 	c.How = "exited with status " + strconv.Itoa(e.ExitCode)
+	c.Status, c.Signal = e.ExitCode, signalOf(e.ExitCode)
 	o := backend.LogPart{Since: c.since, Until: c.until, Lines: crashLines}
 	if s, err := w.runtime.Inspect(ctx, e.ID); err == nil && !s.Running {
-		c.How = ending(s)
+		c.How, c.oomKilled = ending(s), s.OOMKilled
 	}
 	log, err := w.runtime.ReadLog(ctx, e.ID, o)
 	log = logline.Strip(log)

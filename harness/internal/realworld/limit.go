@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net"
 	"regexp"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -183,8 +182,7 @@ func (l *limit) explains(ctx context.Context, c *crash, status int) bool {
 	met, _ := l.pressure(ctx) // on failure, the zero value excuses no crash
 	switch l.args.Limit.Of {
 	case harness.Memory:
-		return status == statusKilled || met.OOMKills > 0 || strings.HasPrefix(c.How,
-			harness.OOMKilled) || noMemory.MatchString(c.Log)
+		return status == statusKilled || met.OOMKills > 0 || c.oomKilled || noMemory.MatchString(c.Log)
 	case harness.Descriptors:
 		return (l.hit || met.Hits > 0) && gaveUp(status, c.Log)
 	}

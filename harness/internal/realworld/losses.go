@@ -228,8 +228,16 @@ func ending(s backend.State) string {
 	switch {
 	case s.OOMKilled:
 		return harness.OOMKilled
-	case s.ExitCode > 128 && s.ExitCode < 128+65:
-		return fmt.Sprintf("was killed by signal %d", s.ExitCode-128)
+	case signalOf(s.ExitCode) != 0:
+		return fmt.Sprintf("was killed by signal %d", signalOf(s.ExitCode))
 	}
 	return fmt.Sprintf("exited with status %d", s.ExitCode)
+}
+
+// signalOf returns the signal that an exit status stands for, or 0.
+func signalOf(status int) int {
+	if status > 128 && status <= 128+64 {
+		return status - 128
+	}
+	return 0
 }

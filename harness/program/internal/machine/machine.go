@@ -95,6 +95,7 @@ type Exit struct {
 	// Status is the one that it gave; 128 and the number of the signal if a signal
 	// has ended it; -1 if the WebAssembly code has failed.
 	Status int
+	Signal int    // 0 if no signal ended it
 	How    string // such as "exited with status 2"
 	Log    []byte // the end of it
 	// DiskError, Damaged and OutOf are as those of [harness.Crash].

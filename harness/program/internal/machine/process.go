@@ -140,7 +140,7 @@ func describe(err error) (_ Exit, bug error) {
 	case errors.As(err, &exit):
 		status := int(exit.ExitCode() & 0xff)
 		if signal := status - 128; signal > 0 && signal < 32 {
-			return Exit{Status: status, How: fmt.Sprintf("ended by signal %d", signal)}, nil
+			return Exit{Status: status, Signal: signal, How: fmt.Sprintf("ended by signal %d", signal)}, nil
 		}
 		return Exit{Status: status, How: fmt.Sprintf("exited with status %d", status)}, nil
 	case errors.As(err, &panicked):
