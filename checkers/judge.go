@@ -147,7 +147,7 @@ func ensureCode(r *Result) {
 
 // answered prevents a claim about values from holding if no client ever received a value.
 func answered(in Input, r Result) Result {
-	served := func(o history.Op) bool { return system.Served(&o) }
+	served := func(o history.Op) bool { return o.Served() }
 	looked := func(o history.Op) bool {
 		return served(o) && !o.F.Inserts() && o.F != history.Send && o.F != history.Raise
 	}

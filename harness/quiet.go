@@ -103,7 +103,7 @@ func (r *run) noteQuiet(s *slot, done bool) {
 	}
 	switch {
 	case !done || len(q.unserved) == 0 || op.Call < q.since:
-	case op.Outcome == history.OK || op.F == history.CAS && op.Outcome == history.Fail && op.Out != history.Nil:
+	case op.Served():
 		delete(q.unserved, int(op.Node))
 		if writes {
 			delete(q.unserved, anyWrite)

@@ -89,7 +89,7 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 	}
 	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
 	case p == nil || p.served:
-	case op.Outcome == history.OK || op.F == history.CAS && op.Outcome == history.Fail && op.Out != history.Nil:
+	case op.Served():
 		since := p.firstCall
 		if !v.answered[int(op.Node)] { // its clients may have been blocked in earlier calls
 			since = v.begin

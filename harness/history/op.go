@@ -161,6 +161,12 @@ func (o *Op) Saw() (Value, bool) {
 // for: to the leader, for example. Node stays what it was.
 func (o *Op) ServedBy(node int) { o.server = int16(node + 1) }
 
+// Served reports whether the system answered the operation: it is OK, or it is a compare-and-set that found
+// another value.
+func (o *Op) Served() bool {
+	return o.Outcome == OK || (o.F == CAS && o.Outcome == Fail && o.Out != Nil)
+}
+
 // Server reports which node carried the operation out, if that is known.
 func (o *Op) Server() (node int, known bool) { return int(o.server) - 1, o.server > 0 }
 

@@ -61,12 +61,6 @@ func phaseAt(phases []history.Phase, t int64) int {
 	return -1
 }
 
-// Served reports whether the system answered with what the operation asked for. That of a
-// compare-and-set may be that it found another value.
-func Served(o *history.Op) bool {
-	return o.Outcome == history.OK || o.F == history.CAS && o.Outcome == history.Fail && o.Out != history.Nil
-}
-
 // AvailabilityByPhase counts operations and measures latencies by the phase
 // they were called in: a row a phase, in order, and with byNode a row for each
 // node (ascending) below each.
@@ -122,7 +116,7 @@ func AvailabilityOf(h *history.History, counts func(*history.Op) bool) Availabil
 // add counts an operation, and its latency if it was served.
 func (a *Availability) add(o *history.Op, latencies []int64) []int64 {
 	switch {
-	case Served(o):
+	case o.Served():
 		a.OK++
 		return append(latencies, o.Return-o.Call)
 	case o.Outcome == history.Fail:
@@ -298,7 +292,7 @@ func impatience(in verdict.Input) string {
 func usualLatency(h *history.History) int64 {
 	took := make([]int64, 0, len(h.Ops))
 	for i := range h.Ops {
-		if o := &h.Ops[i]; Served(o) {
+		if o := &h.Ops[i]; o.Served() {
 			took = append(took, o.Return-o.Call)
 		}
 	}

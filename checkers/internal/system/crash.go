@@ -75,7 +75,7 @@ func doubtful(in verdict.Input, c harness.Crash) bool {
 		}
 	}
 	return slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
-		return serverOf(&o) == c.Node && Served(&o) && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
+		return serverOf(&o) == c.Node && o.Served() && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
 	})
 }
 

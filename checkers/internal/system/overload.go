@@ -60,7 +60,7 @@ func (all overloads) explain(from, to, limit int64, ended bool) string {
 
 // overloaded returns the unknown result that replaces a violation.
 func overloaded(h *history.History, r verdict.Result, why string) verdict.Result {
-	if !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return Served(&o) }) {
+	if !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Served() }) {
 		return verdict.Result{Claim: r.Claim, Key: -1, Checked: r.Checked, Code: code.Untested,
 			Reason: "no operation succeeded in the whole run, so check the clients' errors first; in addition, " + why}
 	}
@@ -99,7 +99,7 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 		rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), func(o history.Op) bool {
 			end := min(o.Return, o.Call+int64(timeout))
 			sum, _ := all.within(o.Call, end)
-			if Served(&o) || patience*sum.Longest < timeout || end-o.Call < int64(timeout/2) && !calm(o.Call, end) {
+			if o.Served() || patience*sum.Longest < timeout || end-o.Call < int64(timeout/2) && !calm(o.Call, end) {
 				return false
 			}
 			longest = max(longest, sum.Longest)

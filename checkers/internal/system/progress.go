@@ -156,7 +156,7 @@ type routes map[lane]int
 // none, and is attributed to the server of the previous one.
 func (r routes) follow(o *history.Op) int {
 	l := lane{reads: o.F.ReadOnly(), number: int32(o.Node)}
-	if _, known := o.Server(); known || Served(o) {
+	if _, known := o.Server(); known || o.Served() {
 		r[l] = serverOf(o)
 	}
 	if node, ok := r[l]; ok {
@@ -174,19 +174,19 @@ func (p *progress) judge(s stretch) {
 	for i := range p.h.Ops {
 		o := &p.h.Ops[i]
 		// The cluster cannot notice that clients do not reach a node, so it owes them no failover.
-		unreachable := s.remote != nil && slices.Contains(s.remote, routes.follow(o)) && !Served(o)
+		unreachable := s.remote != nil && slices.Contains(s.remote, routes.follow(o)) && !o.Served()
 		if o.Call < s.from || o.Return > s.to || o.Node < 0 || slices.Contains(s.faulty, int(o.Node)) || perhapsRefused(o) || unreachable {
 			continue
 		}
-		calls, served, first = calls+1, served || Served(o), min(first, o.Call)
+		calls, served, first = calls+1, served || o.Served(), min(first, o.Call)
 		if o.Call+p.timeout <= s.to { // it would be here if it had hung
 			last = max(last, o.Call)
 		}
-		if Served(o) {
+		if o.Served() {
 			usual[o.F.ReadOnly()].served++
 		}
 		for _, l := range []lane{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}} {
-			if Served(o) {
+			if o.Served() {
 				usual[l.reads].end(open[l])
 				delete(open, l)
 				continue
@@ -251,7 +251,7 @@ func (p *progress) weigh(u *outage, chance float64) {
 // compare-and-set on an absent key is.
 func perhapsRefused(o *history.Op) bool {
 	unconditional := o.F.ReadOnly() || o.F == history.Write || o.F == history.Delete
-	return o.Outcome == history.Fail && !Served(o) && !unconditional
+	return o.Outcome == history.Fail && !o.Served() && !unconditional
 }
 
 // extend adds a call to an outage, and reports whether that makes it long.

@@ -153,7 +153,7 @@ func (r recovery) bypassed(in verdict.Input) (node int, ok bool) {
 		return 0, false
 	}
 	for _, j := range in.Account.Rejoins {
-		served := func(o history.Op) bool { return o.Call >= r.start && Served(&o) && serverOf(&o) == j.Node }
+		served := func(o history.Op) bool { return o.Call >= r.start && o.Served() && serverOf(&o) == j.Node }
 		retired := func(c harness.Crash) bool { return c.Node == j.Node && c.Damaged }
 		if j.To == history.Never && slices.Contains(r.nodes, j.Node) && !slices.ContainsFunc(in.Account.Crashes, retired) && !slices.ContainsFunc(r.h.Ops, served) {
 			return j.Node, true
@@ -233,10 +233,10 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		switch {
 		case o.Return == history.Never:
 			s.until = max(s.until, o.Call)
-		case !Served(o) && o.Call < s.first, o.Call < r.lastTenth():
+		case !o.Served() && o.Call < s.first, o.Call < r.lastTenth():
 			s.until = max(s.until, o.Return)
 		}
-		if Served(o) {
+		if o.Served() {
 			s.first = min(s.first, o.Return)
 		} else if o.Call <= r.bound {
 			s.last = i

@@ -92,7 +92,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		how := "ok"
 		for i := range h.Ops {
-			if o := &h.Ops[i]; Served(o) {
+			if o := &h.Ops[i]; o.Served() {
 				res.Checked++
 				if o.Outcome != history.OK { // a compare-and-set that found another value
 					how = "answered"
@@ -219,7 +219,7 @@ func tooFewOps(h *history.History, opts TestedOptions) (why []string) {
 	kinds, phases := kindsAsked(h, opts), phasesOf(h)
 	served := make(map[string][]int64)
 	for i := range h.Ops {
-		if o := &h.Ops[i]; Served(o) {
+		if o := &h.Ops[i]; o.Served() {
 			kind := h.KindName(o)
 			served[kind] = append(served[kind], o.Call)
 		}
@@ -299,7 +299,7 @@ func notAsked(in verdict.Input) []string {
 	for i := range in.History.Ops {
 		o := &in.History.Ops[i]
 		asked[int(o.Node)] = true
-		if Served(o) {
+		if o.Served() {
 			worked[clientOf(in, o.Process)] = true
 			operations++
 		}

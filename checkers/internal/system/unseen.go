@@ -19,7 +19,7 @@ func unseen(h *history.History, opts TestedOptions) (why []string) {
 	phases := phasesOf(h)
 	served := make([]int64, 0, len(h.Ops))
 	for i := range h.Ops {
-		if o := &h.Ops[i]; Served(o) {
+		if o := &h.Ops[i]; o.Served() {
 			served = append(served, o.Call)
 		}
 	}

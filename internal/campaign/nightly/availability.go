@@ -29,7 +29,7 @@ func availabilityOf(h *history.History) Availability {
 	for i := range h.Ops {
 		if op := &h.Ops[i]; op.Call >= h.Phases[at].Start && op.Call < h.Phases[at].End {
 			all++
-			if op.Outcome == history.OK || op.F == history.CAS && op.Outcome == history.Fail && op.Out != history.Nil {
+			if op.Served() {
 				served++
 			}
 		}

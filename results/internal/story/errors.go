@@ -26,7 +26,7 @@ func ClientErrors(h *history.History, most int) (groups []ErrorGroup, others int
 	counts, nodes := make([]int, len(h.Errors)), make([][]int, len(h.Errors))
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		if h.Error(o) == "" || o.Outcome == history.OK || o.F == history.CAS && o.Outcome == history.Fail && o.Out != history.Nil {
+		if h.Error(o) == "" || o.Served() {
 			continue
 		}
 		counts[o.Err]++

@@ -19,7 +19,7 @@ var inSystemClaims = []bug{
 	{"a run counts as tested with half of its faults proved", guard{pkg: "checkers", test: "TestTestedAgainstTheAccount"}.at("half of a kind unproved"),
 		in(system+"/proofs.go", "2*k.proved > k.asked", "2*k.proved >= k.asked")},
 	{"refusals count as operations that tested something", guard{pkg: "checkers", test: "TestTested"}.at("no writes during faults"),
-		in(system+"/tested.go", "Served(o) {\n\t\t\tkind :=", "o.Outcome != history.Info {\n\t\t\tkind :=")},
+		in(system+"/tested.go", "o.Served() {\n\t\t\tkind :=", "o.Outcome != history.Info {\n\t\t\tkind :=")},
 	{"convergence is judged though a replica could not be read", guard{pkg: "checkers", test: "TestConverges"}.at("one was not read"),
 		in(system+"/convergence.go", "case silent > 0:", "case silent > len(replicas)/2:")},
 	{"a node that serves only after the bound has recovered", guard{pkg: "checkers", test: "TestRecovers", says: "too late"},
