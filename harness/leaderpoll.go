@@ -24,14 +24,29 @@ func (ids LeaderIDs) Error() string { return fmt.Sprintf("own ID %q, leader %q",
 // leaderAnswer is the result of [Led.Leader] at one node.
 type leaderAnswer struct {
 	leader int
-	err    error
+	ids    *LeaderIDs // if not nil, it replaces leader
+	err    error      // why the node has no vote
+}
+
+// newLeaderAnswer separates an answer by identifiers from a failure. [Led.Leader] returns both as errors.
+func newLeaderAnswer(leader int, err error) leaderAnswer {
+	if ids, ok := errors.AsType[LeaderIDs](err); ok {
+		return leaderAnswer{ids: &ids}
+	}
+	return leaderAnswer{leader: leader, err: err}
+}
+
+func (a leaderAnswer) knowsLeader() bool {
+	if a.ids != nil {
+		return a.ids.Leader != ""
+	}
+	return a.err == nil && a.leader >= 0
 }
 
 // vote reports whether the answer counts, and whether it names a node that gave the answer theirs.
 func (a leaderAnswer) vote(node int, theirs leaderAnswer) (counts, names bool) {
-	if ids, ok := errors.AsType[LeaderIDs](a.err); ok {
-		candidate, _ := errors.AsType[LeaderIDs](theirs.err)
-		return true, ids.Leader != "" && ids.Leader == candidate.Own
+	if a.ids != nil {
+		return true, a.knowsLeader() && theirs.ids != nil && a.ids.Leader == theirs.ids.Own
 	}
 	return a.err == nil, a.err == nil && a.leader == node
 }
@@ -40,6 +55,8 @@ func (a leaderAnswer) String() string {
 	switch {
 	case a.err != nil:
 		return textfmt.Clip(strings.Join(strings.Fields(a.err.Error()), " "), 300)
+	case a.ids != nil:
+		return textfmt.Clip(a.ids.Error(), 300)
 	case a.leader < 0:
 		return "no leader"
 	}
@@ -84,10 +101,12 @@ func askLeader(ctx context.Context, w World, system Led, node int) (a leaderAnsw
 	case s.Paused:
 		a.err = errors.New("paused")
 	default:
-		a.err = guard("Leader", func() (err error) {
-			a.leader, err = system.Leader(ctx, w, node)
+		var leader int
+		err = guard("Leader", func() (err error) {
+			leader, err = system.Leader(ctx, w, node)
 			return err
 		})
+		a = newLeaderAnswer(leader, err)
 	}
 	return a
 }

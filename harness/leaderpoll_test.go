@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -8,7 +9,7 @@ import (
 )
 
 func TestCountVotes(t *testing.T) {
-	byID := func(own, leader string) leaderAnswer { return leaderAnswer{err: LeaderIDs{own, leader}} }
+	byID := func(own, leader string) leaderAnswer { return newLeaderAnswer(-1, LeaderIDs{own, leader}) }
 	abstains := leaderAnswer{err: errors.New("does not lead")}
 	for name, tc := range map[string]struct {
 		answers []leaderAnswer
@@ -27,4 +28,24 @@ func TestCountVotes(t *testing.T) {
 		elected, _ := countVotes(tc.answers)
 		assert.Equal(t, tc.want, elected, name)
 	}
+}
+
+// ledByIDs is a system with a fixed answer for each node.
+type ledByIDs struct {
+	System
+	answers []LeaderIDs
+}
+
+func (s ledByIDs) Leader(_ context.Context, _ World, node int) (int, error) {
+	return -1, s.answers[node]
+}
+
+func TestUninformedNodesDoNotOutvoteANewLeader(t *testing.T) {
+	system := informed{ledByIDs{answers: []LeaderIDs{{"a", ""}, {"b", "b"}, {"c", ""}}}}
+	var answers []leaderAnswer
+	for node := range 3 {
+		answers = append(answers, newLeaderAnswer(system.Leader(t.Context(), nil, node)))
+	}
+	elected, _ := countVotes(answers)
+	assert.Equal(t, []int{1}, elected)
 }

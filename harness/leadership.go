@@ -126,7 +126,7 @@ type informed struct{ Led }
 
 func (s informed) Leader(ctx context.Context, w World, node int) (int, error) {
 	leader, err := s.Led.Leader(ctx, w, node)
-	if err == nil && leader < 0 {
+	if a := newLeaderAnswer(leader, err); a.err == nil && !a.knowsLeader() {
 		err = errors.New("no leader known")
 	}
 	return leader, err
