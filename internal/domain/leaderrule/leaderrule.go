@@ -94,6 +94,10 @@ func (r *Rule) fields(output string) (answer, own string, err error) {
 	return answer, own, err
 }
 
+// booleanField matches the names of fields that say whether the node leads. Only the name distinguishes their
+// values 1 and 0 from node numbers.
+var booleanField = regexp.MustCompile(`(?i)(^|[._-])(is[_-]?(leader|primary|master)|leads|leading)$`)
+
 // resolve returns the node that an answer names.
 func (r *Rule) resolve(answer string, c driver.Cluster, node int) (int, error) {
 	if answer == "" {
@@ -101,6 +105,9 @@ func (r *Rule) resolve(answer string, c driver.Cluster, node int) (int, error) {
 	}
 	if ids := r.options.IDs; len(ids) > 0 {
 		return slices.Index(ids[:min(len(ids), len(c))], answer), nil
+	}
+	if (answer == "0" || answer == "1") && booleanField.MatchString(r.options.Field) {
+		return Claim(answer, node)
 	}
 	if leader := c.Find(host(answer)); leader >= 0 {
 		return leader, nil

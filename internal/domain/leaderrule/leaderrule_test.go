@@ -21,6 +21,11 @@ func TestRead(t *testing.T) {
 		{Options{}, "db7", `"db7" is not a node`},
 		{Options{Field: "leads"}, `{"leads": true}`, "node 1"},
 		{Options{Field: "leads"}, `{"leads": false}`, "does not lead"},
+		{Options{Field: "raft.isLeader"}, `{"raft": {"isLeader": 0}}`, "does not lead"},
+		{Options{Field: "server_is_leader"}, `{"server_is_leader": 0}`, "does not lead"},
+		{Options{Field: "redis_master"}, `{"redis_master": 0}`, "node 0"},
+		{Options{Field: "leader"}, `{"leader": 0}`, "node 0"},
+		{Options{Field: "leader", Expect: "1"}, `{"leader": 0}`, "does not match"},
 		{Options{Field: "leads"}, `{}`, `no leads in "{}"`},
 		{Options{Field: "state", Expect: "^Leader"}, `{"state": "Leader"}`, "node 1"},
 		{Options{Expect: `"role": "primary"`}, `{"role": "primary"}`, "node 1"},
@@ -41,6 +46,14 @@ func TestRead(t *testing.T) {
 		}
 		assert.Contains(t, fmt.Sprint("node ", leader, err), tc.want, tc)
 	}
+}
+
+func TestBooleanFieldNamesTheAskedNode(t *testing.T) {
+	rule, err := New(Options{Field: "is_leader"})
+	require.NoError(t, err)
+	leader, err := rule.Read(`{"is_leader": 1}`, nodes, 0)
+	require.NoError(t, err)
+	assert.Equal(t, 0, leader)
 }
 
 func FuzzRead(f *testing.F) {
