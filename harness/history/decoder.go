@@ -103,11 +103,7 @@ func (d *decoder) event(tag byte) {
 		if d.err != nil {
 			return
 		}
-		if cut, ok := linksIn[Partition](cutsInFile, p); ok {
-			f.Partition = &cut
-		} else if links, ok := linksIn[[]Link](impairsInFile, p); ok {
-			f.Impaired = links
-		} else {
+		if !f.decodeLinks(p) {
 			f.Effect = p
 		}
 	case evInForce:

@@ -2,10 +2,8 @@ package history
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // Link is one direction between two nodes, or between a node and the [Clients].
@@ -31,24 +29,6 @@ func endName(end int) string {
 type Partition struct {
 	Among []int  `json:"among"` // the nodes that could be cut off from each other, ascending
 	Links []Link `json:"links"` // those that were cut
-}
-
-// The prefixes of the evidence that stores a fault's links in a file; see format.go.
-const (
-	cutsInFile    = "cuts "
-	impairsInFile = "impairs "
-)
-
-func linksAsProof(prefix string, links any, at int64) Proof {
-	data, _ := json.Marshal(links) // of numbers: there is no error
-	return Proof{At: at, Evidence: prefix + string(data)}
-}
-
-// linksIn decodes the links from an effect with the given prefix. It returns false for any other effect.
-func linksIn[T any](prefix string, effect Proof) (links T, ok bool) {
-	data, is := strings.CutPrefix(effect.Evidence, prefix)
-	ok = is && !effect.OK && json.Unmarshal([]byte(data), &links) == nil
-	return links, ok
 }
 
 // Sides returns the groups of nodes that the partition kept apart, the smallest first. It returns nil unless the groups
