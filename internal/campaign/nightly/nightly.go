@@ -82,6 +82,9 @@ func (c *Config) now() time.Time {
 
 // night has the state of a nightly run.
 type night struct {
+	// realTimeBase is copied for each real-time run, so that the runs share what they learn about failovers.
+	realTimeBase experiment.Spec
+
 	cfg      Config
 	start    time.Time
 	summary  Summary

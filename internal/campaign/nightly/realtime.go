@@ -96,7 +96,10 @@ func takeTurns(settings []string, count int, date string) (chosen, others []stri
 }
 
 func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
-	s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.realTime()))
+	if n.realTimeBase.Subject == nil {
+		n.realTimeBase = experiment.Default(n.cfg.Subject, n.realTime())
+	}
+	s := n.cfg.withWaits(n.realTimeBase)
 	s.SetDuration(n.cfg.DockerDuration)
 	s.Setting, s.Nemesis, s.Seed = setting, n.cfg.DockerNemesis, n.seed(realTimeSeeds+i)
 	n.cfg.override(&s)

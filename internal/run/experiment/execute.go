@@ -98,7 +98,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	out, err := r.executeOnce(ctx, o)
 	if out != nil {
-		failovers.record(r.attempt(), leadership.Of(out.Run.Account))
+		r.spec.failovers.record(r.attempt(), leadership.Of(out.Run.Account))
 	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err

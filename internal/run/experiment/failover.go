@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,10 +29,12 @@ func awaitsFailover(e harness.Episode) bool { return e.UntilFailover }
 
 // failoverAttempt identifies the runs whose first wait for a failover should have the same result.
 type failoverAttempt struct {
-	subject                     *subject.Subject
-	world, setting, with, fault string
-	nodes                       int
-	bound                       time.Duration
+	subject                       *subject.Subject
+	world, setting, with, release string
+	nodeArgs, nodeEnv             string
+	fault                         string
+	nodes                         int
+	bound                         time.Duration
 }
 
 // attempt returns the zero value for a run that waits for no failover.
@@ -41,11 +44,15 @@ func (r *Run) attempt() failoverAttempt {
 		return failoverAttempt{}
 	}
 	s, f := &r.spec, r.schedule[i].Fault
-	return failoverAttempt{s.Subject, s.World, s.Setting, s.With, f.Kind() + " " + f.String(), s.Nodes, s.RecoverWithin}
+	return failoverAttempt{
+		subject: s.Subject, world: s.World, setting: s.Setting, with: s.With, release: s.Release,
+		nodeArgs: strings.Join(s.NodeArgs, "\x00"), nodeEnv: strings.Join(s.NodeEnv, "\x00"),
+		fault: f.Kind() + " " + f.String(), nodes: s.Nodes, bound: s.RecoverWithin,
+	}
 }
 
 // failoverLog remembers the results of attempts, so that a series of runs on a system without automatic failover does
-// not wait for one in every run.
+// not wait for one in every run. Simulated runs neither affect it nor depend on it. A nil log remembers nothing.
 type failoverLog struct {
 	mu      sync.Mutex
 	results map[failoverAttempt]failoverResults
@@ -53,17 +60,19 @@ type failoverLog struct {
 
 type failoverResults struct{ changes, timeouts int }
 
-// failovers is the log of this process. Simulated runs neither affect it nor depend on it.
-var failovers = failoverLog{results: map[failoverAttempt]failoverResults{}}
+func newFailoverLog() *failoverLog {
+	return &failoverLog{results: map[failoverAttempt]failoverResults{}}
+}
 
 func (l *failoverLog) record(a failoverAttempt, seen *harness.Leadership) {
-	if a == (failoverAttempt{}) || seen == nil || !seen.Polled {
+	if l == nil || a == (failoverAttempt{}) || seen == nil || !seen.Polled {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	results := l.results[a]
-	if results.changes += seen.Changes; seen.GaveUp {
+	results.changes += seen.Changes
+	if seen.GaveUp {
 		results.timeouts++
 	}
 	l.results[a] = results
@@ -71,6 +80,9 @@ func (l *failoverLog) record(a failoverAttempt, seen *harness.Leadership) {
 
 // bound returns [harness.Test.FailoverWithin] for an attempt: 0 if two runs have timed out and none changed the leader.
 func (l *failoverLog) bound(a failoverAttempt, configured time.Duration) time.Duration {
+	if l == nil {
+		return configured
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if results := l.results[a]; results.changes == 0 && results.timeouts >= 2 {

@@ -56,6 +56,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
+	s.failovers = newFailoverLog()
 	if t.Subject == "" && t.Schedule != nil {
 		s.Nemesis = firstReleaseNemesis(s.Nemesis)
 	}

@@ -50,6 +50,9 @@ type Spec struct {
 	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did
 	// then: no phase is extended, and definite errors do not reopen a client.
 	fixedPhases bool
+	// failovers is shared by the copies of a spec from [Default] or [FromRecord]. A campaign should therefore derive
+	// its runs from one spec.
+	failovers *failoverLog
 
 	// Profile overrides Setting if it is not empty.
 	//
@@ -64,6 +67,7 @@ func Default(of *subject.Subject, world string) Spec {
 	s := Spec{Subject: of, World: world, Plan: results.Plan{
 		Nodes: 3, Clients: defaultClients, Rate: 500, Keys: 5, WriteOnce: defaultWriteOnce, OpTimeout: time.Second, Settle: AutoSettle,
 	}}
+	s.failovers = newFailoverLog()
 	s.SetDuration(WorldNamed(world).Duration)
 	return s
 }
