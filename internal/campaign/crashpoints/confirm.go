@@ -79,7 +79,7 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 		}
 	}
 	spec.Nemesis = nemesis.List(earlier)
-	spec.Schedule, err = copyOf(schedule)
+	spec.Schedule, err = experiment.CopySchedule(schedule)
 	return spec, err
 }
 
@@ -121,13 +121,4 @@ func harm(s *crashpoint.State) int {
 		return 0
 	}
 	return 2 + slices.Index([]harness.PowerLoss{harness.LosePadded, harness.LoseUnsynced, harness.LoseTorn}, s.Loss)
-}
-
-// copyOf returns a schedule with new faults, because a fault has state while it is injected.
-func copyOf(schedule []harness.Episode) ([]harness.Episode, error) {
-	stored, err := nemesis.Encode(schedule)
-	if err != nil {
-		return nil, err
-	}
-	return nemesis.Decode(stored)
 }

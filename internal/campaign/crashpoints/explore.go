@@ -158,7 +158,7 @@ func (s *step) record(ctx context.Context) error {
 		r.From = (r.From + r.To) / 2
 	}
 	var err error
-	if spec.Schedule, err = copyOf(spec.Schedule); err != nil {
+	if spec.Schedule, err = experiment.CopySchedule(spec.Schedule); err != nil {
 		return err
 	}
 	if from.run, err = from.Spec.Resolve(); err != nil {

@@ -49,8 +49,9 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	return nemesis.Freeze(episodes, s.During), nil
 }
 
-// copySchedule returns the episodes with new faults. It fails for faults that cannot be stored.
-func copySchedule(schedule []harness.Episode) ([]harness.Episode, error) {
+// CopySchedule returns the episodes with new faults, because a fault has state while it is injected.
+// It fails for faults that cannot be stored.
+func CopySchedule(schedule []harness.Episode) ([]harness.Episode, error) {
 	stored, err := nemesis.Encode(schedule)
 	if err != nil {
 		return nil, err

@@ -42,7 +42,7 @@ func (s *Spec) Resolve() (*Run, error) {
 	}
 	schedule, err := d.drawSchedule()
 	if err == nil && s.copyFaults {
-		schedule, err = copySchedule(schedule)
+		schedule, err = CopySchedule(schedule)
 	}
 	if err != nil {
 		return nil, err

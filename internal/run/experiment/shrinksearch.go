@@ -72,7 +72,7 @@ func (k *shrinker) shrinkPrograms(original *trial.Outcome) (complete bool) {
 	for i := range episodes {
 		episodes[i] = i
 	}
-	_, err := copySchedule(k.best.Spec.Schedule)
+	_, err := CopySchedule(k.best.Spec.Schedule)
 	k.best.Spec.copyFaults = err == nil
 	p.accept(k.best.Spec, episodes, original)
 
