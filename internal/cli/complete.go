@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -23,45 +22,17 @@ type offer struct {
 	words   func(*subject.Subject) []string
 }
 
-var oneClaim = offer{"", func(*subject.Subject) []string { return claimNames() }}
+var (
+	noOffer   = &offer{}
+	oneClaim  = oneOf(func(*subject.Subject) []string { return claimNames() })
+	claimList = listOf(func(*subject.Subject) []string { return claimNames(experiment.AllClaims) })
+)
 
-// completions is keyed by flag name, or by command and flag if that command accepts different values.
-var completions = map[string]offer{
-	"setting":         {"", (*subject.Subject).Names},
-	"matrix setting":  {",", (*subject.Subject).Names},
-	"nightly setting": {",", (*subject.Subject).Names},
-	"workload":        {"", workloadNames},
-	"matrix workload": {",", workloadNames},
-	"nemesis":         {",", nemesisNames},
-	"matrix nemesis":  {",+", nemesisNames},
-	"docker-nemesis":  {",", nemesisNames},
-	"claims":          {",", func(*subject.Subject) []string { return claimNames(experiment.AllClaims) }},
-	"explain claims":  oneClaim,
-	"logs claims":     oneClaim,
-	"rerun claims":    oneClaim,
-	"shrink claims":   oneClaim,
-	"world":           {"", experiment.Worlds},
-	"nightly world":   {",", experiment.Worlds},
-	"assume":          {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
-	"model":           {"", func(*subject.Subject) []string { return checkers.Models() }},
-	"failed-cas":      {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
-	"checker":         {"", some(checkers.BothEngines, checkers.AssayEngine, checkers.PorcupineEngine)},
-	"nil-read":        {"", some(checkers.NilAbsent, checkers.NilAny)},
-	"order":           {"", some(exchange.OrderLines, exchange.OrderTime)},
-	"from":            {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
-	"to":              {"", some(exchange.Assay, exchange.JSONL, exchange.EDN)},
-	"logs from":       {},
-	"logs to":         {},
-	"format":          {"", some(formats...)},
-}
+func oneOf(words func(*subject.Subject) []string) *offer { return &offer{"", words} }
 
-// offers returns the completions of a flag, or the zero offer.
-func offers(command, flag string) offer {
-	if o, ok := completions[command+" "+flag]; ok {
-		return o
-	}
-	return completions[flag]
-}
+func listOf(words func(*subject.Subject) []string) *offer { return &offer{",", words} }
+
+func choice[T ~string](words ...T) *offer { return oneOf(some(words...)) }
 
 func some[T ~string](list ...T) func(*subject.Subject) []string {
 	return func(*subject.Subject) []string {
@@ -114,7 +85,7 @@ func (p *Program) complete(c *cobra.Command) {
 
 // offer registers shell completion for one flag.
 func (p *Program) offer(c *cobra.Command, f *pflag.Flag) {
-	o := offers(c.Name(), f.Name)
+	o := *traitsOf(c.Name(), f.Name).offer
 	switch kind := f.Value.Type(); {
 	case f.Name == "subject":
 		o.words = func(*subject.Subject) []string { return subjectNames(p.Subjects) }

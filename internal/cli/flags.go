@@ -1,10 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -19,30 +20,32 @@ type strict struct {
 	command, flag string
 }
 
-// chosen lists the flags for which 0 means unset, so the user may not pass it.
-var chosen = []string{"n", "r", "w", "grid"}
-
 func (s strict) Set(text string) error {
+	traits := traitsOf(s.command, s.flag)
 	switch {
 	case text == "" && s.command == "matrix" && s.flag == "out": // no counterexamples
 	case text == "" && s.Type() == "string":
 		return errors.New("the value is empty: give one, or omit the flag")
-	case offers(s.command, s.flag).between != "":
+	case traits.offer.between != "":
 		if _, err := textfmt.Names(text); err != nil {
 			return err
 		}
-	default:
-		if err := checkOneName(s.command, s.flag, text); err != nil {
-			return err
-		}
+	case traits.takesOne != "" && strings.Contains(text, ","):
+		return fmt.Errorf("%q is a list, but %s takes one %s", text, s.command, traits.takesOne)
 	}
 	if err := s.Value.Set(text); err != nil {
 		return err
 	}
-	if s.Type() == "int" && s.String() == "0" && slices.Contains(chosen, s.flag) {
+	if s.Type() == "int" && s.String() == "0" && traits.nonzero {
 		return &rangecheck.Error{Flag: s.flag, Value: "0", Allowed: "1 or more, or omit the flag"}
 	}
 	return nil
+}
+
+func renamedIn(command string) func(*pflag.FlagSet, string) pflag.NormalizedName {
+	return func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(cmp.Or(traitsOf(command, name).renamed, name))
+	}
 }
 
 // kindsOfValues describes the values that each flag type accepts.
@@ -64,7 +67,7 @@ func flagError(c *cobra.Command, err error) error {
 	)
 	switch {
 	case errors.As(err, &unknown):
-		if advice, ok := absentFlags[c.Name()+" "+unknown.GetSpecifiedName()]; ok {
+		if advice := traitsOf(c.Name(), unknown.GetSpecifiedName()).absent; advice != "" {
 			return fmt.Errorf("%w: %s", err, advice)
 		}
 		var names []string

@@ -62,8 +62,9 @@ func (p *Program) huntCommand() *cobra.Command {
 	h.subject = p.subjectFlag(f)
 	h.Base.Flags(f)
 	f.VisitAll(func(flag *pflag.Flag) {
-		flag.Usage = cmp.Or(huntUsages[flag.Name], flag.Usage)
-		flag.Hidden = huntUsages[flag.Name] == "" && flag.Name != "subject"
+		usage := traitsOf("hunt", flag.Name).usage
+		flag.Usage = cmp.Or(usage, flag.Usage)
+		flag.Hidden = usage == "" && flag.Name != "subject"
 	})
 	f.BoolVar(&h.Base.Promised, "promised", false, "check only what is promised under each run's faults")
 	f.IntVar(&h.Seeds, "runs", h.Seeds, fmt.Sprintf("number of runs; %d in program, %d in docker and local",
@@ -83,22 +84,6 @@ func (p *Program) huntCommand() *cobra.Command {
 }
 
 func huntRuns(world string) int { return experiment.WorldNamed(world).Campaign.HuntRuns }
-
-// huntUsages are the flags of run that the help of hunt lists.
-var huntUsages = map[string]string{
-	"world":    "where to hunt: sim, program, docker or local",
-	"setting":  "the configuration under test (default: one that fits --workload)",
-	"workload": "what clients do",
-	"seed":     "seed of the first run; the others count up from it",
-	"nemesis":  "faults to choose from (default: the setting's, or a selection for the world)",
-	"claims":   "claims to check (default: those promised or claimed)",
-
-	"log-never":  "a pattern that no log line may match; can be repeated",
-	"log-expect": "a log pattern whose runs are counted; can be repeated",
-
-	"recover-within": "time for every node to serve again after the faults (default: the setting's, or 1m)",
-	"start-timeout":  "time for a started node to become ready (default: the setting's, or 5m)",
-}
 
 func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	if err := cmp.Or(h.complete(c.Flags()), h.chooseShard(c.Flags()), h.findings.check()); err != nil {

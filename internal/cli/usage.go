@@ -24,21 +24,6 @@ var tasks = []struct{ heading, common, rare string }{
 	{"Operate the reference store", "", "cluster node members"},
 }
 
-// commonFlags lists the flags in a command's short help, in order. A command without an entry shows all of its own.
-var commonFlags = map[string]string{
-	"run":     "subject file setting workload nemesis claims world nodes duration seed runs json",
-	"matrix":  "subject file setting quorums workload nemesis claims world runs seed verbose json",
-	"nightly": "subject file for setting nemesis world out json",
-	"hunt":    "subject file setting workload nemesis claims world for runs seed keep-going json",
-	"merge":   "file out json",
-	"check":   "model claims independent for out verbose json",
-	"convert": "from to force",
-	"rerun":   "file setting arg env claims runs for json",
-	"serve":   "listen",
-	"cluster": "setting nodes n port dir",
-	"node":    "config id peers data listen-client listen-peer",
-}
-
 // usage returns a command's help: its purpose, examples, commands and flags, and then the rest of its description.
 func usage(c *cobra.Command, all bool) string {
 	if c.IsAdditionalHelpTopicCommand() {
@@ -131,8 +116,8 @@ func flagSections(c *cobra.Command, all bool) []string {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.AddFlagSet(c.LocalFlags())
 	flags.AddFlagSet(c.InheritedFlags())
-	names, ok := commonFlags[c.Name()]
-	if !ok {
+	names := flagTable[c.Name()].common
+	if names == "" {
 		shown := func(f *pflag.Flag) bool { return all || c.Root().PersistentFlags().Lookup(f.Name) == nil }
 		return []string{section("Flags", flagUsages(flags, shown))}
 	}
