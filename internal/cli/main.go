@@ -63,7 +63,7 @@ func (p *Program) run(args []string) int {
 	if err == nil {
 		root := p.Root()
 		root.SetArgs(args)
-		err = plain(ctx, misspelt(root, root.ExecuteContext(ctx)))
+		err = plain(ctx, misspelt(root, args, root.ExecuteContext(ctx)))
 	}
 	s := status{results.ExitFailed}
 	switch {
@@ -79,15 +79,19 @@ func (p *Program) run(args []string) int {
 }
 
 // misspelt adds a suggestion to the error for an unknown command.
-func misspelt(root *cobra.Command, err error) error {
-	var name string
+func misspelt(root *cobra.Command, args []string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if n, _ := fmt.Sscanf(err.Error(), "unknown command %q for", &name); n == 0 {
+	if _, _, unknown := root.Find(args); unknown == nil {
 		return err
 	}
-	return textfmt.Unknown("command", name, commandNames(root))
+	root.FParseErrWhitelist.UnknownFlags = true
+	_ = root.ParseFlags(args) // only the first argument is needed
+	if root.Flags().NArg() == 0 {
+		return err
+	}
+	return textfmt.Unknown("command", root.Flags().Arg(0), commandNames(root))
 }
 
 func commandNames(root *cobra.Command) []string {

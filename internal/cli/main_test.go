@@ -44,6 +44,19 @@ func call(t *testing.T, p *Program, args ...string) error {
 	return root.ExecuteContext(t.Context())
 }
 
+func TestMisspeltCommand(t *testing.T) {
+	for line, want := range map[string]string{
+		"matrx":                        `"matrx".*did you mean "?matrix`,
+		"matrx --seed 1":               `"matrx".*did you mean "?matrix`,
+		"--color never --seed 1 matrx": `"matrx".*did you mean "?matrix`,
+		"run matrx":                    "^unexpected arguments",
+	} {
+		root, args := two(t).Root(), strings.Fields(line)
+		root.SetArgs(args)
+		require.Regexp(t, want, misspelt(root, args, root.Execute()), line)
+	}
+}
+
 // With several subjects each has its own settings, and what is printed and stored says
 // which it is.
 func TestSeveralSubjects(t *testing.T) {
