@@ -80,7 +80,7 @@ func (l *failoverLog) record(a failoverAttempt, seen *harness.Leadership) {
 
 // bound returns [harness.Test.FailoverWithin] for an attempt: 0 if two runs have timed out and none changed the leader.
 func (l *failoverLog) bound(a failoverAttempt, configured time.Duration) time.Duration {
-	if l == nil {
+	if l == nil || a == (failoverAttempt{}) {
 		return configured
 	}
 	l.mu.Lock()
