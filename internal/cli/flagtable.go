@@ -47,8 +47,10 @@ var flagTable = map[string]struct {
 		"checker":    {offer: choice(checkers.BothEngines, checkers.AssayEngine, checkers.PorcupineEngine)},
 		"nil-read":   {offer: choice(checkers.NilAbsent, checkers.NilAny)},
 
-		"order":  {offer: choice(exchange.OrderLines, exchange.OrderTime)},
-		"from":   {offer: choice(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
+		"order": {offer: choice(exchange.OrderLines, exchange.OrderTime)},
+		"from": {
+			offer: choice(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV),
+		},
 		"to":     {offer: choice(exchange.Assay, exchange.JSONL, exchange.EDN)},
 		"format": {offer: choice(formats...)},
 
@@ -95,17 +97,19 @@ var flagTable = map[string]struct {
 	"hunt": {
 		common: "subject file setting workload nemesis claims world for runs seed keep-going json",
 		flags: traitsByFlag{
-			"seeds":          {renamed: "runs"},
-			"world":          {usage: "where to hunt: sim, program, docker or local"},
-			"setting":        {usage: "the configuration under test (default: one that fits --workload)"},
-			"workload":       {usage: "what clients do"},
-			"seed":           {usage: "seed of the first run; the others count up from it"},
-			"nemesis":        {usage: "faults to choose from (default: the setting's, or a selection for the world)"},
-			"claims":         {usage: "claims to check (default: those promised or claimed)"},
-			"log-never":      {usage: "a pattern that no log line may match; can be repeated"},
-			"log-expect":     {usage: "a log pattern whose runs are counted; can be repeated"},
-			"recover-within": {usage: "time for every node to serve again after the faults (default: the setting's, or 1m)"},
-			"start-timeout":  {usage: "time for a started node to become ready (default: the setting's, or 5m)"},
+			"seeds":      {renamed: "runs"},
+			"world":      {usage: "where to hunt: sim, program, docker or local"},
+			"setting":    {usage: "the configuration under test (default: one that fits --workload)"},
+			"workload":   {usage: "what clients do"},
+			"seed":       {usage: "seed of the first run; the others count up from it"},
+			"nemesis":    {usage: "faults to choose from (default: the setting's, or a selection for the world)"},
+			"claims":     {usage: "claims to check (default: those promised or claimed)"},
+			"log-never":  {usage: "a pattern that no log line may match; can be repeated"},
+			"log-expect": {usage: "a log pattern whose runs are counted; can be repeated"},
+			"recover-within": {
+				usage: "time for every node to serve again after the faults (default: the setting's, or 1m)",
+			},
+			"start-timeout": {usage: "time for a started node to become ready (default: the setting's, or 5m)"},
 		},
 	},
 	"check": {
