@@ -80,10 +80,39 @@ func Narrow(s experiment.Spec, o ledger.Obligation) (experiment.Spec, bool) {
 	return withFaults(s, kept), true
 }
 
-// countedClaims returns the claims that decide the verdict of a run.
+// Unserved returns the obligations that a run of the spec cannot meet.
+func Unserved(s experiment.Spec, all []ledger.Obligation) []ledger.Obligation {
+	claims := countedClaims(&s)
+	faults, _ := s.FaultList()
+	return slices.DeleteFunc(slices.Clone(all), func(o ledger.Obligation) bool {
+		injected := slices.ContainsFunc(faults, func(f nemesis.Spec) bool { return ledger.FaultName(f) == o.Fault })
+		calm := len(faults) == 0 && o.Fault == ledger.NoFault
+		return (injected || calm) && slices.Contains(claims, o.Claim)
+	})
+}
+
+// Cover returns a few results of [Narrow] that together can meet the spec's obligations among the given ones.
+func Cover(s experiment.Spec, unmet []ledger.Obligation) (specs []experiment.Spec) {
+	for len(unmet) > 0 {
+		narrow, ok := Narrow(s, unmet[0])
+		unmet = unmet[1:]
+		if ok {
+			specs = append(specs, narrow)
+			unmet = Unserved(narrow, unmet)
+		}
+	}
+	return specs
+}
+
+// countedClaims returns the claims that decide the verdict of a run. If the spec has both Claims and Promised,
+// these are the promises among its claims.
 func countedClaims(s *experiment.Spec) []checkers.Claim {
 	informational := s.Informational()
 	return slices.DeleteFunc(s.Answered(), func(c checkers.Claim) bool {
+		if s.Promised && s.Claims != nil {
+			x, _ := s.Expect(c) // an invalid spec promises nothing
+			return c == checkers.Tested || !x.Holds
+		}
 		return c == checkers.Tested || slices.Contains(informational, c)
 	})
 }

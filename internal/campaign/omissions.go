@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -10,6 +11,19 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
+
+// DefaultFaults returns the list from which a spec's faults are selected, or "" if the user named each of them.
+// given means that the spec has the user's list. Otherwise it is the setting's, the spec's or the fallback.
+func DefaultFaults(s *experiment.Spec, given bool, fallback string) string {
+	set, err := s.Subject.Setting(s.Setting)
+	switch {
+	case !given && err == nil:
+		return cmp.Or(set.Nemesis, s.Nemesis, fallback)
+	case nemesis.IsAll(s.Nemesis):
+		return s.Nemesis
+	}
+	return ""
+}
 
 // OmitFaults enters the kinds of fault that a default list, such as "all", has lost in being fitted to a
 // setting and a world. The spec has the faults that remain.
@@ -36,26 +50,30 @@ func OmitFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 	}
 }
 
-// Unchecked returns the promises that a run does not check because of its faults: those that the setting
-// lists, and those that it makes under one of these faults alone. There are none if the user chose the claims.
-func Unchecked(s experiment.Spec) []checkers.Claim {
-	set, err := s.Subject.Setting(s.Setting)
-	if err != nil || s.Claims != nil {
-		return nil
-	}
+// OmitPromises enters the claims of a setting that neither a run of the spec nor an obligation in the ledger
+// covers, because faults suspend them. There are none if the user chose the claims.
+func OmitPromises(l *ledger.Ledger, s experiment.Spec) {
 	calm := withFaults(s, nil)
-	promised := countedClaims(&calm)
-	var claims []checkers.Claim
-	for _, p := range set.Promises {
-		if slices.Contains(promised, p.Claim) {
-			claims = append(claims, p.Claim)
-		}
+	deployed, err := calm.Deployed()
+	if err != nil || s.Claims != nil {
+		return
 	}
-	var l ledger.Ledger
-	Require(&l, ScopeOf(&s), s, ledger.Default)
-	for _, o := range l.Unmet() {
+	claims := slices.Clone(deployed.Claimed)
+	var alone ledger.Ledger // the promises under each fault by itself
+	Require(&alone, ScopeOf(&s), s, ledger.Default)
+	for _, o := range alone.Unmet() {
 		claims = append(claims, o.Claim)
 	}
-	checked := countedClaims(&s)
-	return checkers.SortClaims(slices.DeleteFunc(claims, func(c checkers.Claim) bool { return slices.Contains(checked, c) }))
+	covered := countedClaims(&s)
+	for o := range l.Evidence {
+		if o.Scope == ScopeOf(&s) {
+			covered = append(covered, o.Claim)
+		}
+	}
+	left := slices.DeleteFunc(checkers.SortClaims(claims), func(c checkers.Claim) bool {
+		return slices.Contains(covered, c) || !s.CanJudge(c)
+	})
+	if len(left) > 0 {
+		l.Omit("%s, which the setting %s does not promise under these faults", checkers.ListClaims(left), s.Setting)
+	}
 }

@@ -8,15 +8,18 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/leadership"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -33,7 +36,7 @@ By default, run checks what the setting promises under these faults, and what
 people claim of it. The run directory has the history, the verdicts, the nodes'
 logs and a page for the browser. With --runs, only runs that did not hold are
 saved, and the first broken one ends the series unless you add --keep-going.
-Unlike a hunt, such a series varies nothing but the seed.
+If a fault suspends a promise, some runs of a series omit that fault.
 
 In --nemesis, a comma adds faults to the same run.
 
@@ -108,6 +111,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if flags.Changed("schedule") {
 		pinned = append(pinned, "nemesis")
 	}
+	f.series.DefaultFaults = campaign.DefaultFaults(s, slices.Contains(pinned, "nemesis"), "")
 	s.UseDefaults(pinned...)
 	switch {
 	case flags.Changed("seed"):
@@ -171,11 +175,12 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again,
 		Logf: say.line, Building: say.doing})
 	say.end()
-	interrupted := errors.Is(err, context.Canceled) && ctx.Err() != nil
+	run := campaign.Classify(ctx, &s, out, err, nil)
+	interrupted, broken := errors.Is(err, context.Canceled) && ctx.Err() != nil, run.Status() == tally.Broken
 	logs, _ := filepath.Glob(filepath.Join(dir.Path(), "logs", "*"))
 	switch {
 	case interrupted && out != nil: // the report mentions the interruption
-		return ended(results.ExitStatus(out.Verdict, err), report(os.Stdout, dir, f.asJSON))
+		return ended(run.Status(), report(os.Stdout, dir, f.asJSON))
 	case interrupted && logs != nil:
 		return errors.New("interrupted before the clients started; the nodes' logs are in " + dir.Path())
 	case interrupted:
@@ -186,17 +191,24 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if out == nil {
 		return err
 	}
-	if f.shrink && err == nil && out.Verdict == checkers.Broken {
+	if f.shrink && err == nil && broken {
 		return f.shrinker().run(ctx, dir.Path())
 	}
-	err = errors.Join(err, report(os.Stdout, dir, f.asJSON))
-	if err == nil && !f.asJSON && out.Verdict == checkers.Broken {
+	var l ledger.Ledger
+	campaign.OmitFaults(&l, s, f.series.DefaultFaults)
+	campaign.OmitPromises(&l, s)
+	err = errors.Join(err, reportWith(os.Stdout, dir, f.asJSON, additions{Omitted: l.Omitted}))
+	switch {
+	case err != nil || f.asJSON:
+	case broken:
 		err = answer(os.Stdout, "", nextSteps(dir.Path(), s.World)...)
+	case l.Omitted != nil:
+		err = answer(os.Stdout, "Not tested: "+strings.Join(l.Omitted, "; ")+".")
 	}
 	if note := results.Thoroughness(out.Verdict); note != "" && err == nil {
 		say.line("%s", note)
 	}
-	return exit(out.Verdict, err)
+	return ended(run.Status(), err)
 }
 
 func (f *runFlags) shrinker() *shrink {
@@ -213,10 +225,18 @@ func nextSteps(path, world string) (hints []hint) {
 }
 
 // report prints the report of a run directory.
-func report(w io.Writer, dir *results.Dir, asJSON bool) error { return reportWith(w, dir, asJSON, nil) }
+func report(w io.Writer, dir *results.Dir, asJSON bool) error {
+	return reportWith(w, dir, asJSON, additions{})
+}
 
-// reportWith is report with a recipe in the JSON, unless that is nil.
-func reportWith(w io.Writer, dir *results.Dir, asJSON bool, shrunk *recipe) error {
+// additions are the fields of a report's JSON that the run directory does not have.
+type additions struct {
+	Recipe  *recipe  `json:"recipe,omitempty"`
+	Omitted []string `json:"omitted,omitempty"`
+}
+
+// reportWith is report with further fields in the JSON.
+func reportWith(w io.Writer, dir *results.Dir, asJSON bool, more additions) error {
 	run, err := results.Load(dir.Path())
 	if err != nil {
 		return err
@@ -240,7 +260,7 @@ func reportWith(w io.Writer, dir *results.Dir, asJSON bool, shrunk *recipe) erro
 		*results.Verdicts
 		Expected   []harness.LogMatches   `json:"expected_logs,omitempty"`
 		Assertions *harness.AssertionScan `json:"assertions,omitempty"`
-		Recipe     *recipe                `json:"recipe,omitempty"`
-		Leadership *harness.Leadership    `json:"leadership,omitempty"`
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, shrunk, leadership.Of(run.Account)})
+		additions
+		Leadership *harness.Leadership `json:"leadership,omitempty"`
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, more, leadership.Of(run.Account)})
 }

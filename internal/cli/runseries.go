@@ -48,14 +48,16 @@ func runSeries(ctx context.Context, s experiment.Spec, f runFlags) error {
 	c.Options = experiment.Options{Logf: say.line, Building: say.doing}
 	var printErr error
 	done := 0
-	progress := func() {
-		say.part(float64(done)/float64(c.Runs), fmt.Sprintf("%s of %s done", textfmt.Count(done), textfmt.Plural(c.Runs, "run")))
+	progress := func(planned int) {
+		say.part(float64(done)/float64(planned),
+			fmt.Sprintf("%s of %s done", textfmt.Count(done), textfmt.Plural(planned, "run")))
 	}
-	c.Each = func(run seeds.Run) {
-		if done++; !f.asJSON {
+	c.Each = func(run seeds.Run, planned int) {
+		done++
+		if !f.asJSON {
 			printErr = cmp.Or(printErr, say.beside(func() error { return show(os.Stdout, run.String()+"\n") }))
 		}
-		progress()
+		progress(planned)
 	}
 	if err := c.Validate(); err != nil {
 		return err
@@ -63,7 +65,7 @@ func runSeries(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if f.chosen {
 		say.line("no --setting given: using %s", s.Setting)
 	}
-	progress()
+	progress(c.Runs)
 	r, err := seeds.Execute(ctx, c)
 	if say.end(); err != nil && len(r.Runs) == 0 {
 		return err
@@ -79,11 +81,15 @@ func (f *runFlags) printSeries(ctx context.Context, r *seeds.Report) error {
 	if first := r.FirstBroken(); first != nil {
 		err = errors.Join(show(os.Stdout, "\n"), f.printBroken(ctx, first.Path, r.World))
 	}
-	lead := "\n"
+	lead := "\n" + r.Ledger.GridText(lineWidth(os.Stdout))
 	if r.CrossCheck.Keys > 0 {
 		lead += r.CrossCheck.String() + ".\n"
 	}
-	return errors.Join(err, show(os.Stdout, lead), answer(os.Stdout, r.Summary()))
+	err = errors.Join(err, show(os.Stdout, lead), answer(os.Stdout, r.Summary()))
+	for _, remark := range r.Ledger.Remarks() {
+		err = errors.Join(err, answer(os.Stdout, remark))
+	}
+	return err
 }
 
 // printBroken prints the report of a broken run, or that of its shrunk form with --shrink.

@@ -138,7 +138,7 @@ type recipe struct {
 // reportRecipe saves the result as a regression case, and prints it with how often it fails.
 func (k *shrink) reportRecipe(small *campaign.Saved) error {
 	file, err := campaign.WriteCase(filepath.Join(k.root, "hunt", campaign.CasesDir), campaign.CaseOf(small.Outcome))
-	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, &recipe{small.Recurrence, file}))
+	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, additions{Recipe: &recipe{small.Recurrence, file}}))
 	if err != nil || k.asJSON {
 		return err
 	}

@@ -17,18 +17,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
-
-// failed reports a run that broke a claim, and ends the test.
-func (k *test) failed(s experiment.Spec, out *trial.Outcome) {
-	k.Helper()
-	if !experiment.Simulated(s.World) {
-		k.Fatalf("\n%s", out.Story()) // it cannot be repeated
-	}
-	k.broke(s, out.Broken()[0].Claim)
-}
 
 // broke shrinks, saves and reports a simulated run that broke a claim, and ends the test.
 func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
@@ -169,7 +159,11 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 		if !experiment.Simulated(s.World) {
 			o.Dir = k.directory(&s)
 		}
-		out := k.execute(ctx, s, o)()
+		out, err := k.execute(ctx, s, o)
+		if err != nil {
+			k.saveFailedStart(err) // err names the directory from now on
+			k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
+		}
 		runs++
 		if change := c.Change(out.Hash); change != "" && runs == 1 {
 			k.Logf("%s: %s", c.File, change)

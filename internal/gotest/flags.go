@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // flags are the -assay.* flags of go test.
@@ -47,7 +48,7 @@ func init() {
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0,
 		"runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
-	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
+	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test, and if given in each assay.Hunt")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,
 		"length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
@@ -71,7 +72,7 @@ func init() {
 
 // sameFlag matches the command's flags that go test also has.
 var sameFlag = regexp.MustCompile(
-	`--(seed|duration|rate|op-timeout|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
+	`--(seed|jobs|duration|rate|op-timeout|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
 
 // advice returns an error's text, with the command's flags replaced by those of go test.
 func advice(err error) string {
@@ -111,11 +112,19 @@ func (f *flags) fits(t *testing.T) error {
 // command returns the command that repeats a run.
 func (k *test) command(s *experiment.Spec) []string {
 	self, seed, runs := sources.Running(), s.Seed, 1
-	if k.hunts {
+	flags := *k.flags
+	faults, _ := k.base.FaultList() // it was validated
+	switch {
+	case k.hunts:
 		seed, runs = k.base.Seed, k.runs
+	case s.Nemesis == k.base.Nemesis:
+	case slices.ContainsFunc(faults, nemesis.Spec.Leaves): // a shorter list might get a smaller cluster
+		seed, runs = k.base.Seed, int(s.Seed-k.base.Seed)+1
+	default:
+		flags.nemesis = s.Nemesis
 	}
 	return slices.Concat([]string{"go", "test"}, self.Chdir(), []string{cmp.Or(self.Package, ".")}, self.Flags(),
-		[]string{"-run", k.pattern()}, k.flags.words(seed, runs))
+		[]string{"-run", k.pattern()}, flags.words(seed, runs))
 }
 
 // pattern returns the -run pattern that matches only this test.

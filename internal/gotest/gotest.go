@@ -59,6 +59,8 @@ type test struct {
 	hunts   bool          // a run depends on those before it
 	shrink  time.Duration // bounds the search for a smaller run
 	began   time.Time
+	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
+	defaultFaults string
 }
 
 // Run is assay.Test.
@@ -131,6 +133,7 @@ func (k *test) prepare(world, workload string) error {
 	if err := k.choose(&s, workload); err != nil {
 		return err
 	}
+	k.defaultFaults = campaign.DefaultFaults(&s, k.opts.nemesis != "", usualNemesis)
 	adjust := experiment.AddNodes | experiment.AddClients
 	if k.opts.nodes == 0 {
 		adjust |= experiment.DefaultNodes

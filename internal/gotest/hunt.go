@@ -2,7 +2,9 @@ package gotest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -42,7 +44,13 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 const huntRuns, realHuntRuns = 300, 5
 
 func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) {
+	if k.flags.twice {
+		return cfg, errors.New("-assay.twice applies to assay.Test, not to assay.Hunt: select other tests with -run or -skip")
+	}
 	cfg = hunt.Usual(k.subject, world)
+	if isSet("assay.jobs") && experiment.Simulated(world) {
+		cfg.Jobs = k.flags.jobs
+	}
 	cfg.Seeds, cfg.Run = cmp.Or(k.flags.runs, min(cfg.Seeds, huntRuns)), k.with(experiment.Options{})
 	if !experiment.Simulated(world) {
 		cfg.Seeds, cfg.Out = cmp.Or(k.flags.runs, realHuntRuns), k.usableRoot()
@@ -69,8 +77,10 @@ func (k *test) hunted(r *hunt.Report) {
 			text += "The full logs of all nodes are in the run directory " + path + "\n"
 		}
 	}
+	broken := len(found) > 0
+	found = slices.DeleteFunc(found, func(f hunt.Failure) bool { return f.Claim == k.opts.breaks })
 	switch {
-	case len(found) > 0 && found[0].Claim == k.opts.breaks:
+	case broken && len(found) == 0:
 		k.Logf("as expected:\n%s", text)
 	case len(found) > 0 && found[0].Outcome() != nil: // it cannot be repeated
 		k.Fatalf("\n%s%s\n%s", text, k.saveRecipe(&found[0]), found[0].Outcome().Story())

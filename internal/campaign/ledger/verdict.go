@@ -49,6 +49,21 @@ func (l *Ledger) Omissions() []string {
 	return slices.Concat(l.Omitted, l.describe(left))
 }
 
+// Remarks returns the doubts and the omissions as the lines that are shown beside the verdict. There are
+// none after a failure or an interrupt, which explain why evidence is missing.
+func (l *Ledger) Remarks() (lines []string) {
+	if len(l.Failures) > 0 || l.Interrupted {
+		return nil
+	}
+	for _, doubt := range l.Doubts() {
+		lines = append(lines, "Undecided: "+doubt+".")
+	}
+	for _, omission := range l.Omissions() {
+		lines = append(lines, "Not tested: "+omission+".")
+	}
+	return lines
+}
+
 // describe returns one sentence for the claims of a scope that lack evidence under the same faults.
 func (l *Ledger) describe(unmet []Obligation) (sentences []string) {
 	type group struct {

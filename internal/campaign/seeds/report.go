@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -37,11 +38,15 @@ type Report struct {
 	Leadership *harness.Leadership `json:"leadership,omitempty"`
 	// Note qualifies the verdict; see experiment.Spec.EmulationNote.
 	Note string `json:"note,omitempty"`
+	// Ledger decides the verdict. Earlier releases wrote none.
+	Ledger *ledger.Ledger `json:"ledger,omitempty"`
 }
 
 // Run is one run of a series.
 type Run struct {
 	Seed uint64 `json:"seed"`
+	// Nemesis is the run's fault list if it has only some faults of the series.
+	Nemesis string `json:"nemesis,omitempty"`
 	// Verdict is held, broken, unknown or failed.
 	Verdict string `json:"verdict"`
 	// Broken lists the violations, the most serious first.
@@ -63,9 +68,11 @@ type Run struct {
 }
 
 // Status returns the exit status that the run has on its own.
-func (r Run) Status() int {
-	for _, status := range []int{tally.Held, tally.Broken, tally.Unknown} {
-		if r.Verdict == tally.Word(status) {
+func (r Run) Status() int { return statusOf(r.Verdict) }
+
+func statusOf(verdict string) int {
+	for _, status := range []int{tally.Held, tally.Broken, tally.Unknown, tally.Interrupted} {
+		if verdict == tally.Word(status) {
 			return status
 		}
 	}
@@ -91,6 +98,9 @@ func (r Run) String() string {
 		detail = strings.Join(kinds, ", ")
 	}
 	line := fmt.Sprintf("seed %-4d %-8s %s", r.Seed, r.Verdict, detail)
+	if r.Nemesis != "" {
+		line += " with --nemesis " + r.Nemesis
+	}
 	if r.Path != "" {
 		line += "; see " + r.Path
 	}
@@ -113,17 +123,13 @@ func (r *Report) add(run Run) {
 	}
 }
 
-// ExitStatus follows the policy of package tally.
-func (r *Report) ExitStatus() int {
-	status := tally.Tally{Runs: len(r.Runs), Broken: r.Broken, Failed: r.Failed, Undecided: r.Undecided}.Status()
-	switch {
-	case r.Interrupted:
-		return tally.Worst(status, tally.Interrupted)
-	case len(r.Runs) < r.Planned:
-		return tally.Worst(status, tally.Failed)
-	}
-	return status
+func (r *Report) conclude(l *ledger.Ledger, planned int) {
+	r.Ledger, r.Planned = l, planned
+	r.Verdict, r.Interrupted = tally.Word(l.Status()), l.Interrupted
 }
+
+// ExitStatus returns the status of the verdict.
+func (r *Report) ExitStatus() int { return statusOf(r.Verdict) }
 
 // FirstBroken returns the first run that broke a claim, or nil.
 func (r *Report) FirstBroken() *Run {
@@ -131,6 +137,19 @@ func (r *Report) FirstBroken() *Run {
 		return &r.Runs[i]
 	}
 	return nil
+}
+
+// leastHeld returns the number of runs that support the least tested obligation.
+func (r *Report) leastHeld() int {
+	least := r.Held
+	if r.Ledger != nil {
+		for _, e := range r.Ledger.Evidence {
+			if e.Need >= ledger.Default {
+				least = min(least, e.Held)
+			}
+		}
+	}
+	return least
 }
 
 // Summary states the verdict and the counts.
@@ -155,7 +174,7 @@ func (r *Report) Summary() string {
 		word = "RUN FAILED"
 	}
 	summary := word + "  " + strings.Join(parts, ", ") + "."
-	if bound := confidence.Unseen(r.Held); status == tally.Held && confidence.Informative(bound) {
+	if bound := confidence.Unseen(r.leastHeld()); status == tally.Held && confidence.Informative(bound) {
 		summary += " Up to " + confidence.Percent(bound) + " of other seeds may still break a claim."
 	}
 	if r.Leadership != nil {

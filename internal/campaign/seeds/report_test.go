@@ -6,8 +6,32 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 )
+
+func reportOf(verdicts string, planned int, interrupted bool) (r Report) {
+	const claim = checkers.Linearizable
+	runs := map[string]ledger.Run{
+		"held":    {Answers: []ledger.Answer{{Claim: claim, Verdict: checkers.Held}}, Verified: []string{"kill"}},
+		"unknown": {Untested: "no read succeeded"},
+		"broken":  {Findings: []ledger.Finding{{Kind: failure.Kind{Claim: claim}}}},
+		"failed":  {Findings: []ledger.Finding{{Reason: "a node did not start"}}},
+		"refused": {Findings: []ledger.Finding{{Reason: "there is no engine"}}},
+	}
+	l := &ledger.Ledger{Interrupted: interrupted}
+	l.Require(ledger.Obligation{Claim: claim, Fault: "kill"}, ledger.Required)
+	for verdict := range strings.FieldsSeq(verdicts) {
+		l.Add(runs[verdict])
+		if verdict != "refused" {
+			r.add(Run{Verdict: verdict})
+		}
+	}
+	r.conclude(l, planned)
+	return r
+}
 
 func TestExitStatusAndSummary(t *testing.T) {
 	for _, c := range []struct {
@@ -22,14 +46,11 @@ func TestExitStatusAndSummary(t *testing.T) {
 		{"held failed broken unknown", 4, false, tally.Broken, "BROKEN  1 of 4 runs broken (25"},
 		{"held broken", 9, false, tally.Broken, "BROKEN  1 of 2 runs broken, 7 not run."},
 		{"held failed", 2, false, tally.Failed, "RUN FAILED  0 of 2 runs broken, 1 could not be carried out."},
-		{"held", 2, false, tally.Failed, "RUN FAILED  0 of 1 run broken, 1 not run."},
+		{"held refused", 2, false, tally.Failed, "RUN FAILED  0 of 1 run broken, 1 not run."},
 		{"held", 2, true, tally.Interrupted, "INTERRUPTED  "},
 		{"broken", 2, true, tally.Broken, "BROKEN  "},
 	} {
-		r := Report{Planned: c.planned, Interrupted: c.interrupted}
-		for verdict := range strings.FieldsSeq(c.verdicts) {
-			r.add(Run{Verdict: verdict})
-		}
+		r := reportOf(c.verdicts, c.planned, c.interrupted)
 		require.Equal(t, c.status, r.ExitStatus(), c.verdicts)
 		require.Contains(t, r.Summary(), c.summary)
 	}
@@ -40,10 +61,7 @@ func TestSummaryHasOnlyAnInformativeBound(t *testing.T) {
 		4:  "HELD  0 of 4 runs broken.",
 		20: "HELD  0 of 20 runs broken. Up to 14 % of other seeds may still break a claim.",
 	} {
-		r := Report{Planned: runs}
-		for range runs {
-			r.add(Run{Verdict: "held"})
-		}
+		r := reportOf(strings.Repeat("held ", runs), runs, false)
 		require.Equal(t, want, r.Summary())
 	}
 }

@@ -1,0 +1,79 @@
+package gotest_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/gotest"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+func TestSuspendedPromiseIsTested(t *testing.T) {
+	t.Setenv(exceptIs, "clock")
+	flags := []string{"-assay.nemesis=partition,clock,kill", "-assay.runs=1"}
+	out, passed := planted(t, t.TempDir(), "abd", flags...)
+	require.True(t, passed, out)
+	require.Regexp(t, "2 runs in the sim world, .*: held linearizable", out)
+
+	out, passed = planted(t, t.TempDir(), "one-one", flags...)
+	require.False(t, passed, out)
+	require.Equal(t, []string{"-assay.seed=2", "-assay.runs=1", "-assay.nemesis=partition,kill"}, again(t, out))
+
+	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=1")
+	require.True(t, passed, out)
+	require.Contains(t, out, "Not tested: linearizable")
+}
+
+func TestDroppedDefaultIsNamed(t *testing.T) {
+	if os.Getenv(storeIs) != "" {
+		s := store(t, "abd")
+		s.Settings[0].Unfelt = "power"
+		gotest.Run(t, s, "")
+		return
+	}
+	out, passed := child(t, t.Name(), t.TempDir(), "abd", "-assay.runs=1")
+	require.True(t, passed, out)
+	require.Regexp(t, "Not tested: .*power", out)
+}
+
+func TestHuntRejectsBadFlags(t *testing.T) {
+	if os.Getenv(storeIs) != "" {
+		gotest.Hunt(t, store(t, "abd"), "")
+		return
+	}
+	for flag, want := range map[string]string{"-assay.twice": "not to assay.Hunt", "-assay.jobs=9999": "-assay.jobs"} {
+		out, passed := child(t, t.Name(), t.TempDir(), "abd", "-assay.runs=1", flag)
+		require.False(t, passed, out)
+		require.Contains(t, out, want)
+	}
+}
+
+// fragile is a store whose last node panics at its first request.
+type fragile struct{ *sut.System }
+
+func (f fragile) Boot(h sim.Host) (sim.Node, error) {
+	n, err := f.System.Boot(h)
+	if h.ID() == h.Nodes()-1 {
+		n = fragileNode{n}
+	}
+	return n, err
+}
+
+type fragileNode struct{ sim.Node }
+
+func (fragileNode) Request(uint64, any) { panic("planted") }
+
+func TestBreaksFailsOnACrash(t *testing.T) {
+	if os.Getenv(storeIs) != "" {
+		s := store(t, "one-one")
+		s.Settings[0].System = fragile{s.Settings[0].System.(*sut.System)}
+		gotest.Run(t, s, "", gotest.Nemesis("none"), gotest.Breaks("linearizable"))
+		return
+	}
+	out, passed := child(t, t.Name(), t.TempDir(), "one-one")
+	require.False(t, passed, out)
+	require.Contains(t, out, "no-crash is broken with seed 1")
+}
