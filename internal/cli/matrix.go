@@ -27,7 +27,8 @@ const matrixHelp = `Run every setting under every mix of faults, and show which 
 
 In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
 is one claim of one setting under one mix. The same --seed repeats the result
-of a simulated matrix.
+of a simulated matrix. If a fault of a mix suspends a promise, a further column
+omits that fault.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
 
@@ -127,6 +128,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				return err
 			}
 			cfg.Building = say.doing
+			cfg.Announce = func(line string) { say.line("%s", line) }
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
 			defer gctuning.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {

@@ -20,6 +20,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -83,6 +85,8 @@ type Config struct {
 	// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
 	// recorded nothing.
 	Observe func(s experiment.Spec, out *trial.Outcome, err error)
+	// Announce receives a line for each cell's first run that breaks a promise, once that run is saved.
+	Announce func(line string)
 	// Building: see experiment.Options.
 	Building func(doing string)
 
@@ -118,7 +122,7 @@ type cell struct {
 	row   row
 	mix   Mix
 	runs  []judged                   // by seed; empty if the faults do not apply to the setting
-	first map[checkers.Claim]witness // the first run that broke a claim, if it may be kept
+	first map[checkers.Claim]witness // the first run that broke a claim
 }
 
 // witness is a run that broke a claim.
@@ -127,29 +131,38 @@ type witness struct {
 	out *trial.Outcome
 }
 
-// noteViolations records the claims that a run is the first of its cell to break.
-func (cl *cell) noteViolations(run int, out *trial.Outcome) {
-	for _, r := range out.Results {
-		if _, seen := cl.first[r.Claim]; r.Verdict == checkers.Broken && !seen {
-			cl.first[r.Claim] = witness{run, out}
+// noteViolations records the claims that a run is the first of its cell to break, and returns the promises
+// among them.
+func (cl *cell) noteViolations(i int, out *trial.Outcome) (promises []checkers.Claim) {
+	run := &cl.runs[i]
+	for _, r := range run.results {
+		if _, seen := cl.first[r.Claim]; seen || !run.breaks(r.Claim) {
+			continue
+		}
+		cl.first[r.Claim] = witness{i, out}
+		if run.verdict.Verdict(r.Claim) == checkers.Broken {
+			promises = append(promises, r.Claim)
 		}
 	}
+	return promises
 }
 
 // judged is what is kept of one run.
 type judged struct {
-	done    bool // false: not begun, or interrupted
+	done    bool       // false: not begun, or interrupted without a violation
+	verdict ledger.Run // on the promises
 	results []checkers.Result
 	err     error
 	ops     int
 	proved  []string     // the kinds of fault whose effect and healing were verified
-	dir     *results.Dir // of a run that cannot be run again
+	dir     *results.Dir // nil unless it was saved at once
 }
 
 // Run runs the matrix. The result depends on the config alone, not on timing.
 // An error means that it could not be carried out; a run that failed by itself
 // is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
-// the runs that had ended by then. If only the prices could not be measured, it also returns both.
+// the runs that had ended by then. It also returns both if a promise was broken, or if only the prices
+// could not be measured.
 func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	c.applyDeprecated()
 	if err := c.bounds(); err != nil {
@@ -177,12 +190,13 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 		c.save = campaign.Save
 	}
 	p := sweep{Config: &c}
+	mixes := len(c.Mixes) // begin removes those that apply to no setting
 	p.m = c.begin(rows, cells)
-	cells = slices.DeleteFunc(cells, func(cl *cell) bool { return !slices.Contains(c.Mixes, cl.mix) })
-	if err := p.run(ctx, rows, cells); err != nil {
+	err = p.run(ctx, rows, c.plan(p.m, cells, mixes))
+	if err != nil && p.m.ExitStatus() != tally.Broken {
 		return nil, err
 	}
-	return p.m, cmp.Or(ctx.Err(), p.priceErr)
+	return p.m, cmp.Or(err, ctx.Err(), p.priceErr)
 }
 
 // cells returns an empty cell for each row and mix.
@@ -190,14 +204,18 @@ func (c *Config) cells(rows []row) []*cell {
 	var cells []*cell
 	for _, r := range rows {
 		for _, m := range c.Mixes {
-			cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
-			if s := c.spec(r, m, 0); !s.Unfit() {
-				cl.runs = make([]judged, c.Runs)
-			}
-			cells = append(cells, cl)
+			cells = append(cells, c.newCell(r, m))
 		}
 	}
 	return cells
+}
+
+func (c *Config) newCell(r row, m Mix) *cell {
+	cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
+	if s := c.spec(r, m, 0); !s.Unfit() {
+		cl.runs = make([]judged, c.Runs)
+	}
+	return cl
 }
 
 // tried returns the cells that have runs.
@@ -259,20 +277,22 @@ func tested(cells []*cell) string {
 
 // runCell executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
 func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *trial.Outcome) {
-	r.done = true
 	if !experiment.Simulated(c.Base.World) && c.Out != "" {
-		if r.dir, r.err = results.Create(c.Out, cl.name(c, i)); r.err != nil {
-			return r, nil
-		}
+		r.dir, r.err = results.Create(c.Out, cl.name(c, i))
 	}
 	o := experiment.Options{Dir: r.dir, Building: c.Building}
 	if c.Building != nil { // Notices say why a start is slow.
 		o.Logf = func(format string, args ...any) { c.Building(fmt.Sprintf(format, args...)) }
 	}
-	out, r.err = c.execute(ctx, c.spec(cl.row, cl.mix, i), o)
-	if r.err != nil && ctx.Err() != nil {
-		return judged{}, nil
+	s := c.spec(cl.row, cl.mix, i)
+	if r.err == nil {
+		out, r.err = c.execute(ctx, s, o)
 	}
+	deployed, _ := s.Deployed() // an invalid spec has no results to count
+	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool { return deployed.Expect(c).Holds })
+	r.verdict.Series = ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name}
+	r.verdict.Number, r.verdict.Name = i, cl.name(c, i)
+	r.done = r.verdict.Status() != tally.Interrupted
 	if out != nil {
 		r.results = out.Results
 		r.count(out.Run.History)
@@ -284,6 +304,14 @@ func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *t
 func (r *judged) result(c checkers.Claim) checkers.Result {
 	out := trial.Outcome{Results: r.results}
 	return out.Result(c)
+}
+
+// breaks reports whether the run counts as breaking a claim. After an error, only a promise does.
+func (r *judged) breaks(c checkers.Claim) bool {
+	if r.err != nil {
+		return r.verdict.Verdict(c) == checkers.Broken
+	}
+	return r.result(c).Verdict == checkers.Broken
 }
 
 // name returns the name of a run's directory.
@@ -358,7 +386,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 	}
-	m.World = c.Base.World
+	m.World, m.Ledger = c.Base.World, new(ledger.Ledger)
 	for _, r := range rows {
 		m.Settings = append(m.Settings, r.label)
 		m.Setups = append(m.Setups, r.setup())
@@ -395,10 +423,11 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 	}
 	e.Note, e.Enough = x.Reason, Enough(&s, claim)
 	for i, r := range cl.runs {
-		if !r.done {
+		incomplete := r.err != nil && !r.breaks(claim)
+		if !r.done || (incomplete && r.verdict.Stopped) {
 			continue
 		}
-		if r.err != nil {
+		if incomplete {
 			e.Failed++
 			e.Cause = fmt.Sprintf("seed %d failed: %v", s.Seed+uint64(i), r.err)
 			continue

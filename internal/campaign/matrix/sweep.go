@@ -49,35 +49,38 @@ type rowRuns struct {
 }
 
 // run fills the matrix. An error means that it could not be carried out.
-func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
+func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 	var prices [][]priceRun
 	for i := range rows {
-		r := &rowRuns{cells: cells[i*len(w.Mixes):][:len(w.Mixes)], prices: w.priceRuns(&rows[i])}
+		r := &rowRuns{cells: cells[i], prices: w.priceRuns(&rows[i])}
 		w.rows, prices = append(w.rows, r), append(prices, r.prices)
 		w.progress.Of += len(tried(r.cells)) * w.Runs
 		w.total += len(tried(r.cells))*(w.Runs+1) + len(r.prices) // about one counterexample per cell
 	}
 	w.show()
-	w.pool().Run(ctx, w.next)
-	for _, r := range w.rows {
-		if !r.filled && w.err == nil { // interrupted
-			_, w.err = w.fill(r.cells)
-		}
+	pool := w.pool()
+	pool.Drain = true
+	pool.Run(ctx, w.next)
+	if ctx.Err() != nil {
+		w.m.Ledger.Interrupt()
 	}
-	if w.err != nil {
-		return w.err
+	for _, r := range w.rows {
+		if !r.filled { // the matrix ended early
+			_, err := w.fill(r.cells)
+			w.err = cmp.Or(w.err, err)
+		}
 	}
 	w.m.Rows = slices.DeleteFunc(w.m.Rows, func(r results.Row) bool {
 		return !slices.Contains(w.m.Claims, r.Group) &&
 			!slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
 	w.noteLeaders()
-	w.m.Tested, w.m.Interrupted = tested(cells), ctx.Err() != nil
+	w.m.Tested, w.m.Interrupted = tested(slices.Concat(cells...)), w.m.Ledger.Interrupted
 	for i := range rows {
 		w.m.Setups[i].Cost = costOf(prices[i])
 	}
 	w.m.Prices, w.priceErr = priceTable(rows, prices)
-	return nil
+	return w.err
 }
 
 func (w *sweep) next() (job campaign.Job) {
@@ -149,11 +152,18 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 			if w.Observe != nil {
 				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
 			}
-			if cl.runs[i] = run; run.err == nil && w.Out != "" {
-				cl.noteViolations(i, out)
+			cl.runs[i] = run
+			w.m.Ledger.Add(run.verdict)
+			promises := cl.noteViolations(i, out)
+			if promises != nil {
+				w.announce(ctx, cl, witness{i, out}, promises)
+			}
+			if w.err != nil {
+				return
 			}
 			// A missing engine or a failed build would fail every other run too.
-			if w.anyResults = w.anyResults || out != nil; !w.anyResults && !experiment.WorldNamed(w.Base.World).StateMachines {
+			w.anyResults = w.anyResults || out != nil
+			if !w.anyResults && !experiment.WorldNamed(w.Base.World).StateMachines {
 				w.err = errors.Join(run.err, w.saveFailedStart(run.err))
 				return
 			}
@@ -161,6 +171,40 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 			w.advance(r)
 		})
 	}
+}
+
+// announce saves and reports a run that broke promises, even after an interrupt.
+func (w *sweep) announce(ctx context.Context, cl *cell, x witness, promises []checkers.Claim) {
+	run := &cl.runs[x.run]
+	if run.dir == nil && w.Out != "" {
+		var err error
+		run.dir, err = w.saveRun(context.WithoutCancel(ctx), cl, x)
+		w.err = cmp.Or(w.err, err)
+	}
+	line := fmt.Sprintf("BROKEN  %s: %s under %s, seed %d",
+		checkers.ListClaims(promises), cl.row.label, cl.mix.Name, w.Base.Seed+uint64(x.run))
+	if run.dir != nil {
+		line += "; see " + run.dir.Path()
+	}
+	if w.Announce != nil {
+		w.Announce(line)
+	}
+}
+
+// saveRun repeats a simulated run to write its directory.
+func (w *sweep) saveRun(ctx context.Context, cl *cell, x witness) (*results.Dir, error) {
+	name := cl.name(w.Config, x.run) // the same matrix gives the same table, so its directories keep their names
+	o := campaign.SaveOptions{Root: w.Out, Name: func(*experiment.Spec) string { return name }, Replace: true}
+	complete := cl.runs[x.run].err == nil
+	if complete {
+		o.Run.Known = x.out
+	}
+	saved, err := w.save(ctx, w.spec(cl.row, cl.mix, x.run), o)
+	failedAsBefore := !complete && saved.Outcome != nil
+	if err != nil && !failedAsBefore {
+		return nil, fmt.Errorf("running %s again for its counterexample: %w", name, err)
+	}
+	return saved.Dir, nil
 }
 
 // advance queues the next step of a row once its runs are delivered.
@@ -234,7 +278,6 @@ func (w *sweep) show() {
 type example struct {
 	witness
 	cell *cell
-	dir  *results.Dir // of a run in real time, which has one already
 	of   []*results.Cell
 }
 
@@ -250,14 +293,19 @@ func (w *sweep) fill(cells []*cell) (examples []*example, err error) {
 			if r.Cells[j], err = w.entry(cl, checkers.Claim(r.Group)); err != nil {
 				return nil, err
 			}
+			noteGap(w.m.Ledger, cl, r.Group, r.Cells[j])
 			if r.Cells[j].Broken == 0 || w.Out == "" {
 				continue
 			}
 			first := cl.first[checkers.Claim(r.Group)]
+			if dir := cl.runs[first.run].dir; dir != nil {
+				r.Cells[j].Path = filepath.ToSlash(dir.Path())
+				continue
+			}
 			at := slices.IndexFunc(examples, func(x *example) bool { return x.cell == cl && x.run == first.run })
 			if at < 0 {
 				at = len(examples)
-				examples = append(examples, &example{witness: first, cell: cl, dir: cl.runs[first.run].dir})
+				examples = append(examples, &example{witness: first, cell: cl})
 			}
 			examples[at].of = append(examples[at].of, &r.Cells[j])
 		}
@@ -270,24 +318,18 @@ func (w *sweep) fill(cells []*cell) (examples []*example, err error) {
 
 func (w *sweep) exampleJob(x *example) campaign.Job {
 	return func(ctx context.Context) campaign.Delivery {
-		var err error
-		saved, name := campaign.Saved{Dir: x.dir}, x.cell.name(w.Config, x.run)
-		if x.dir == nil {
-			// The same matrix gives the same table, so its directories keep their names.
-			o := campaign.SaveOptions{Root: w.Out, Name: func(*experiment.Spec) string { return name }, Replace: true}
-			o.Run.Known, x.out = x.out, nil
-			saved, err = w.save(ctx, w.spec(x.cell.row, x.cell.mix, x.run), o)
-		}
+		dir, err := w.saveRun(ctx, x.cell, x.witness)
+		x.out = nil // release the history
 		if err != nil && ctx.Err() != nil {
 			return nil
 		}
 		return w.counted(func() {
 			if err != nil {
-				w.err = fmt.Errorf("running %s again for its counterexample: %w", name, err)
+				w.err = cmp.Or(w.err, err)
 				return
 			}
 			for _, c := range x.of {
-				c.Path = filepath.ToSlash(saved.Dir.Path())
+				c.Path = filepath.ToSlash(dir.Path())
 			}
 		})
 	}

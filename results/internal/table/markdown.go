@@ -58,11 +58,12 @@ func (m *Matrix) markdown(dir string) string {
 	if m.CrossCheck.Keys > 0 {
 		notes = append(notes, m.CrossCheck.String())
 	}
-	for _, note := range append(notes, m.Notes...) {
+	for _, note := range append(notes, m.notes(false)...) {
 		if note != "" {
 			fmt.Fprintf(&b, "- %s\n", mdText(note))
 		}
 	}
+	m.markdownEvidence(&b)
 	if m.Command != "" {
 		fmt.Fprintf(&b, "\nMade by `%s`.\n", strings.ReplaceAll(m.Command, "`", ""))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -45,6 +46,8 @@ type matrixModel struct {
 	Bands              []*heatBand
 	Cells              []*matrixCell // all that were tried
 	Prices             *matrixPrices
+	Evidence           [][]string
+	EvidenceLegend     string
 }
 
 // matrixState lists the cells of one state that need attention.
@@ -110,7 +113,8 @@ const (
 func (m *Matrix) HTML(w io.Writer, dir string) error {
 	p := matrixModel{
 		Style: template.CSS(plot.Style), MatrixStyle: template.CSS(matrixStyle),
-		Thoroughness: m.Thoroughness(), Command: m.Command, Columns: m.Columns, Notes: m.Notes,
+		Thoroughness: m.Thoroughness(), Command: m.Command, Columns: m.Columns, Notes: m.notes(false),
+		Evidence: m.evidence(), EvidenceLegend: ledger.Legend,
 	}
 	p.Title, p.About = titleParts(m.Title)
 	p.Word, p.Mark, p.Class = m.answer()

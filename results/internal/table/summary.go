@@ -121,9 +121,12 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 
 // conclude prints the verdict, the amount of evidence, the saved files and the next command.
 func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
+	if o.Verbose && m.Ledger != nil {
+		b.WriteString("\n" + m.Ledger.GridText(o.Width))
+	}
 	word, color, says := m.verdict()
 	b.WriteString("\n" + o.paint(color, word) + textfmt.Wrap(o.Width-len(word), ": ", "  ", says+"."))
-	for _, note := range m.Notes {
+	for _, note := range m.notes(o.Verbose) {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(note)))
 	}
 	if m.Tested != "" {
@@ -171,6 +174,8 @@ func (m *Matrix) verdict() (word, color, says string) {
 		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "cell"))
 	case status == command.ExitFailed:
 		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "cell"), kept)
+	case status == command.ExitUnknown && m.Ledger != nil && in[Undecided]+in[Silent] == 0:
+		return "UNKNOWN", "1;33", "evidence is missing; " + kept
 	case status == command.ExitUnknown:
 		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "cell"), kept)
 	}

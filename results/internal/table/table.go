@@ -13,6 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -67,6 +68,8 @@ type Matrix struct {
 	Notes []string
 	// Setups describe the rows by name. A row without one is shown by its name alone.
 	Setups []Setup
+	// Ledger has the evidence of the runs, and decides the exit status. If it is nil, the cells do.
+	Ledger *ledger.Ledger
 }
 
 // titleParts returns what a title says, and what it says between brackets.
@@ -206,9 +209,12 @@ func (c Cell) State() State {
 
 // ExitStatus is [ExitBroken] if a claim that should hold was broken, else
 // [ExitInterrupted] if it ended early, else [ExitFailed] if a run failed, else
-// [ExitUnknown] if a cell that was tried is undecided or silent or none was tried,
-// else [ExitHeld].
+// [ExitUnknown] if a cell that was tried is undecided or silent, none was tried or a
+// promise lacks evidence, else [ExitHeld].
 func (m *Matrix) ExitStatus() int {
+	if m.Ledger != nil {
+		return m.Ledger.Status()
+	}
 	var statuses []int
 	for state := range m.states() {
 		if state != NotTried {
@@ -295,6 +301,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 
 		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 		Notes      []string            `json:"notes,omitempty"`
+		Ledger     *ledger.Ledger      `json:"ledger,omitempty"`
 	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
 	out.CrossCheck, out.Notes, out.World = m.CrossCheck, m.Notes, m.World
 	m.each(func(row *Row, column string, c *Cell) {
@@ -311,7 +318,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		j.Low, j.High = checkers.Wilson(c.Broken, c.Runs)
 		out.Cells = append(out.Cells, j)
 	})
-	out.Tested, out.Setups = m.Tested, m.Setups
+	out.Tested, out.Setups, out.Ledger = m.Tested, m.Setups, m.Ledger
 	if m.Prices != nil {
 		out.Priced = m.Prices.Title
 		for _, r := range m.Prices.Rows {

@@ -1,0 +1,130 @@
+package matrix
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+)
+
+func (r *row) scope() ledger.Scope { return ledger.Scope{World: r.spec.World, Setting: r.label} }
+
+// promises returns the spec of a cell, in which only the promised claims count.
+func (c *Config) promises(cl *cell) experiment.Spec {
+	s := c.spec(cl.row, cl.mix, 0)
+	s.Promised = true
+	return s
+}
+
+// plan enters the obligations of a matrix, and returns the cells of each row, parallel to the columns. It
+// adds a column where a promise needs fewer faults than a mix has. Only the rows that need it have runs there.
+func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*cell) {
+	for own := range slices.Chunk(cells, mixes) {
+		c.omitFaults(m.Ledger, own)
+		var l ledger.Ledger
+		c.require(&l, tried(own))
+		m.Ledger.Merge(&l)
+		added := c.narrowCells(tried(own), c.wanted(&l, tried(own)))
+		for _, cl := range added {
+			if !slices.Contains(m.Columns, cl.mix.Name) {
+				m.Columns = append(m.Columns, cl.mix.Name)
+			}
+		}
+		rows = append(rows, slices.Concat(own, added))
+	}
+	for i, own := range rows {
+		rows[i] = nil
+		for _, name := range m.Columns {
+			found := &cell{row: own[0].row, mix: Mix{Name: name}}
+			if at := slices.IndexFunc(own, func(cl *cell) bool { return cl.mix.Name == name }); at >= 0 {
+				found = own[at]
+			}
+			rows[i] = append(rows[i], found)
+		}
+	}
+	return rows
+}
+
+func (c *Config) require(l *ledger.Ledger, cells []*cell) {
+	for _, cl := range cells {
+		named := slices.Contains(c.Pinned, "nemesis") || cl.mix.Nemesis == cl.row.spec.SettingDefaults().Nemesis
+		need := ledger.Default
+		if named && !nemesis.IsAll(cl.mix.Nemesis) {
+			need = ledger.Required
+		}
+		campaign.Require(l, cl.row.scope(), c.promises(cl), need)
+	}
+}
+
+// wanted returns the obligations of a row that need further cells. One that only a default asks for does
+// so if the setting lists its claim, and no cell with a fault promises that. The ledger names the others.
+func (c *Config) wanted(l *ledger.Ledger, cells []*cell) []ledger.Obligation {
+	unserved := l.Unmet()
+	var listed []checkers.Claim
+	for _, cl := range cells {
+		unserved = campaign.Unserved(c.promises(cl), unserved)
+		deployed, _ := cl.row.spec.Deployed() // the row was validated
+		listed = deployed.Claimed
+	}
+	served := map[checkers.Claim]bool{}
+	for _, o := range l.Unmet() {
+		if o.Fault != ledger.NoFault && !slices.Contains(unserved, o) {
+			served[o.Claim] = true
+		}
+	}
+	return slices.DeleteFunc(unserved, func(o ledger.Obligation) bool {
+		neglected := slices.Contains(listed, o.Claim) && !served[o.Claim]
+		return l.Evidence[o].Need != ledger.Required && !neglected
+	})
+}
+
+// narrowCells returns cells that serve the obligations with some of the faults of a row's cells.
+func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added []*cell) {
+	for _, cl := range cells {
+		for _, s := range campaign.Cover(c.promises(cl), unserved) {
+			added = append(added, c.newCell(cl.row, MixOf(s.Nemesis)))
+			unserved = campaign.Unserved(s, unserved)
+		}
+	}
+	return added
+}
+
+// omitFaults enters the faults that the cells of a row leave out.
+func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
+	s := cells[0].row.spec
+	var kinds []string
+	for _, cl := range tried(cells) {
+		used := c.spec(cl.row, cl.mix, 0)
+		faults, _ := used.FaultList() // an invalid list fails the cell's runs
+		for _, f := range faults {
+			kinds = append(kinds, f.Kind)
+		}
+	}
+	var lists []string
+	if !slices.Contains(c.Pinned, "nemesis") {
+		lists = append(lists, campaign.DefaultFaults(&s, false, ""))
+	}
+	for _, cl := range cells {
+		lists = append(lists, cl.mix.Nemesis)
+	}
+	slices.Sort(kinds)
+	s.Nemesis = strings.Join(slices.Compact(kinds), ",")
+	for _, list := range lists {
+		campaign.OmitFaults(l, s, list)
+	}
+}
+
+// noteGap enters a cell without a promise that shows a defect of the test.
+func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
+	switch state := e.State(); {
+	case state == results.Silent:
+		l.Gap("%s: %s is no longer broken under %s", cl.row.scope(), claim, cl.mix.Name)
+	case state == results.Undecided && e.Expected != results.Holds:
+		l.Gap("%s: too few runs decided %s under %s", cl.row.scope(), claim, cl.mix.Name)
+	}
+}
