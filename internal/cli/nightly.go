@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -73,6 +74,9 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			}
 			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			cfg.Progress = say.part
+			cfg.Found = func(f nightly.Failure) {
+				say.line("failure in %s: %s", f.Cell, textfmt.Printable(textfmt.Clip(f.Reason, 200)))
+			}
 			s, err := nightly.Run(c.Context(), cfg)
 			say.end()
 			if s == nil {
@@ -89,9 +93,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 				return ended(s.ExitStatus(), errors.Join(err, tellNight(c.OutOrStdout(), s, word)))
 			}
 			earlier, e := nightly.Nights(cfg.Dir)
-			if n := len(earlier); n > 0 { // the last one is the current run
-				earlier = earlier[:n-1]
-			}
+			earlier = slices.DeleteFunc(earlier, func(x *nightly.Summary) bool { return !x.Started.Before(s.Started) })
 			return ended(s.ExitStatus(), errors.Join(err, e, s.Markdown(c.OutOrStdout(), earlier)))
 		},
 	}

@@ -29,9 +29,11 @@ type evidenceLine struct {
 
 // asRuns describes an occurrence to the filters, once for each of its settings.
 func asRuns(o *triage.Occurrence) []found {
-	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed", anomalies: []string{o.Code.Name()}}
-	for _, c := range o.Claims {
-		f.Verdict, f.Broken = "broken", append(f.Broken, string(c))
+	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed", anomalies: []string{o.Code().Name()}}
+	for _, k := range o.Keys {
+		if k.Claim != "" {
+			f.Verdict, f.Broken = "broken", append(f.Broken, string(k.Claim))
+		}
 	}
 	if f.Test.R == 0 || f.Test.W == 0 { // A failure without a run directory has an unresolved plan.
 		f.Test.N = 0
@@ -69,8 +71,8 @@ func newCard(f *triage.Failure, q query) *card {
 			places, claims = append(places, r.label()+" ("+r.Test.World+")"), append(claims, r.Broken...)
 		}
 		faults = append(faults, strings.FieldsFunc(o.Test.Plan.Nemesis, func(r rune) bool { return r == ',' })...)
-		if o.Code != "" && title(o) != c.Title {
-			anomalies = append(anomalies, o.Code.Name())
+		if o.Code() != "" && title(o) != c.Title {
+			anomalies = append(anomalies, o.Code().Name())
 		}
 		if c.runs += o.Runs; len(c.Examples) < mostLinks {
 			c.Examples = append(c.Examples, o.Source)
@@ -98,7 +100,7 @@ func newCard(f *triage.Failure, q query) *card {
 
 // title names the anomaly as the run's page does. Results without a code are named by their claim.
 func title(o *triage.Occurrence) string {
-	name := []rune(textfmt.Printable(o.Code.Name()))
+	name := []rune(textfmt.Printable(o.Code().Name()))
 	if len(name) == 0 {
 		return cmp.Or(string(o.Claim()), "The run failed")
 	}
@@ -146,6 +148,9 @@ func note(f *triage.Failure) string {
 }
 
 func describeEvidence(e triage.Evidence) string {
+	if e.Conclusive {
+		return "A test that had failed passed with enough other seeds in"
+	}
 	if e.Simulated {
 		return "A test that had failed passed with the same seed and faults in"
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
@@ -55,6 +56,7 @@ type contents struct {
 	Runs                    []found
 	Matrices, Nights, Hunts []report
 	Failures                []*triage.Failure
+	markers                 []triage.Source // of unfinished campaigns
 }
 
 // deepest is how far down the folder is searched.
@@ -98,6 +100,8 @@ func (s *Server) find() (contents, error) {
 			c.Nights = append(c.Nights, r)
 		case "hunt.json":
 			c.Hunts = append(c.Hunts, r)
+		case string(campaign.NightlyMarker), string(campaign.HuntMarker), string(campaign.MatrixMarker):
+			c.markers = append(c.markers, triage.Source{Path: name, When: f.When})
 		}
 		return nil
 	})
@@ -118,6 +122,9 @@ func (s *Server) triage(c *contents) {
 	s.readNights(c.Nights, &log)
 	s.readMatrices(c.Matrices)
 	s.readHunts(c.Hunts, &log)
+	for _, marker := range c.markers {
+		s.markUnfinished(c, marker)
+	}
 	c.Failures = log.Failures()
 	for _, list := range [][]report{c.Matrices, c.Nights, c.Hunts} {
 		slices.SortStableFunc(list, func(a, b report) int { return b.When.Compare(a.When) })

@@ -76,6 +76,8 @@ func pillOf(verdict string) pill {
 		return pill{verdict, "held", "✓"}
 	case "broken":
 		return pill{verdict, "broken", "✗"}
+	case running:
+		return pill{verdict, "soft", "…"}
 	case expected:
 		return pill{verdict, "soft", "✗"}
 	case "failed", damaged:
@@ -229,7 +231,7 @@ func (m *index) addReports(list reportList) {
 	for _, r := range list.Reports {
 		verdicts[r.Verdict]++
 	}
-	for _, verdict := range []string{"unknown", results.Interrupted, damaged} {
+	for _, verdict := range []string{"unknown", results.Interrupted, aborted, running, damaged} {
 		m.addUndecided(verdicts[verdict], list.noun, verdict, "#"+list.ID)
 	}
 }

@@ -162,3 +162,19 @@ func TestReportsAreDescribedAndFiltered(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfinishedCampaigns(t *testing.T) {
+	dir := t.TempDir()
+	saveNight(t, dir, 1, nightly.Cell{Runs: 1}, nil)
+	night := filepath.Join(dir, "1")
+	finish, err := campaign.NightlyMarker.Set(night)
+	require.NoError(t, err)
+	requirePage(t, dir, "/", "1 nightly run running")
+	finish()
+	requirePage(t, dir, "/", "</span> held<")
+
+	saveFile(t, night, string(campaign.NightlyMarker), nil)
+	saveFile(t, filepath.Join(dir, "hunt"), string(campaign.HuntMarker), nil)
+	saveFile(t, filepath.Join(dir, "matrix"), string(campaign.MatrixMarker), nil)
+	requirePage(t, dir, "/", "1 nightly run aborted", "1 hunt aborted", "1 matrix report aborted")
+}

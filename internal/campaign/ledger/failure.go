@@ -30,6 +30,9 @@ func (k Key) Covers(other Key) bool {
 	return k.Kind.Covers(other.Kind) && (other.Setting == "" || k.Setting == other.Setting)
 }
 
+// Same is like Covers, for two keys of which either may come from an earlier release.
+func (k Key) Same(other Key) bool { return k.Covers(other) || other.Covers(k) }
+
 // Example refers to a run, and says what it showed.
 type Example struct {
 	Number int    `json:"number"`

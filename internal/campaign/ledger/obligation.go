@@ -64,6 +64,17 @@ func (l *Ledger) Require(o Obligation, need Need) { l.Evidence.add(o, Evidence{N
 // Credit enters evidence that does not come from a whole run, such as the recovery from a crash point.
 func (l *Ledger) Credit(o Obligation, e Evidence) { l.Evidence.add(o, e) }
 
+// WithoutNeeds returns a copy that keeps all evidence and requires none.
+func (l *Ledger) WithoutNeeds() *Ledger {
+	var all Ledger
+	all.Merge(l)
+	for o, e := range all.Evidence {
+		e.Need = 0
+		all.Evidence[o] = e
+	}
+	return &all
+}
+
 // Unmet returns the obligations that a planner should serve: those that no run has decided, except the
 // incidental ones.
 func (l *Ledger) Unmet() []Obligation {

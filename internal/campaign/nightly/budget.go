@@ -17,6 +17,12 @@ func (n *night) until(percent int) time.Time {
 // left returns the time until a deadline, or 0 if it has passed.
 func (n *night) left(until time.Time) time.Duration { return max(0, until.Sub(n.cfg.now())) }
 
+// share returns the end of the first of several equal parts of the time until a deadline.
+func (n *night) share(until time.Time, parts int) time.Time {
+	now := n.cfg.now()
+	return now.Add(until.Sub(now) / time.Duration(parts))
+}
+
 // deadline is when all runs must have ended. The rest of the budget is for the reports.
 func (n *night) deadline() time.Time {
 	margin := n.cfg.Budget / 50
@@ -32,15 +38,13 @@ func (n *night) deadline() time.Time {
 func (n *night) searchEnd() time.Time {
 	_, world := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), n.realTime(), experiment.Sim))
 	share := min(world.Shrink, n.cfg.Budget/12)
-	return n.deadline().Add(-min(share*time.Duration(n.toShrink()+1), n.cfg.Budget/10*3) - n.savingTime())
+	return n.deadline().Add(-min(share*time.Duration(len(n.toShrink())+1), n.cfg.Budget/10*3) - n.savingTime())
 }
 
 // savingTime estimates how long the waiting failures take to save. Each run is repeated, traced and drawn.
 func (n *night) savingTime() (sum time.Duration) {
-	for i := range n.summary.Failures {
-		if r := n.summary.Failures[i].unsaved; r != nil {
-			sum += 3 * r.took
-		}
+	for _, f := range n.toShrink() {
+		sum += 3 * f.original.took
 	}
 	return sum
 }

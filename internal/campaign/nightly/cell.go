@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -90,63 +89,44 @@ func (st *Stage) cell(scope Scope) *Cell {
 	return st.Cells[at]
 }
 
-// add counts a run, and reports whether it broke a promise or failed.
-func (st *Stage) add(r *executed) (bad bool) {
+// add counts a run in its cell.
+func (st *Stage) add(r *executed) {
 	c := st.cell(r.scope)
+	before := c.gravity()
 	c.Runs++
 	c.Took += r.took
-	problem := func(count *int, format string, args ...any) {
-		before := c.gravity()
-		if *count++; c.gravity() > before {
-			c.Why = fmt.Sprintf("seed %d: ", r.spec.Seed) + fmt.Sprintf(format, args...)
-			c.Command = r.command()
-		}
-	}
-	if r.err != nil {
-		problem(&c.Failed, "%v", r.err)
-	}
+	c.Promises += len(r.Answers)
 	if r.out != nil {
+		c.Promises++ // checkers.Tested
 		c.Ops += len(r.out.Run.History.Ops)
 		if r.err == nil && r.known == nil {
 			c.Availability.add(availabilityOf(r.out.Run.History))
 		}
 	}
-	c.Promises += len(r.promised)
-	undecided := false
-	for _, result := range r.promised {
-		switch {
-		case result.Verdict == checkers.Broken:
-			problem(&c.Broken, "%s broken: %s", result.Claim, result.Reason)
-		case result.Verdict == checkers.Held:
-		case r.known != nil && experiment.Simulated(r.spec.World):
-			// A shrunk run tests little, so it passes unless it fails again.
-		default:
-			problem(&c.Unknown, "%s unknown: %s", result.Claim, result.Reason)
-			st.addUndecided(c, r, &result)
-			undecided = true
-		}
-	}
-	if undecided {
-		c.Undecided++
-		if st.specs == nil {
-			st.specs = map[Scope]experiment.Spec{}
-		}
-		st.specs[r.scope] = r.spec
-	}
-	bad = r.err != nil || len(r.broken) > 0
-	if !bad && !undecided && r.out != nil && !experiment.Simulated(r.spec.World) {
+	why := r.Reason()
+	switch status := r.Status(); {
+	case r.excused():
+	case status == tally.Broken:
+		c.Broken += len(r.Findings)
+		why = fmt.Sprintf("%s broken: %s", r.Findings[0].Claim, why)
+	case status == tally.Failed:
+		c.Failed++
+	case status == tally.Unknown:
+		st.addUndecided(c, r)
+	case !experiment.Simulated(r.spec.World):
 		test := r.out.Record()
-		st.addPass(r.scope, &test, r.promised)
+		st.addPass(r.scope, &test, r.Answers)
 	}
-	return bad
+	if c.gravity() > before {
+		c.Why, c.Command = fmt.Sprintf("seed %d: %s", r.spec.Seed, why), r.command()
+	}
 }
 
-// addHunt enters the hunt of a setting as one cell. The hunt's own demands on coverage do not apply,
-// because it only adds to the other stages and may be short.
-func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration) *Cell {
+// addHunt shows the hunt of a setting as one cell.
+func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration) {
 	t := report.Total()
 	c := st.cell(Scope{Setting: setting, Faults: randomFaults})
-	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, t.Runs-t.Tested
+	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, report.Ledger().Total().Undecided
 	undecided := func(cause string, runs int, reason string) {
 		st.Undecided = append(st.Undecided, Undecided{Cell: c.Name, Cause: cause, Runs: runs, Reason: reason})
 		c.Why = cmp.Or(c.Why, reason)
@@ -158,24 +138,17 @@ func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration
 		a := t.Claims[claim]
 		c.Promises += a.Held + a.Broken + a.Unknown
 		c.Broken += a.Broken
-		c.Unknown += a.Unknown
-		c.Undecided = max(c.Undecided, a.Unknown)
+		c.Unknown += min(a.Unknown, c.Undecided)
 		if a.Unknown > 0 {
 			undecided(string(claim), a.Unknown, string(claim)+": "+a.Why)
 		}
 	}
 	for _, f := range t.Failures {
-		if c.Why = f.String(); f.Claim == "" {
+		c.Why = f.String()
+		if f.Claim == "" {
 			c.Failed += f.Runs
 		}
 	}
-	return c
-}
-
-// remove takes a cell out of the stage.
-func (st *Stage) remove(c *Cell) {
-	st.Cells = slices.DeleteFunc(st.Cells, func(x *Cell) bool { return x == c })
-	st.Undecided = slices.DeleteFunc(st.Undecided, func(u Undecided) bool { return u.Cell == c.Name })
 }
 
 // word returns the verdict of the cell.

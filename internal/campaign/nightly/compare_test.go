@@ -54,9 +54,9 @@ func TestCompareIgnoresLabelsAndSpeed(t *testing.T) {
 	}, marked(slow, fast))
 }
 
-func TestCompareMatchesFailuresBySymptom(t *testing.T) {
+func TestCompareMatchesFailuresByKey(t *testing.T) {
 	brokenUnder := func(faults ...string) *night {
-		n := &night{cfg: config(t)}
+		n := newNight(config(t))
 		for _, mix := range []string{"kill", "pause", "clock"} {
 			verdict := checkers.Held
 			if slices.Contains(faults, mix) {
@@ -67,9 +67,9 @@ func TestCompareMatchesFailuresBySymptom(t *testing.T) {
 		return n
 	}
 	a, b := brokenUnder("kill"), brokenUnder("pause", "clock")
-	require.Empty(t, marked(&a.summary, &b.summary))
+	require.Empty(t, marked(a.report(), b.report()))
 	record(b, abd("kill"), crash("nil map"))
-	rows := marked(&a.summary, &b.summary)
+	rows := marked(a.report(), b.report())
 	require.Len(t, rows, 1)
 	require.Contains(t, rows[0], "not seen | 1 run | no-crash: panic: nil map")
 }
@@ -150,7 +150,7 @@ func FuzzReleasedLabel(f *testing.F) {
 
 func TestCompareExplainsUnknownVerdict(t *testing.T) {
 	incomplete := &Summary{}
-	incomplete.doubt("there was no time for caspaxos")
+	incomplete.Doubts = []string{"there was no time for caspaxos"}
 	parts := Compare(&Summary{}, incomplete).Parts
 	require.Equal(t, []string{"second", "there was no time for caspaxos"}, parts[len(parts)-1].Rows[0].Cells)
 }

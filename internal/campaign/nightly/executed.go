@@ -3,57 +3,52 @@ package nightly
 import (
 	"context"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/symptom"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
-// executed is a finished run with the results of its setting's promises.
+// executed is a classified run, with what is needed to describe and save it.
 type executed struct {
+	ledger.Run
 	spec  experiment.Spec
 	scope Scope
 	out   *trial.Outcome // nil if nothing was recorded
 	err   error
 	took  time.Duration
-	dir   *results.Dir // nil if it has none
-
-	promised []checkers.Result // the results of promised claims
-	broken   []checkers.Result // those that were broken, ordered by symptom.BySeverity
-	known    *campaign.Known   // the known failure that it repeats, if any
+	dir   *results.Dir    // nil if it has none
+	known *campaign.Known // the known failure that it repeats, if any
 }
 
 func (n *night) execute(ctx context.Context, s experiment.Spec, o experiment.Options) executed {
 	began := n.cfg.now()
 	out, err := experiment.Execute(ctx, s, o)
-	r := newExecuted(s, out, err)
+	r := newExecuted(ctx, s, out, err)
 	r.took = n.cfg.now().Sub(began)
 	return r
 }
 
-func newExecuted(s experiment.Spec, out *trial.Outcome, runErr error) executed {
-	d, err := s.Deployed()
+// newExecuted classifies a run by the promises of its setting.
+func newExecuted(ctx context.Context, s experiment.Spec, out *trial.Outcome, runErr error) executed {
+	d, _ := s.Deployed() // An invalid spec is the cause of runErr, and has no results.
 	plan := s.Plan
 	plan.N, plan.R, plan.W = d.N, d.R, d.W
-	r := executed{spec: s, scope: scopeOf(plan), out: out, err: runErr}
-	if err != nil || out == nil { // An invalid spec is the cause of runErr.
-		return r
-	}
-	for _, result := range out.Results {
-		if d.Expect(result.Claim).Holds {
-			r.promised = append(r.promised, result)
-			if result.Verdict == checkers.Broken {
-				r.broken = append(r.broken, result)
-			}
-		}
-	}
-	slices.SortStableFunc(r.broken, symptom.BySeverity)
-	return r
+	promised := func(c checkers.Claim) bool { return d.Expect(c).Holds }
+	run := campaign.Classify(ctx, &s, out, runErr, promised)
+	return executed{Run: run, spec: s, scope: scopeOf(plan), out: out, err: runErr}
+}
+
+// excused reports whether the run is an undecided repetition of a shrunk failure. Such a run may be too
+// short to hold a claim, so it counts only if it fails again.
+func (r *executed) excused() bool {
+	shrunk := experiment.Simulated(r.spec.World) || r.Activity.Small
+	return r.known != nil && shrunk && r.Status() == tally.Unknown
 }
 
 func (r *executed) command() string { return results.JoinCommand(r.spec.Command()) }
@@ -65,15 +60,26 @@ func (r *executed) path() string {
 	return filepath.ToSlash(r.dir.Path())
 }
 
-// count adds a run to its cell, and records its failure if it has one.
-func (n *night) count(stage *Stage, r *executed) {
+// enter counts a run, however it ended, and saves its failure at once.
+func (n *night) enter(ctx context.Context, stage *Stage, r *executed) {
+	if f := n.count(stage, r); f != nil {
+		n.publish(ctx, f)
+	}
+}
+
+// count adds a run to the ledger and to its cell. It returns the failure of which it is the first run, or nil.
+func (n *night) count(stage *Stage, r *executed) *Failure {
+	if r.Status() == tally.Interrupted {
+		return nil
+	}
+	r.Number, r.Series.Name = n.counted, r.scope.label()+" ("+stage.Name+")"
+	n.counted++
+	if !r.excused() {
+		n.ledger.Add(r.Run)
+	}
 	if r.out != nil {
 		n.summary.CrossCheck.Add(checkers.CrossCheckOf(r.out.Results))
 	}
-	switch {
-	case stage.add(r):
-		n.addFailure(stage, r)
-	case r.known != nil:
-		n.passed = append(n.passed, r.known.Name)
-	}
+	stage.add(r)
+	return n.addFailure(stage, r)
 }

@@ -2,17 +2,13 @@ package nightly
 
 import (
 	"cmp"
-	"context"
-	"errors"
-	"fmt"
-	"os"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
-	"github.com/assay-chaos/assay/internal/campaign/symptom"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -37,93 +33,128 @@ type Failure struct {
 	// ShrunkTo is the number of operations after shrinking, or 0 if this nightly run did not shrink it.
 	ShrunkTo int `json:"shrunk_to,omitempty"`
 
-	known   *campaign.Known // the known failure that it repeats, if any
-	unsaved *executed       // the simulated run, until it has a directory
+	known    *campaign.Known // the known failure that it repeats, if any
+	original *executed       // the simulated run, until it is shrunk
+	listedAs entryID         // of the entry that it has added to the list
 }
 
-func (f *Failure) symptom() symptom.Symptom {
-	return symptom.Symptom{Setting: f.Test.Setting, Claims: f.Claims, Detail: f.Detail}
+// entry returns the failure as an entry of the list, without dates.
+func (f *Failure) entry() *campaign.Known {
+	return &campaign.Known{Test: f.Test, Claims: f.Claims, Detail: f.Detail, Command: f.Command}
 }
 
-func symptomOf(k *campaign.Known) symptom.Symptom {
-	return symptom.Symptom{Setting: k.Test.Setting, Claims: k.Claims, Detail: k.Detail}
+// Keys returns what a failure stands for in a ledger, starting with the one that its saved run shows.
+func Keys(f *Failure) (keys []ledger.Key) {
+	for _, c := range f.entry().Cases() {
+		keys = append(keys, c.Key)
+	}
+	if keys == nil { // a failed run of an earlier release
+		return []ledger.Key{ledger.KeyOf(f.Test.Setting, failure.Kind{Detail: f.Detail})}
+	}
+	return keys
 }
 
-// findFailure returns the first failure with a symptom, or nil.
-func findFailure(all []Failure, s symptom.Symptom) *Failure {
-	if at := slices.IndexFunc(all, func(f Failure) bool { return s.Same(f.symptom()) }); at >= 0 {
-		return &all[at]
+func (f *Failure) key() ledger.Key { return Keys(f)[0] }
+
+func (f *Failure) addKind(kind failure.Kind) {
+	f.Test.Failures = append(f.Test.Failures, kind)
+	if kind.Claim != "" {
+		f.Claims = appendNew(f.Claims, kind.Claim)
+	}
+}
+
+func appendNew[T comparable](all []T, x T) []T {
+	if slices.Contains(all, x) {
+		return all
+	}
+	return append(slices.Clip(all), x)
+}
+
+// findFailure returns the failure that has a key, or nil.
+func findFailure(all []Failure, key ledger.Key) *Failure {
+	for i := range all {
+		if slices.ContainsFunc(Keys(&all[i]), key.Same) {
+			return &all[i]
+		}
 	}
 	return nil
 }
 
-// mergeFailure appends a failure, or counts it for an earlier one with its symptom.
-func mergeFailure(all []Failure, f Failure) []Failure {
-	f.Runs = max(f.Runs, 1)
-	first := findFailure(all, f.symptom())
-	if first == nil {
-		return append(all, f)
-	}
-	first.Runs += f.Runs
-	first.Settings, first.Claims = union(first.Settings, f.Settings), union(first.Claims, f.Claims)
-	return all
-}
-
-// union returns a and the elements of b that it lacks, without changing either.
-func union[T comparable](a, b []T) []T {
-	for _, x := range b {
-		if !slices.Contains(a, x) {
-			a = append(slices.Clip(a), x)
-		}
-	}
-	return a
-}
-
 // distinct returns the distinct failures. Summaries of earlier releases list every failing run.
 func (s *Summary) distinct() (all []Failure) {
-	if len(s.Failures) > 0 && s.Failures[0].Runs > 0 {
+	if s.Ledger != nil || (len(s.Failures) > 0 && s.Failures[0].Runs > 0) {
 		return s.Failures
 	}
 	for _, f := range s.Failures {
-		all = mergeFailure(all, f)
+		if first := findFailure(all, f.key()); first != nil {
+			first.Runs++
+			continue
+		}
+		f.Runs = 1
+		all = append(all, f)
 	}
 	return all
 }
 
-func (r *executed) symptom() symptom.Symptom {
-	message := ""
-	if r.err != nil {
-		message = r.err.Error()
+// addFailure makes one failure of the findings that no earlier run had, and returns it, or nil. It is new
+// if one of them is, and that one is reported and shrunk.
+func (n *night) addFailure(stage *Stage, r *executed) *Failure {
+	var fresh, known []ledger.Finding
+	for _, found := range r.Findings {
+		key := ledger.KeyOf(r.spec.Setting, found.Kind)
+		seen, repeated := findFailure(n.summary.Failures, key), n.repetitionOf(key)
+		switch {
+		case seen != nil:
+			seen.Settings = appendNew(seen.Settings, r.spec.Setting)
+		case repeated != nil: // A shrunk run checks only one of the claims that its original broke.
+			repeated.addKind(found.Kind)
+		case n.ledger.IsNew(key):
+			fresh = append(fresh, found)
+		default:
+			known = append(known, found)
+		}
 	}
-	return symptom.Of(r.spec.Setting, r.broken, message)
-}
-
-// addFailure records a run that broke a promise or failed. Simulated runs are saved by saveFailures.
-func (n *night) addFailure(stage *Stage, r *executed) {
-	s := r.symptom()
+	findings := append(fresh, known...)
+	if len(findings) == 0 {
+		return nil
+	}
 	f := Failure{
 		Stage: stage.Name, Cell: r.scope.label(), Test: hunt.Record(r.spec), Settings: []string{r.spec.Setting},
-		Claims: s.Claims, Detail: s.Detail, known: r.known,
+		Detail: findings[0].Detail,
 	}
-	if k := r.known; k != nil && len(f.Claims) == 1 && len(k.Claims) > 1 && k.Claims[0] == f.Claims[0] {
-		f.Claims = k.Claims // A shrunk run checks only the first of the claims that its original broke.
+	for _, found := range findings {
+		f.addKind(found.Kind)
 	}
-	if f.describe(r); r.dir == nil {
-		f.unsaved = &executed{spec: r.spec, err: r.err, took: cmp.Or(r.took, n.pace)} // without the history
+	f.describe(r)
+	f.Since = n.knownSince(f.key())
+	if r.known != nil && covers(r.known, f.key()) {
+		f.known = r.known
 	}
-	f.Since = n.knownSince(f.symptom())
-	n.summary.Failures = mergeFailure(n.summary.Failures, f)
+	if experiment.Simulated(r.spec.World) {
+		f.original = &executed{spec: r.spec, took: cmp.Or(r.took, n.pace)} // without the history
+	}
+	n.summary.Failures = append(n.summary.Failures, f)
+	return &n.summary.Failures[len(n.summary.Failures)-1]
+}
+
+// repetitionOf returns the failure that has repeated a known one with a key, or nil.
+func (n *night) repetitionOf(key ledger.Key) *Failure {
+	for i := range n.summary.Failures {
+		if f := &n.summary.Failures[i]; f.known != nil && covers(f.known, key) {
+			return f
+		}
+	}
+	return nil
 }
 
 // describe takes the reason, the command and the directory from a run.
 func (f *Failure) describe(r *executed) {
 	f.Command, f.Path = r.command(), r.path()
-	switch {
-	case len(r.broken) > 0:
-		f.Reason = fmt.Sprintf("%s: %s", r.broken[0].Claim, r.broken[0].Reason)
-	case len(f.Claims) == 0 && r.err != nil:
-		f.Reason = "the run failed: " + r.err.Error()
-	default:
+	kinds := f.Test.Failures
+	at := slices.IndexFunc(r.Findings, func(x ledger.Finding) bool { return x.Claim == kinds[0].Claim })
+	if at >= 0 {
+		f.Reason = cmp.Or(string(kinds[0].Claim), "the run failed") + ": " + r.Findings[at].Reason
+	} else {
 		f.Reason += " (the saved repetition of the run did not fail in this way)"
 	}
 	if r.dir == nil {
@@ -131,69 +162,10 @@ func (f *Failure) describe(r *executed) {
 	}
 	if run, err := results.Peek(r.dir.Path()); err == nil {
 		f.Test, f.Command = run.Test, run.Test.ReplayCommand()
-		if r.out != nil && experiment.Simulated(r.spec.World) {
-			f.Test.HistoryHash = r.out.Hash
+		f.Test.Failures = kinds
+		if r.out != nil {
+			saved := campaign.CaseOf(r.out)
+			f.Test.HistoryHash, f.Test.Recurrence = saved.HistoryHash, saved.Recurrence
 		}
 	}
-}
-
-// needsShrinking is false for a known failure, which was shrunk when it was found.
-func (f *Failure) needsShrinking() bool {
-	return f.unsaved != nil && f.unsaved.err == nil && f.known == nil
-}
-
-func (n *night) toShrink() (count int) {
-	for i := range n.summary.Failures {
-		if n.summary.Failures[i].needsShrinking() {
-			count++
-		}
-	}
-	return count
-}
-
-// saveFailures gives each simulated failure its directory. They share the remaining time for
-// shrinking. After an interruption they are saved as they are.
-func (n *night) saveFailures(ctx context.Context) (err error) {
-	for i := range n.summary.Failures {
-		if f := &n.summary.Failures[i]; f.unsaved != nil && !f.needsShrinking() {
-			err = errors.Join(err, n.save(ctx, f, 0))
-		}
-	}
-	for i := range n.summary.Failures {
-		if f := &n.summary.Failures[i]; f.needsShrinking() {
-			n.progress("shrinking: %s", f.Cell)
-			left := n.left(n.deadline())
-			share := (left - min(left/2, n.savingTime())) / time.Duration(n.toShrink())
-			err = errors.Join(err, n.save(ctx, f, share))
-		}
-	}
-	return err
-}
-
-func (n *night) save(ctx context.Context, f *Failure, shrinkFor time.Duration) error {
-	s, shrink, o := f.unsaved.spec, f.needsShrinking(), campaign.SaveOptions{Root: n.runsDir()}
-	if shrink && shrinkFor > 0 && ctx.Err() == nil {
-		o.Claim, o.Time, o.Seeds, o.Jobs = f.Claims[0], shrinkFor, hunt.ShrinkSeeds, n.cfg.Workers
-		s.Claims = []checkers.Claim{o.Claim}
-	} else {
-		ctx = context.WithoutCancel(ctx)
-	}
-	saved, err := campaign.Save(ctx, s, o)
-	if saved.Dir == nil {
-		f.unsaved = nil
-		return fmt.Errorf("running %s again for its counterexample: %w", s.Name(), err)
-	}
-	again := newExecuted(saved.Spec, saved.Outcome, err)
-	if saved.Runs > 1 && f.Detail != "" && again.symptom().Detail != f.Detail { // Shrinking led to a different crash.
-		return errors.Join(os.RemoveAll(saved.Dir.Path()), n.save(ctx, f, 0))
-	}
-	again.dir, f.unsaved = saved.Dir, nil
-	f.describe(&again)
-	if saved.Runs > 1 {
-		f.ShrunkTo = saved.Ops
-	} else if shrink {
-		why := cmp.Or(saved.ShrinkErr, errors.New("no smaller run was found in time"))
-		n.summary.skip("shrinking %s: %v", f.Path, why)
-	}
-	return nil
 }

@@ -12,11 +12,11 @@ import (
 )
 
 // JUnit writes the summary as CI systems read it: a test case for each cell. What
-// is unknown is a failure too.
+// is unknown is a failure too, and each omission is a skipped case.
 func (s *Summary) JUnit(w io.Writer) error {
 	type problem struct {
 		Message string `xml:"message,attr"`
-		Type    string `xml:"type,attr"`
+		Type    string `xml:"type,attr,omitempty"`
 		Text    string `xml:",chardata"`
 	}
 	type testcase struct {
@@ -25,12 +25,14 @@ func (s *Summary) JUnit(w io.Writer) error {
 		Time    string   `xml:"time,attr"`
 		Failure *problem `xml:"failure"`
 		Error   *problem `xml:"error"`
+		Skipped *problem `xml:"skipped"`
 	}
 	type testsuite struct {
 		Name     string     `xml:"name,attr"`
 		Tests    int        `xml:"tests,attr"`
 		Failures int        `xml:"failures,attr"`
 		Errors   int        `xml:"errors,attr"`
+		Skipped  int        `xml:"skipped,attr,omitempty"`
 		Time     string     `xml:"time,attr"`
 		Cases    []testcase `xml:"testcase"`
 	}
@@ -44,6 +46,9 @@ func (s *Summary) JUnit(w io.Writer) error {
 		for _, c := range cases {
 			if c.Failure != nil {
 				u.Failures++
+			}
+			if c.Skipped != nil {
+				u.Skipped++
 			}
 			if c.Error != nil {
 				u.Errors++
@@ -70,6 +75,13 @@ func (s *Summary) JUnit(w io.Writer) error {
 	if len(s.Doubts) > 0 {
 		whole[0].Failure = &problem{s.Doubts[0], "unknown", strings.Join(s.Doubts, "\n")}
 	}
+	skip := func(class string, texts []string) {
+		for _, text := range texts {
+			whole = append(whole, testcase{Class: class, Name: text, Time: seconds(0), Skipped: &problem{Message: text}})
+		}
+	}
+	skip("assay.skipped", s.Skipped)
+	skip("assay.not-reproduced", s.NotReproduced)
 	suite("night", s.Took, whole)
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err

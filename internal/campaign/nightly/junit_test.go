@@ -19,7 +19,7 @@ func TestJUnitReportsTheGravestProblem(t *testing.T) {
 	add := func(seed uint64, v checkers.Verdict, runErr error) experiment.Spec {
 		s := abd("kill")
 		s.Seed = seed
-		r := newExecuted(s, outcome(v, checkers.Linearizable), runErr)
+		r := newExecuted(t.Context(), s, outcome(v, checkers.Linearizable), runErr)
 		st.add(&r)
 		return s
 	}

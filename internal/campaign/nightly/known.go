@@ -2,18 +2,14 @@ package nightly
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/symptom"
-	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/subject"
 )
 
 // Known is an entry of failing.json: a run that once broke a promise. It is run again every night,
@@ -35,76 +31,42 @@ func readKnown(dir string) (listed, cases []campaign.Known, err error) {
 	return listed, cases, err
 }
 
-// repetition is a run to execute, and the known failure that it repeats, if any.
-type repetition struct {
-	spec  experiment.Spec
-	known *campaign.Known
-}
-
-// replay runs the simulated known failures until the time is up, and queues the others for their stage.
-func (n *night) replay(ctx context.Context, known []campaign.Known, until time.Time) {
-	if len(known) == 0 {
-		return
+// know enters what was failing before this nightly run. A failure that returns after it was fixed is new.
+func (n *night) know(listed []campaign.Known) {
+	enter := func(c ledger.Case, since string) {
+		n.ledger.Know(c, ledger.Recheck{})
+		n.since[c] = since
 	}
-	stage, end := n.begin(knownStage)
-	defer end()
-	for i := 0; i < len(known) && ctx.Err() == nil; i++ {
-		if n.cfg.now().After(until) {
-			n.summary.doubt("%d of %d known failures were not run again: there was no time", len(known)-i, len(known))
-			break
-		}
-		k := &known[i]
-		if k.Test.Subject != n.cfg.Subject.Name &&
-			slices.ContainsFunc(n.cfg.Others, func(s *subject.Subject) bool { return s.Name == k.Test.Subject }) {
+	for _, k := range listed {
+		if k.Passed != "" || !n.isOwn(&k.Test) {
 			continue
 		}
-		n.progress("known failures: %d of %d", i+1, len(known))
-		if err := n.replayOne(ctx, stage, k); err != nil {
-			n.summary.doubt("%v", err)
+		n.failing = append(n.failing, k)
+		for _, c := range k.Cases() {
+			enter(c, originOf(&k))
+		}
+	}
+	if len(n.earlier) == 0 {
+		return
+	}
+	previous := n.earlier[len(n.earlier)-1]
+	for _, f := range previous.Failures { // Regression cases and failed runs are not in the list.
+		for _, key := range Keys(&f) {
+			if n.isOwn(&f.Test) && n.ledger.IsNew(key) {
+				enter(ledger.Case{Key: key, Name: previous.Date}, cmp.Or(f.Since, previous.Date))
+			}
 		}
 	}
 }
 
-func (n *night) replayOne(ctx context.Context, stage *Stage, k *campaign.Known) error {
-	origin := cmp.Or(k.First, k.Name)
-	s, err := k.Spec(n.cfg.Subject, campaign.RepeatableBudget)
-	switch {
-	case err != nil:
-		return fmt.Errorf("the known failure of %s cannot be run again: %w", origin, err)
-	case !slices.Contains(n.cfg.Worlds, s.World):
-		return fmt.Errorf("the known failure of %s was not run again: it needs the %s world", origin, s.World)
-	case !experiment.Simulated(s.World):
-		s.Budget = checkers.Budget{}
-		n.realTimeKnown = append(n.realTimeKnown, repetition{s, k})
-		return nil
-	}
-	r := n.execute(ctx, s, experiment.Options{})
-	if r.known = k; r.err != nil && ctx.Err() != nil {
-		return nil
-	}
-	if r.out != nil {
-		if change := k.Change(r.out.Hash); change != "" {
-			n.summary.Notes = append(n.summary.Notes, fmt.Sprintf("known failure %s of %s: %s", s.Name(), origin, change))
+// knownSince returns the date on which an earlier nightly run found a failure, or "" if it is new.
+func (n *night) knownSince(key ledger.Key) (first string) {
+	for c, date := range n.since {
+		if c.Covers(key) && (first == "" || date < first) {
+			first = date
 		}
 	}
-	n.count(stage, &r)
-	return nil
-}
-
-// knownSince returns the date on which an earlier nightly run found a failure. It returns "" for a
-// new failure, and for one that returns after it had passed.
-func (n *night) knownSince(s symptom.Symptom) string {
-	for i := range n.listed {
-		if k := &n.listed[i]; k.Passed == "" && n.isOwn(&k.Test) && s.Same(symptomOf(k)) {
-			return k.First
-		}
-	}
-	if n.previous != nil { // Regression cases and failed runs are not in the list.
-		if f := findFailure(n.previous.Failures, s); f != nil && n.isOwn(&f.Test) {
-			return cmp.Or(f.Since, n.previous.Date)
-		}
-	}
-	return ""
+	return first
 }
 
 // isOwn reports whether a test is of this nightly run's subject. The first release recorded none.
@@ -112,60 +74,113 @@ func (n *night) isOwn(t *results.Test) bool {
 	return t.Subject == "" || t.Subject == n.cfg.Subject.Name
 }
 
-// mostAlike bounds the known failures of one symptom. Every nightly run begins with them, so a bug that
+func covers(k *campaign.Known, key ledger.Key) bool {
+	return slices.ContainsFunc(k.Cases(), func(c ledger.Case) bool { return c.Covers(key) })
+}
+
+// standing returns the worst standing of an entry's failures. Its shrunk run checks only one claim, so each
+// claim must also have held in a complete run.
+func (n *night) standing(k *campaign.Known) ledger.Standing {
+	cases, fixed := k.Cases(), 0
+	for _, c := range cases {
+		switch standing := n.ledger.Standing(c); {
+		case standing == ledger.StillFailing:
+			return standing
+		case standing == ledger.Fixed && n.hasHeld(&k.Test, c.Claim):
+			fixed++
+		}
+	}
+	if fixed > 0 && fixed == len(cases) {
+		return ledger.Fixed
+	}
+	return ledger.NotReproduced
+}
+
+// hasHeld reports whether a claim held in the world and setting of a test.
+func (n *night) hasHeld(t *results.Test, claim checkers.Claim) bool {
+	for o, e := range n.ledger.Evidence {
+		if o.World == t.World && o.Setting == t.Setting && o.Claim == claim && e.Held > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// entryID identifies an entry of the list, whose positions another campaign may change.
+type entryID struct {
+	subject, command string
+	key              ledger.Key
+}
+
+func idOf(k *campaign.Known) entryID {
+	return entryID{k.Test.Subject, k.Command, cmp.Or(k.Cases()...).Key}
+}
+
+func (id entryID) indexIn(list []campaign.Known) int {
+	return slices.IndexFunc(list, func(k campaign.Known) bool { return idOf(&k) == id })
+}
+
+// learn returns the current list with the final results of this nightly run, and reports the known failures
+// that did not recur.
+func (n *night) learn(list []campaign.Known) []campaign.Known {
+	for _, k := range n.failing {
+		text := fmt.Sprintf("%s: %s, last broken on %s", scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
+		at := idOf(&k).indexIn(list)
+		unchanged := at >= 0 && list[at].Last == k.Last // Another campaign may have seen it fail meanwhile.
+		switch standing := n.standing(&k); {
+		case standing == ledger.Fixed && unchanged:
+			list[at].Passed = n.cfg.Date
+			n.summary.Resolved = append(n.summary.Resolved, text)
+		case standing != ledger.StillFailing:
+			n.summary.NotReproduced = append(n.summary.NotReproduced, text)
+		}
+	}
+	return n.rememberFailures(list)
+}
+
+// rememberFailures returns the current list with the violations so far.
+func (n *night) rememberFailures(list []campaign.Known) []campaign.Known {
+	for i := range list {
+		if k := &list[i]; n.isOwn(&k.Test) && n.standing(k) == ledger.StillFailing {
+			k.Last, k.Passed = n.cfg.Date, ""
+		}
+	}
+	for i := range n.summary.Failures {
+		switch f := &n.summary.Failures[i]; {
+		case f.Claims == nil:
+		case f.known == nil:
+			list = n.remember(list, f)
+		case f.Test.Seed == f.known.Test.Seed && f.Test.HistoryHash != "":
+			if at := idOf(f.known).indexIn(list); at >= 0 { // A regression case has its own file.
+				list[at].Test.HistoryHash = f.Test.HistoryHash
+			}
+		}
+	}
+	return list
+}
+
+// mostAlike bounds the entries for one failure. Every nightly run begins with them, so a bug that
 // stays unfixed would otherwise fill the budget.
 const mostAlike = 3
 
-// learn returns the list of known failures with the results of this nightly run.
-func (n *night) learn() []campaign.Known {
-	s, listed := &n.summary, slices.Clone(n.listed)
-	for i := range listed {
-		k := &listed[i]
-		switch {
-		case !n.isOwn(&k.Test):
-		case findFailure(s.Failures, symptomOf(k)) != nil:
-			k.Last, k.Passed = n.cfg.Date, ""
-		case k.Passed == "" && slices.Contains(n.passed, k.Name):
-			k.Passed = n.cfg.Date
-			text := fmt.Sprintf("%s: %s, last broken on %s",
-				scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
-			if !experiment.Simulated(k.Test.World) {
-				text += "; a pass in real time may be chance"
-			}
-			s.Resolved = append(s.Resolved, text)
-		}
-	}
-	for i := range s.Failures {
-		if f := &s.Failures[i]; len(f.Claims) > 0 {
-			listed = n.remember(listed, f)
-		}
-	}
-	return listed
-}
+// remember adds the entry of a failure, or replaces the one that it had before it was saved or shrunk.
+func (n *night) remember(list []campaign.Known, f *Failure) []campaign.Known {
+	entry := f.entry()
+	entry.First, entry.Last = cmp.Or(f.Since, n.cfg.Date), n.cfg.Date
+	outdated := []entryID{f.listedAs, idOf(entry)}
+	list = slices.DeleteFunc(list, func(k campaign.Known) bool { return slices.Contains(outdated, idOf(&k)) })
+	f.listedAs = idOf(entry)
 
-// remember updates the entry that a failure repeats, or adds one.
-func (n *night) remember(listed []campaign.Known, f *Failure) []campaign.Known {
 	var alike []int
-	for i := range listed {
-		k := &listed[i]
-		if k.Command == f.Command || f.known != nil && k.Name == f.known.Name {
-			k.Last, k.Passed, k.Claims, k.Detail = n.cfg.Date, "", f.Claims, f.Detail
-			k.Test.HistoryHash = f.Test.HistoryHash
-			return listed
-		}
-		if n.isOwn(&k.Test) && f.symptom().Same(symptomOf(k)) {
+	other := func(c ledger.Case) bool { return !slices.ContainsFunc(Keys(f), c.Covers) }
+	for i, k := range list {
+		if n.isOwn(&k.Test) && !slices.ContainsFunc(k.Cases(), other) {
 			alike = append(alike, i)
 		}
 	}
-	if f.known != nil { // A regression case has its own file.
-		return listed
-	}
 	if len(alike) >= mostAlike { // None of them reproduced the failure, so the latest is replaced.
 		at := alike[len(alike)-1]
-		listed = slices.Delete(listed, at, at+1)
+		list = slices.Delete(list, at, at+1)
 	}
-	return append(listed, campaign.Known{
-		Test: f.Test, Claims: f.Claims, Detail: f.Detail, Command: f.Command,
-		First: cmp.Or(f.Since, n.cfg.Date), Last: n.cfg.Date,
-	})
+	return append(list, *entry)
 }

@@ -14,7 +14,7 @@ import (
 
 // A fix changes the programs. The known failure must then run, and pass.
 func TestKnownFailureRunsOnEditedPrograms(t *testing.T) {
-	n := &night{cfg: config(t)}
+	n := newNight(config(t))
 	n.cfg.Worlds = []string{experiment.Program}
 	s := experiment.Default(n.cfg.Subject, experiment.Program)
 	s.Setting, s.Nemesis, s.Seed, s.Rate, s.Claims = "abd", "partition", 1, 50, []checkers.Claim{checkers.Linearizable}
@@ -22,7 +22,7 @@ func TestKnownFailureRunsOnEditedPrograms(t *testing.T) {
 	before := results.Test{Subject: s.Subject.Name, World: s.World, Plan: s.Plan, Programs: results.Programs{Nodes: "before the fix", Clients: "before the fix"}}
 
 	n.replay(t.Context(), []campaign.Known{{Test: before, Claims: s.Claims}}, n.cfg.now().Add(time.Hour))
-	require.Empty(t, n.summary.Doubts)
+	require.Empty(t, n.ledger.Gaps)
 	require.Equal(t, 1, n.summary.runs("known"))
 	require.Equal(t, results.ExitHeld, n.summary.ExitStatus())
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -21,6 +22,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 			fmt.Fprintf(&b, "- %s\n", it.markdown())
 		}
 	}
+	b.WriteString(gridMarkdown(s.evidence().Grid()))
 	fmt.Fprintf(&b, "\n### Stages\n\n%s\n\n", s.Counts())
 	b.WriteString(tableHead("stage", "cells", "runs", "operations", "checks", "broken", "unknown", "failed", "time"))
 	for _, st := range s.Stages {
@@ -55,6 +57,20 @@ func (it *item) markdown() string {
 	}
 	if it.Command != "" {
 		text += "  \n  `" + strings.ReplaceAll(textfmt.Printable(it.Command), "`", "'") + "`"
+	}
+	return text
+}
+
+func gridMarkdown(rows [][]string) (text string) {
+	for i, row := range rows {
+		for j := range row {
+			row[j] = results.MarkdownText(row[j])
+		}
+		if i == 0 {
+			text = "\n### Evidence\n\n" + ledger.Legend + ".\n\n" + tableHead(row...)
+		} else {
+			text += "| " + strings.Join(row, " | ") + " |\n"
+		}
 	}
 	return text
 }

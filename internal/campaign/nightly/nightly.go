@@ -8,9 +8,10 @@
 //	matrix    as many runs per cell as there is time for
 //	sim       the rest of the time, except a reserve for shrinking the failures (budget.go)
 //
-// Only promised claims affect the verdict. A nightly run is unknown unless it repeats the known
-// failures, runs in each of its worlds, and simulates each setting under each mix of faults. Other
-// work that does not fit into the budget is listed as skipped.
+// Stages only plan runs: one ledger decides the verdict, and which failures are new, known or fixed. Only
+// promised claims count. A nightly run is unknown unless it repeats the known failures, runs in each of its
+// worlds, and simulates each setting under each mix of faults. Other work that does not fit into the budget
+// is listed as skipped. All files are written again after each stage, and as soon as a failure is found.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
@@ -27,6 +28,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -60,6 +62,8 @@ type Config struct {
 	// Progress is told now and then how much of the budget is used up, of 1, and on what;
 	// never concurrently.
 	Progress func(used float64, on string)
+	// Found is called for each distinct failure once it is stored, before it is shrunk; never concurrently.
+	Found func(Failure)
 	// clock tells the time, for tests; nil: the system's clock.
 	clock func() time.Time
 
@@ -87,18 +91,34 @@ type night struct {
 
 	cfg      Config
 	start    time.Time
-	summary  Summary
-	dir      string // of this night
+	ledger   ledger.Ledger
+	summary  Summary // without what report takes from the ledger
+	dir      string  // of this night
 	pace     time.Duration
 	next     int // of the fresh seeds
 	canaries canaries
 	survey   survey
-	settled  int // seeds that settle has used
+	settled  int // seeds that nextNeeded has used
+	counted  int // runs outside hunts
+	duties   map[ledger.Obligation]*duty
+	saveErr  error // the first; the search goes on
 
-	listed        []campaign.Known // the entries of failing.json
-	passed        []string         // the names of the known failures that passed
-	realTimeKnown []repetition     // known failures that wait for the real-time stage
-	previous      *Summary         // the latest earlier nightly run, or nil
+	failing       []campaign.Known       // the entries of failing.json that were not fixed
+	since         map[ledger.Case]string // when each known failure was found
+	realTimeKnown []repetition           // known failures that wait for the real-time stage
+	earlier       []*Summary             // the oldest first
+}
+
+func newNight(cfg Config) *night {
+	n := &night{
+		cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{},
+		duties: map[ledger.Obligation]*duty{}, since: map[ledger.Case]string{},
+	}
+	n.summary = Summary{
+		Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
+		Budget: cfg.Budget, Assay: results.ThisBuild(),
+	}
+	return n
 }
 
 // Run spends the budget. The summary is never nil when the directory of the night
@@ -109,7 +129,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	n := &night{cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{}}
+	n := newNight(cfg)
 	if err := n.makeDir(); err != nil {
 		return nil, err
 	}
@@ -117,25 +137,29 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err != nil {
 		return nil, fmt.Errorf("nightly: %w", err)
 	}
-	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
-		Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
-	n.listed = known
-	if earlier, _ := Nights(cfg.Dir); len(earlier) > 0 { // finish reports the error.
-		n.previous = earlier[len(earlier)-1]
+	unmark, err := campaign.NightlyMarker.Set(n.dir)
+	if err != nil {
+		return nil, fmt.Errorf("nightly: %w", err)
 	}
+	defer unmark()
+	n.earlier, n.saveErr = Nights(cfg.Dir)
+	n.know(known)
 	for _, name := range requested {
 		if !slices.Contains(cfg.Settings, name) {
-			n.summary.skip("%s, which promises nothing", name)
+			n.ledger.Omit("%s, which promises nothing", name)
 		}
 	}
+	n.checkpoint()
 	err = n.runStages(ctx, slices.Concat(known, cases))
-	err = errors.Join(err, n.saveFailures(ctx))
+	n.shrinkFailures(ctx)
+	err = errors.Join(err, n.saveErr)
 	if err != nil {
 		why := err.Error()
 		if errors.Is(err, context.Canceled) {
+			n.ledger.Interrupt()
 			why = "it was " + results.Interrupted
 		}
-		n.summary.doubt("the nightly run was cut short: %s", why)
+		n.ledger.Gap("the nightly run was cut short: %s", why)
 	}
 	return n.finish(err)
 }
@@ -208,7 +232,7 @@ func (c *Config) validate() error {
 func (n *night) makeDir() error {
 	dir, err := results.Create(n.cfg.Dir, n.cfg.Date)
 	if err == nil {
-		n.dir = dir.Path()
+		n.dir, n.summary.Path = dir.Path(), dir.Path()
 	}
 	return err
 }
@@ -253,23 +277,23 @@ func (n *night) progress(format string, args ...any) {
 	}
 }
 
+func (n *night) note(format string, args ...any) {
+	n.summary.Notes = append(n.summary.Notes, fmt.Sprintf(format, args...))
+}
+
 // finish writes the results of the nightly run.
 func (n *night) finish(err error) (*Summary, error) {
-	s := &n.summary
-	if w := n.realTime(); w != "" && s.runs(w) == 0 && len(s.Doubts) == 0 {
-		s.doubt("nothing was run %s", experiment.Where(w))
+	if w := n.realTime(); w != "" && n.summary.runs(w) == 0 && len(n.ledger.Gaps) == 0 {
+		n.ledger.Gap("nothing was run %s", experiment.Where(w))
 	}
 	if n.simulated() != "" {
 		n.reportCoverage()
 	}
-	if s.total().Promises == 0 && len(s.Doubts) == 0 {
-		s.doubt("no promise was checked")
-	}
 	for _, d := range n.canaries.doubts() {
-		s.doubt("%s", d)
+		n.ledger.Gap("%s", d)
 	}
-	s.Took = n.cfg.now().Sub(n.start)
+	listErr := campaign.UpdateList(n.cfg.Dir, n.learn)
+	s := n.report()
 	s.Thoroughness = n.survey.bounds(s.total())
-	known := n.learn()
-	return s, errors.Join(err, campaign.WriteList(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
+	return s, errors.Join(err, listErr, s.write(n.dir, n.earlier))
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -63,19 +64,19 @@ func TestNight(t *testing.T) {
 
 // The matrix of a night has as many runs as there is time for.
 func TestMatrixOfANight(t *testing.T) {
-	n := &night{cfg: config(t), pace: time.Hour, canaries: canaries{}}
-	n.start = n.cfg.now()
+	n := newNight(config(t))
+	n.pace = time.Hour
 	require.NoError(t, n.makeDir())
 	require.NoError(t, n.runMatrix(t.Context(), n.start.Add(40*time.Hour))) // 40 runs
-	require.Empty(t, n.summary.Doubts)
+	require.Empty(t, n.ledger.Gaps)
 	require.Equal(t, 12, n.summary.runs("matrix"), "two sizes, six mixes, one run each")
 	require.Greater(t, n.summary.total().Ops, 12*100, "a run has more than a hundred operations")
 	require.FileExists(t, filepath.Join(n.dir, "matrix.html"))
 	require.Equal(t, results.ExitHeld, n.summary.ExitStatus())
 
 	require.NoError(t, n.runMatrix(t.Context(), n.cfg.now().Add(time.Minute)))
-	require.Empty(t, n.summary.Doubts)
-	require.Len(t, n.summary.Skipped, 1)
+	require.Empty(t, n.ledger.Gaps)
+	require.Len(t, n.ledger.Omitted, 1)
 }
 
 // A night asks nothing of a store that it cannot feel, nor of containers what they cannot
@@ -135,7 +136,7 @@ func TestSeeds(t *testing.T) {
 		require.NoError(t, a.Validate())
 		require.False(t, seen[a.Seed] || seen[b.Seed] || a.Seed == b.Seed)
 		seen[a.Seed], seen[b.Seed] = true, true
-		cells[newExecuted(a, nil, nil).scope.label()] = true
+		cells[newExecuted(t.Context(), a, nil, nil).scope.label()] = true
 	}
 	require.Len(t, cells, 2*2*len(matrix.Mixes(experiment.Sim)), "settings, sizes and mixes")
 }
@@ -153,6 +154,11 @@ func abd(nemesis string) experiment.Spec {
 
 func TestStageCounts(t *testing.T) {
 	s := abd("kill")
+	unpromised := func(c checkers.Claim) *trial.Outcome {
+		out := outcome(checkers.Broken, c)
+		out.Results = append(out.Results, checkers.Result{Claim: checkers.NoCrash, Verdict: checkers.Held})
+		return out
+	}
 	lww := s
 	lww.Setting = "majority-lww"
 	st := &Stage{Name: "sim"}
@@ -165,17 +171,18 @@ func TestStageCounts(t *testing.T) {
 		{&s, outcome(checkers.Held, checkers.Linearizable), nil, false},
 		{&s, outcome(checkers.Broken, checkers.Linearizable), nil, true},
 		{&s, outcome(checkers.Unknown, checkers.Linearizable), nil, false},
-		{&s, outcome(checkers.Broken, checkers.Available), nil, false}, // nothing promises it under kills
-		{&lww, outcome(checkers.Broken, checkers.Linearizable), nil, false},
+		{&s, unpromised(checkers.Available), nil, false}, // nothing promises it under kills
+		{&lww, unpromised(checkers.Linearizable), nil, false},
 		{&s, nil, errors.New("no room"), true},
 	} {
-		r := newExecuted(*c.spec, c.out, c.err)
-		require.Equal(t, c.worse, st.add(&r))
+		r := newExecuted(t.Context(), *c.spec, c.out, c.err)
+		st.add(&r)
+		require.Equal(t, c.worse, len(r.Findings) > 0)
 	}
 	require.Len(t, st.Cells, 2)
-	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Undecided: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
+	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 8, Broken: 1, Unknown: 1, Undecided: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
 		Command: results.JoinCommand(s.Command()), Scope: Scope{"abd", 3, 2, 2, 0, "kill"}}, *st.Cells[0])
-	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 1,
+	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 2,
 		Scope: Scope{"majority-lww", 3, 2, 2, 0, "kill"}}, *st.Cells[1])
 }
 
@@ -202,19 +209,17 @@ func TestExitStatus(t *testing.T) {
 func TestFailuresAreRunAgain(t *testing.T) {
 	cfg := config(t)
 	cfg.Budget = time.Minute
-	first := &night{cfg: cfg, start: cfg.now(), summary: Summary{Schema: results.Schema, Date: cfg.Date}}
+	first := newNight(cfg)
 	require.NoError(t, first.makeDir())
-	first.summary.Path = first.dir
 	s := abd("clock")
 	dir, err := results.Create(filepath.Join(first.dir, "runs"), s.Name())
 	require.NoError(t, err)
 	_, err = experiment.Execute(t.Context(), s, experiment.Options{Dir: dir})
 	require.NoError(t, err)
 	stage := first.summary.stage("sim")
-	broken := newExecuted(s, outcome(checkers.Broken, checkers.Linearizable), nil)
-	require.True(t, stage.add(&broken))
+	broken := newExecuted(t.Context(), s, outcome(checkers.Broken, checkers.Linearizable), nil)
 	broken.dir = dir
-	first.addFailure(stage, &broken)
+	first.count(stage, &broken)
 	require.Len(t, first.summary.Failures, 1)
 	_, err = first.finish(nil)
 	require.NoError(t, err)
@@ -231,6 +236,8 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "known", second.Stages[0].Name)
 	require.Equal(t, 1, second.runs("known"))
+	require.Len(t, second.NotReproduced, 1)
+	require.Empty(t, second.Resolved)
 	require.Zero(t, second.total().Broken, "it was never really broken")
 	var b bytes.Buffer
 	nights, err := Nights(cfg.Dir)
@@ -252,7 +259,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 		n := &night{cfg: cfg}
 		n.cfg.Subject, n.cfg.Others = &subject.Subject{Name: "other"}, others
 		n.replay(t.Context(), again, cfg.now().Add(time.Hour))
-		require.Equal(t, others == nil, len(n.summary.Doubts) == 1, "%v", n.summary.Doubts)
+		require.Equal(t, others == nil, len(n.ledger.Gaps) == 1, "%v", n.ledger.Gaps)
 	}
 
 	require.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, campaign.ListFile), []byte("{"), 0o644))
@@ -339,7 +346,7 @@ func TestSilentSentinel(t *testing.T) {
 	s := abd("clock")
 	s.Setting = "majority-lww"
 	for _, verdict := range []checkers.Verdict{checkers.Held, checkers.Broken, checkers.Unknown} {
-		watch, run := canaries{}, newExecuted(s, outcome(verdict, checkers.NoLostWrites), nil)
+		watch, run := canaries{}, newExecuted(t.Context(), s, outcome(verdict, checkers.NoLostWrites), nil)
 		for range matrix.Enough(&s, checkers.NoLostWrites) - 1 {
 			watch.see(&run)
 		}
@@ -388,25 +395,28 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, results.ExitBroken, first.ExitStatus())
 	require.LessOrEqual(t, first.Took, cfg.Budget, "by the test's clock")
-	require.Len(t, first.Failures, 1)
+	failures := len(first.Ledger.Groups())
+	require.Len(t, first.Failures, failures)
+	require.Equal(t, checkers.Linearizable, first.Failures[0].Claims[0])
+	require.Equal(t, checkers.NoLostWrites, first.Failures[1].Claims[0], "a later run also lost writes")
 	require.Greater(t, first.Failures[0].Runs, 10)
 	require.Empty(t, first.Failures[0].Since)
 	dirs, err := os.ReadDir(filepath.Join(first.Path, "runs"))
 	require.NoError(t, err)
-	require.Len(t, dirs, 1)
+	require.Len(t, dirs, failures)
 	run, err := results.Load(first.Failures[0].Path)
 	require.NoError(t, err)
 	require.True(t, run.Test.Small)
 	require.Len(t, run.History.Ops, first.Failures[0].ShrunkTo)
 	require.Less(t, len(run.History.Ops), 100)
 
-	cfg.Date, cfg.Budget = "2026-11-26", time.Minute
+	cfg.Date, cfg.Budget = "2026-11-26", 3*time.Minute
 	second, err := Run(t.Context(), cfg)
 	require.NoError(t, err)
-	require.Contains(t, second.Headline(), "0 new failures and 1 known")
+	require.Contains(t, second.Headline(), fmt.Sprintf("0 new failures and %d known", failures))
 	require.Empty(t, marked(first, second))
 	known, _, err := readKnown(cfg.Dir)
 	require.NoError(t, err)
-	require.Len(t, known, 1)
+	require.Len(t, known, failures)
 	require.Equal(t, []string{"2026-11-25", "2026-11-26"}, []string{known[0].First, known[0].Last})
 }

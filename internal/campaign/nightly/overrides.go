@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/pflag"
@@ -50,4 +51,12 @@ func (c *Config) checkOverrides() (err error) {
 		}
 	}
 	return fmt.Errorf("nightly: %w", err)
+}
+
+// namedFaults returns the faults that the user chose for a world, or "".
+func (c *Config) namedFaults(world string) string {
+	if experiment.Simulated(world) {
+		return c.Overrides.Nemesis
+	}
+	return cmp.Or(c.DockerOverrides.Nemesis, c.Overrides.Nemesis)
 }

@@ -13,8 +13,10 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -28,19 +30,21 @@ var (
 type pageModel struct {
 	*Summary
 	look
-	Style    template.CSS
-	Sections []section
-	Legend   []term
-	Stages   []pageStage
-	Nights   []pageNight
-	Matrix   bool // there is one beside the page
+	Style      template.CSS
+	Sections   []section
+	Legend     []term
+	Grid       [][]string
+	GridLegend string
+	Stages     []pageStage
+	Nights     []pageNight
+	Matrix     bool // there is one beside the page
 }
 
 // look is the presentation of a verdict.
 type look struct{ Class, Mark string }
 
 var looks = map[string]look{"held": {"held", "✓"}, "broken": {"broken", "✗"},
-	"failed": {"broken", "!"}, "unknown": {"unknown", "?"}}
+	"failed": {"broken", "!"}, "unknown": {"unknown", "?"}, results.Interrupted: {"unknown", "?"}}
 
 // pageStage is a stage as a table, the settings by the mixes of faults.
 type pageStage struct {
@@ -68,6 +72,7 @@ type pageNight struct {
 // earlier ones.
 func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 	m := pageModel{Summary: s, Style: template.CSS(plot.Style), look: looks[s.Word()], Legend: legend}
+	m.Grid, m.GridLegend = s.evidence().Grid(), ledger.Legend
 	for _, x := range s.sections() {
 		for i := range x.Items {
 			it := &x.Items[i]

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -25,7 +26,7 @@ type Variant struct {
 
 func variantOf(t *results.Test) Variant { return Variant{t.Subject, t.Workload, t.Release, t.With} }
 
-func (st *Stage) addPass(scope Scope, t *results.Test, held []checkers.Result) {
+func (st *Stage) addPass(scope Scope, t *results.Test, held []ledger.Answer) {
 	next := Passes{Scope: scope, Variant: variantOf(t), Runs: 1}
 	for _, r := range held {
 		next.Claims = append(next.Claims, r.Claim)

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -15,7 +16,7 @@ func TestOnlyComparablePassesCount(t *testing.T) {
 	c := s.stage(test.World).cell(scopeOf(test.Plan))
 	for range 2 {
 		c.Promises++
-		s.stage(test.World).addPass(c.Scope, &test, []checkers.Result{{Claim: checkers.Linearizable}})
+		s.stage(test.World).addPass(c.Scope, &test, []ledger.Answer{{Claim: checkers.Linearizable}})
 	}
 	count := func(test results.Test, claim checkers.Claim) int {
 		runs, _ := CountPasses(&s, &test, claim)

@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -11,8 +12,11 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // runInRealTime runs the known failures of containers or local processes, and then the settings in
@@ -22,49 +26,93 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	defer end()
 	where := experiment.Where(n.realTime())
 	if left := n.left(n.searchEnd()); left < n.cfg.DockerDuration {
-		n.summary.doubt("there was no time for a run %s: one takes more than %s, and %s were left; raise --for",
+		n.ledger.Gap("there was no time for a run %s: one takes more than %s, and %s were left; raise --for",
 			where, textfmt.Span(n.cfg.DockerDuration), textfmt.Span(left.Round(time.Second)))
 		return nil
 	}
-	settings, known, turn := n.realTimeSettings(), n.realTimeKnown, 0
-	var needed time.Duration
-	hasTime := func() bool {
-		if n.simulated() == "" && (len(known) > 0 || stage.needsRuns() != nil) { // the verdict needs these, and no hunt
-			return needed <= n.left(n.searchEnd())
-		}
-		return needed <= n.left(until)
+	runs, settings := realTimeRuns{night: n, stage: stage}, n.realTimeSettings()
+	runs.repeatKnown(ctx, until)
+	skipped := runs.runSettings(ctx, settings, until)
+	if runs.impossible {
+		return nil
 	}
-	for i := 0; ctx.Err() == nil && hasTime(); i++ {
-		var next repetition
-		switch open := stage.needsRuns(); {
-		case len(known) > 0:
-			next, known = known[0], known[1:]
-		case open != nil:
-			next.spec = n.realTimeSpec(open.Scope.Setting, i)
-		default:
-			next.spec = n.realTimeSpec(settings[turn%len(settings)], i)
-			turn++
-		}
-		d, _ := next.spec.Deployed() // runOnceInRealTime reports the error.
-		n.progress("%s: run %d, %s", stage.Name, i+1, Scope{Setting: next.spec.Setting, N: d.N, R: d.R, W: d.W}.cluster())
-		took, err := n.runOnceInRealTime(ctx, stage, next)
-		if err != nil {
-			n.summary.doubt("%s was not run %s: %v", next.spec.Setting, where, err)
-			return nil
-		}
-		needed = took*3/2 + 5*time.Second
-	}
-	if len(known) > 0 {
-		n.summary.doubt("there was no time to repeat %s %s", textfmt.Plural(len(known), "known failure"), where)
-	}
-	if turn < len(settings) {
-		n.summary.skip("%s, for lack of time: %s", where, textfmt.List(settings[turn:]))
+	if len(skipped) > 0 {
+		n.ledger.Omit("%s, for lack of time: %s", where, textfmt.List(skipped))
 	}
 	if others := len(n.cfg.Settings) - len(settings); others > 0 {
-		n.summary.skip("%s: %s not promise linearizability",
+		n.ledger.Omit("%s: %s not promise linearizability",
 			where, textfmt.Counted(others, "setting that does", "settings that do"))
 	}
 	return nil
+}
+
+// realTimeRuns is the state of the stage in containers or local processes.
+type realTimeRuns struct {
+	*night
+	stage      *Stage
+	started    int
+	needed     time.Duration // by the next run
+	impossible bool          // no further run can succeed
+}
+
+func (t *realTimeRuns) fits(ctx context.Context, until time.Time) bool {
+	return ctx.Err() == nil && !t.impossible && t.needed <= t.left(until)
+}
+
+// overtime returns the deadline of the runs on which the verdict depends. They may take the time of
+// a hunt, but not that of a simulator.
+func (t *realTimeRuns) overtime(until time.Time) time.Time {
+	if t.simulated() == "" {
+		return t.searchEnd()
+	}
+	return until
+}
+
+func (t *realTimeRuns) repeatKnown(ctx context.Context, until time.Time) {
+	for i, known := range t.realTimeKnown {
+		left := len(t.realTimeKnown) - i
+		if !t.fits(ctx, t.overtime(until)) {
+			t.ledger.Gap("there was no time to repeat %s %s",
+				textfmt.Plural(left, "known failure"), experiment.Where(t.realTime()))
+			return
+		}
+		t.recheck(ctx, known, t.share(until, left+1), func(s experiment.Spec, _ bool) executed {
+			return t.run(ctx, repetition{s, known.known})
+		})
+	}
+}
+
+// runSettings runs what the ledger needs, and otherwise the next setting. It returns those that had no turn.
+func (t *realTimeRuns) runSettings(ctx context.Context, settings []string, until time.Time) (skipped []string) {
+	turn := 0
+	for t.fits(ctx, t.overtime(until)) {
+		s, needed := t.nextNeeded(t.stage, t.realTime(), append(t.ledger.Blocking(), t.ledger.Unmet()...))
+		if !needed {
+			if turn > 0 && !t.fits(ctx, until) {
+				break
+			}
+			s = t.realTimeSpec(settings[turn%len(settings)], t.started)
+			t.require(s)
+			campaign.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
+			turn++
+		}
+		t.run(ctx, repetition{spec: s})
+	}
+	return settings[min(turn, len(settings)):]
+}
+
+func (t *realTimeRuns) run(ctx context.Context, next repetition) executed {
+	t.started++
+	d, _ := next.spec.Deployed() // runOnceInRealTime reports the error.
+	cluster := Scope{Setting: next.spec.Setting, N: d.N, R: d.R, W: d.W}.cluster()
+	t.progress("%s: run %d, %s", t.stage.Name, t.started, cluster)
+	r, err := t.runOnceInRealTime(ctx, t.stage, next)
+	if err != nil {
+		t.ledger.Gap("%s was not run %s: %v", next.spec.Setting, experiment.Where(t.realTime()), err)
+		t.impossible, r.Stopped = true, true
+	}
+	t.needed = r.took*3/2 + 5*time.Second
+	return r
 }
 
 // shortestRealHunt is the least time that the hunt of a setting gets in real time.
@@ -78,7 +126,7 @@ func (n *night) huntInRealTime(ctx context.Context, until time.Time) error {
 	}
 	hunted, skipped := takeTurns(n.realTimeSettings(), int(n.left(until)/shortestRealHunt), n.cfg.Date)
 	if len(skipped) > 0 {
-		n.summary.skip("hunts %s, for lack of time: %s", experiment.Where(world), textfmt.List(skipped))
+		n.ledger.Omit("hunts %s, for lack of time: %s", experiment.Where(world), textfmt.List(skipped))
 	}
 	if len(hunted) == 0 {
 		return nil
@@ -109,13 +157,13 @@ func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
 
 // runOnceInRealTime executes a run that cannot be repeated, so it saves the run as it goes. An error
 // means that no further run can succeed.
-func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, run repetition) (time.Duration, error) {
+func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, run repetition) (executed, error) {
 	if err := run.spec.Validate(); err != nil {
-		return 0, err
+		return executed{}, err
 	}
 	dir, err := results.Create(n.runsDir(), run.spec.Name())
 	if err != nil {
-		return 0, err
+		return executed{}, err
 	}
 	var mu sync.Mutex // Nodes start concurrently.
 	notice := func(format string, args ...any) {
@@ -127,18 +175,36 @@ func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, run repetit
 	r.known, r.dir = run.known, dir
 	switch {
 	case errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces):
-		return 0, errors.Join(r.err, os.RemoveAll(dir.Path()))
-	case ctx.Err() != nil && len(r.broken) == 0:
+		return r, errors.Join(r.err, os.RemoveAll(dir.Path()))
+	case r.Status() == tally.Interrupted:
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // It may have been waiting for a system that is stuck.
-			n.summary.doubt("%s had not ended when the time was up; see %s, or raise --for", r.scope.label(), r.path())
+			n.ledger.Gap("%s had not ended when the time was up; see %s, or raise --for", r.scope.label(), r.path())
 		}
-		return 0, nil
+		return r, nil
 	}
-	n.count(stage, &r)
+	n.enter(ctx, stage, &r)
+	n.measureRates(stage, &r)
 	if n.summary.refersTo(r.path()) {
-		return r.took, nil
+		return r, nil
 	}
-	return r.took, os.RemoveAll(dir.Path())
+	return r, os.RemoveAll(dir.Path())
+}
+
+// measureRates counts a run for the failures that its cell had before. A later nightly run needs their
+// rates to show that they are fixed.
+func (n *night) measureRates(stage *Stage, r *executed) {
+	for i := range n.summary.Failures {
+		switch f := &n.summary.Failures[i]; {
+		case f.Stage != stage.Name || f.Cell != r.scope.label():
+		case f.Test.Recurrence == nil: // The run that found it would inflate the rate.
+			f.Test.Recurrence = &rundir.Recurrence{Activity: r.Activity}
+		case r.Has(f.key().Kind):
+			f.Test.Recurrence.Failed++
+			f.Test.Recurrence.Runs++
+		default:
+			f.Test.Recurrence.Runs++
+		}
+	}
 }
 
 // realTimeSettings returns the settings that promise linearizability under the real-time faults,

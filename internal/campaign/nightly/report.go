@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
@@ -16,7 +18,7 @@ type section struct {
 	look
 	Title string
 	Items []item
-	// Minor means that it does not affect the verdict. The terminal shortens such a section.
+	// Minor means that the terminal shortens the section, and prints it last.
 	Minor bool
 }
 
@@ -68,12 +70,16 @@ func (s *Summary) sections() []section {
 		{looks["broken"], "New failures", fresh, false},
 		{looks["broken"], "Known failures", known, false},
 		{looks["unknown"], "Unknown", append(sentences(s.Doubts), s.undecidedItems(false)...), false},
+		{plain, "Skipped, and not covered by the verdict", sentences(s.Skipped), false},
+		{looks["unknown"], "Not reproduced, and still known", sentences(s.NotReproduced), true},
 		{looks["held"], "No longer failing", sentences(s.Resolved), true},
 		{plain, "Undecided runs that do not affect the verdict", s.undecidedItems(true), true},
-		{plain, "Skipped", sentences(s.Skipped), true},
 		{plain, "Notes", sentences(s.Notes), true},
 	}, func(x section) bool { return len(x.Items) == 0 })
 }
+
+// evidence returns the ledger, which is empty for a summary of an earlier release.
+func (s *Summary) evidence() *ledger.Ledger { return cmp.Or(s.Ledger, new(ledger.Ledger)) }
 
 func sentences(texts []string) (items []item) {
 	for _, text := range texts {

@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ import (
 
 // record counts a made-up outcome in the simulator's stage.
 func record(n *night, s experiment.Spec, out *trial.Outcome) {
-	r := newExecuted(s, out, nil)
+	r := newExecuted(context.Background(), s, out, nil)
 	n.count(n.summary.stage("sim"), &r)
 }
 
@@ -44,22 +45,22 @@ func listedFailure() []campaign.Known {
 }
 
 func TestReportsLeadWithNewFailures(t *testing.T) {
-	n := &night{cfg: config(t), listed: listedFailure()}
+	n := knowing(t, listedFailure())
 	record(n, abd("kill"), outcome(checkers.Broken, checkers.Linearizable))
 	record(n, abd("kill"), undecided(checkers.Linearizable, "hidden by a failure"))
 	record(n, abd("kill"), crash("nil map <script>\x1b[2J"))
 	record(n, abd("pause"), undecided(checkers.Linearizable, "out of memory"))
 	record(n, abd("pause"), undecided(checkers.Converges, "no replica answered"))
-	s := &n.summary
-	s.doubt("no engine")
-	s.skip("the hunt")
+	n.ledger.Gap("no engine")
+	n.ledger.Omit("the hunt")
+	s := n.report()
 	require.Contains(t, s.Headline(), "1 new failure and 1 known")
 
 	var text, markdown, page strings.Builder
 	require.NoError(t, errors.Join(s.Text(&text, 200), s.Markdown(&markdown, nil), s.HTML(&page, nil)))
 	for _, report := range []string{text.String(), markdown.String(), page.String()} {
 		require.Regexp(t, `(?s)New failures.*panic: nil map.*Known failures.*2026-11-01.*Unknown.*no engine.*`+
-			`abd 3/2/2 under pause.*out of memory.*no replica answered.*hidden by a failure.*Skipped.*the hunt`, report)
+			`abd 3/2/2 under pause.*out of memory.*no replica answered.*Skipped.*the hunt.*hidden by a failure`, report)
 		require.NotContains(t, report, "\x1b")
 	}
 	for _, report := range []string{markdown.String(), page.String()} {
@@ -69,7 +70,7 @@ func TestReportsLeadWithNewFailures(t *testing.T) {
 }
 
 func TestCrashesAreGroupedByMessage(t *testing.T) {
-	n, other := &night{cfg: config(t)}, abd("pause")
+	n, other := newNight(config(t)), abd("pause")
 	other.Setting = "one-one"
 	record(n, abd("kill"), crash("nil map"))
 	record(n, other, crash("nil map"))
@@ -78,53 +79,52 @@ func TestCrashesAreGroupedByMessage(t *testing.T) {
 	require.Equal(t, []string{"abd", "one-one"}, n.summary.Failures[0].Settings)
 }
 
-func TestAFailureThatReturnsIsNew(t *testing.T) {
-	fixed := &night{cfg: config(t), listed: listedFailure(), passed: []string{"1"}}
-	back := &night{cfg: fixed.cfg, listed: fixed.learn()}
-	require.Len(t, fixed.summary.Resolved, 1)
-	record(back, abd("pause"), outcome(checkers.Broken, checkers.Linearizable))
-	require.Empty(t, back.summary.Failures[0].Since)
+func knowing(t *testing.T, listed []campaign.Known) *night {
+	n := newNight(config(t))
+	n.know(listed)
+	return n
 }
 
 func TestAnUnfixedBugDoesNotFillTheList(t *testing.T) {
 	var listed []campaign.Known
 	for seed := range uint64(2 * mostAlike) {
-		n, s := &night{cfg: config(t), listed: listed}, abd("kill")
+		n, s := knowing(t, listed), abd("kill")
 		s.Seed = seed
 		record(n, s, outcome(checkers.Broken, checkers.Linearizable))
-		listed = n.learn()
+		listed = n.learn(listed)
 	}
 	require.Len(t, listed, mostAlike)
 }
 
 func TestOneUndecidedRunGetsMoreSeeds(t *testing.T) {
 	for runs, want := range map[int]string{1: "held", 4: "unknown"} {
-		n := &night{cfg: config(t)}
-		n.start = n.cfg.now()
+		n := newNight(config(t))
+		n.require(abd("kill"))
 		for range runs {
 			record(n, abd("kill"), undecided(checkers.Linearizable, "by chance"))
 		}
 		n.settle(t.Context(), n.summary.stage("sim"))
-		require.Equal(t, want, n.summary.Word())
-		require.Equal(t, 4, n.summary.runs("sim"))
+		require.Equal(t, want, n.report().Word())
+		require.Equal(t, max(4, runs+1), n.summary.runs("sim"))
 	}
 }
 
 func TestASettingThatWasNotRunIsUnknown(t *testing.T) {
-	n := &night{cfg: config(t), next: len(matrix.Mixes(experiment.Sim)) + 1}
+	n := newNight(config(t))
+	n.next = len(matrix.Mixes(experiment.Sim)) + 1
 	n.cfg.Settings = []string{"abd", "one-one"}
 	n.reportCoverage()
-	require.Len(t, n.summary.Doubts, 1)
-	require.Contains(t, n.summary.Doubts[0], "for one-one;")
+	require.Len(t, n.ledger.Gaps, 1)
+	require.Contains(t, n.ledger.Gaps[0], "for one-one;")
 }
 
 func TestTheReserveGrowsWithTheFailures(t *testing.T) {
-	n := &night{cfg: config(t)}
+	n := newNight(config(t))
 	reserve := func() time.Duration { return n.deadline().Sub(n.searchEnd()) }
 	share := reserve()
 	require.Positive(t, share, "the last run may fail")
 	record(n, abd("kill"), crash("nil map"))
-	require.Equal(t, 2*share, reserve())
-	n.summary.Failures[0].unsaved.took = time.Minute
+	require.Equal(t, 2*share+3*n.pace, reserve())
+	n.summary.Failures[0].original.took = time.Minute
 	require.Greater(t, reserve(), 2*share+time.Minute, "saving repeats the run")
 }

@@ -2,7 +2,6 @@ package nightly
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -11,9 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -58,7 +55,7 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 	for _, s := range steps {
 		if ctx.Err() != nil {
 			if parent.Err() == nil {
-				n.summary.doubt("a run did not end in time, so the later stages were not run; raise --for")
+				n.ledger.Gap("a run did not end in time, so the later stages were not run; raise --for")
 			}
 			return parent.Err()
 		}
@@ -66,9 +63,10 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		if err := s.run(ctx, n.cfg.now().Add(share)); err != nil {
 			return err
 		}
+		n.checkpoint()
 	}
 	if ctx.Err() != nil && parent.Err() == nil {
-		n.summary.skip("the end of the last run, for lack of time")
+		n.ledger.Omit("the end of the last run, for lack of time")
 	}
 	return parent.Err()
 }
@@ -86,9 +84,12 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 	defer end()
 	began, first, planned := n.cfg.now(), n.next, n.next
 	var latest time.Duration
-	campaign.PoolFor(n.simulated(), n.cfg.Workers).Run(ctx, func() campaign.Job {
+	pool := campaign.PoolFor(n.simulated(), n.cfg.Workers)
+	pool.Drain = true
+	pool.Run(ctx, func() campaign.Job {
 		i, lastStart := planned, n.within(until).Add(-latest/2)
-		if planned++; i < n.round() {
+		planned++
+		if i < n.round() {
 			lastStart = n.searchEnd()
 		}
 		return func(ctx context.Context) campaign.Delivery {
@@ -96,15 +97,18 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 				return nil
 			}
 			r := n.execute(ctx, n.fresh(i), experiment.Options{Reach: true})
-			if r.err != nil && ctx.Err() != nil {
-				return nil
-			}
 			return func() bool {
+				if i < n.round() {
+					n.require(r.spec)
+				}
+				n.enter(ctx, stage, &r)
+				if r.Stopped || i != n.next { // The series has ended.
+					return false
+				}
 				if r.out != nil {
 					n.canaries.see(&r)
 					n.survey.see(i, r.out)
 				}
-				n.count(stage, &r)
 				n.next, latest = i+1, r.took
 				n.progress("simulator: %s, %s",
 					textfmt.Plural(n.next, "run"), textfmt.Plural(len(n.summary.Failures), "failure"))
@@ -128,10 +132,10 @@ func (n *night) reportCoverage() {
 	rest := textfmt.List(n.cfg.Settings[n.next%n.round()/len(mixes):])
 	switch n.next / n.round() {
 	case 0:
-		n.summary.doubt("there was no time to simulate every mix of faults for %s; raise --for", rest)
-		n.summary.skip("all mixes on five nodes, for lack of time")
+		n.ledger.Gap("there was no time to simulate every mix of faults for %s; raise --for", rest)
+		n.ledger.Omit("all mixes on five nodes, for lack of time")
 	case 1:
-		n.summary.skip("some mixes on five nodes, for lack of time: %s", rest)
+		n.ledger.Omit("some mixes on five nodes, for lack of time: %s", rest)
 	}
 	for i, mix := range mixes {
 		var unfit []string
@@ -141,7 +145,7 @@ func (n *night) reportCoverage() {
 			}
 		}
 		if unfit != nil {
-			n.summary.skip("%s faults, which do not apply to %s", mix.Name, textfmt.List(unfit))
+			n.ledger.Omit("%s faults, which do not apply to %s", mix.Name, textfmt.List(unfit))
 		}
 	}
 }
@@ -167,99 +171,6 @@ func (n *night) fresh(i int) experiment.Spec {
 	return s
 }
 
-// hunt gives each setting an equal share of the time for a guided search.
-func (n *night) hunt(ctx context.Context, until time.Time) error {
-	return n.huntIn(ctx, huntStage, n.simulated(), n.cfg.Settings, until)
-}
-
-func (n *night) huntIn(ctx context.Context, name, world string, settings []string, until time.Time) error {
-	stage, end := n.begin(name)
-	defer end()
-	var skipped []string
-	for i, setting := range settings {
-		began := n.cfg.now()
-		share := n.within(until).Sub(began) / time.Duration(len(settings)-i)
-		if share <= 0 || ctx.Err() != nil {
-			skipped = append(skipped, setting)
-			continue
-		}
-		report, err := n.huntSetting(ctx, world, setting, began.Add(share))
-		if err != nil {
-			n.summary.skip("the hunt of %s: %v", setting, err)
-			continue
-		}
-		if c := stage.addHunt(setting, report, n.cfg.now().Sub(began)); tooShort(c) {
-			stage.remove(c)
-			skipped = append(skipped, setting)
-		}
-		n.summary.CrossCheck.Add(report.Total().CrossCheck)
-		for _, f := range report.Total().Failures {
-			if err := n.addHunted(ctx, stage, &f); err != nil {
-				return err
-			}
-		}
-	}
-	if skipped != nil {
-		n.summary.skip("hunts, for lack of time: %s", textfmt.List(skipped))
-	}
-	return nil
-}
-
-// tooShort reports whether a hunt has no runs, or so few that chance explains its undecided ones.
-func tooShort(c *Cell) bool {
-	least, _ := checkers.Wilson(c.Undecided, c.Runs)
-	byChance := c.Runs < enoughRuns || tally.Tolerated(int(least*float64(c.Runs)), c.Runs)
-	return c.Runs == 0 || c.status() == tally.Unknown && byChance
-}
-
-// addHunted groups the failure of a hunt with those of other stages. It repeats a simulated run.
-func (n *night) addHunted(ctx context.Context, stage *Stage, f *hunt.Failure) error {
-	s, err := f.Spec(n.cfg.Subject)
-	if err != nil {
-		return fmt.Errorf("repeating the failure of a hunt (%s): %w", f, err)
-	}
-	var r executed
-	if experiment.Simulated(s.World) {
-		r = n.execute(ctx, s, experiment.Options{})
-	} else {
-		r = newExecuted(s, f.Outcome(), nil)
-		if r.dir, err = results.Open(f.Path); err != nil {
-			return fmt.Errorf("opening the failure of a hunt (%s): %w", f, err)
-		}
-	}
-	switch {
-	case f.Claim == "":
-		r.err = errors.New(f.Reason)
-	case len(r.broken) == 0: // The repetition was interrupted.
-		r.broken = []checkers.Result{{Claim: f.Claim, Reason: f.Reason}}
-	}
-	n.addFailure(stage, &r)
-	return nil
-}
-
-// huntSetting hunts until the first failure, or until the time is up.
-func (n *night) huntSetting(ctx context.Context, world, setting string, until time.Time) (*hunt.Report, error) {
-	ctx, stop := n.withDeadline(ctx, n.searchEnd())
-	defer stop()
-	cfg := hunt.Usual(n.cfg.Subject, world)
-	cfg.Base = n.cfg.withWaits(cfg.Base)
-	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
-	cfg.Pinned = n.cfg.override(&cfg.Base)
-	cfg.Seeds, cfg.Jobs = realTimeSeeds-huntSeeds, min(n.cfg.Workers, hunt.MostJobs)
-	if !experiment.Simulated(world) {
-		cfg.Seeds, cfg.For, cfg.Jobs, cfg.Out = 0, max(1, n.left(until)), 1, n.runsDir()
-		cfg.Run = n.cfg.withSelf(cfg.Run)
-	}
-	runs := 0
-	cfg.Progress = func(*hunt.Report) {
-		runs++
-		if n.progress("hunt: %s, %s", setting, textfmt.Plural(runs, "run")); !n.cfg.now().Before(until) {
-			stop()
-		}
-	}
-	return hunt.Run(ctx, cfg)
-}
-
 // maxMatrixRuns bounds the runs per cell.
 const maxMatrixRuns = 20
 
@@ -282,13 +193,13 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 		}
 	}
 	if cfg.Runs < 1 {
-		n.summary.skip("the claims matrix, for lack of time")
+		n.ledger.Omit("the claims matrix, for lack of time")
 		return nil
 	}
 	flags := append([]string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}, overrides...)
 	if len(cfg.Nodes) == 1 {
 		flags = append(flags, "--nodes", "3")
-		n.summary.skip("the claims matrix on five nodes, for lack of time")
+		n.ledger.Omit("the claims matrix on five nodes, for lack of time")
 	}
 	cfg.Command = results.JoinCommand(slices.Concat(results.CommandWith("matrix"), base.Subject.FileFlag(), flags))
 	return n.sweep(ctx, cfg)
@@ -301,13 +212,15 @@ func (n *night) sweep(ctx context.Context, cfg matrix.Config) error {
 	bounded, stop := context.WithCancel(ctx)
 	defer stop()
 	cfg.Progress = func(p matrix.Progress) {
-		if n.progress("matrix: %s", p); n.left(n.searchEnd()) == 0 {
+		n.progress("matrix: %s", p)
+		if n.left(n.searchEnd()) == 0 {
 			stop()
 		}
 	}
 	cfg.Observe = func(s experiment.Spec, out *trial.Outcome, err error) {
-		r := newExecuted(s, out, err)
-		if n.count(stage, &r); out != nil {
+		r := newExecuted(bounded, s, out, err)
+		n.enter(ctx, stage, &r)
+		if out != nil {
 			n.canaries.see(&r)
 		}
 	}
@@ -316,7 +229,7 @@ func (n *night) sweep(ctx context.Context, cfg matrix.Config) error {
 		return fmt.Errorf("the matrix: %w", err)
 	}
 	if m.Interrupted && ctx.Err() == nil {
-		n.summary.skip("the end of the claims matrix, for lack of time")
+		n.ledger.Omit("the end of the claims matrix, for lack of time")
 	}
 	n.settle(ctx, stage)
 	return m.Save(n.dir)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -41,8 +42,12 @@ type Summary struct {
 	Doubts []string `json:"doubts"`
 	// Skipped lists what was left out without affecting the verdict, and why.
 	Skipped []string `json:"skipped,omitempty"`
-	// Resolved lists the known failures that have stopped failing with this nightly run.
+	// Resolved lists the known failures that this nightly run has shown to be fixed.
 	Resolved []string `json:"resolved,omitempty"`
+	// NotReproduced lists the known failures that neither recurred nor were shown to be fixed.
+	NotReproduced []string `json:"not_reproduced,omitempty"`
+	// Ledger decides the verdict, and the other fields describe it. Summaries of earlier releases have none.
+	Ledger *ledger.Ledger `json:"ledger,omitempty"`
 	// Notes are remarks that do not affect the verdict, as sentences.
 	Notes []string      `json:"notes,omitempty"`
 	Assay results.Build `json:"assay"`
@@ -68,14 +73,6 @@ func (s *Summary) refersTo(path string) bool {
 		slices.ContainsFunc(s.Stages, func(st *Stage) bool {
 			return slices.ContainsFunc(st.Undecided, func(u Undecided) bool { return u.Path == path })
 		})
-}
-
-func (s *Summary) skip(format string, args ...any) {
-	s.Skipped = append(s.Skipped, fmt.Sprintf(format, args...))
-}
-
-func (s *Summary) doubt(format string, args ...any) {
-	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...))
 }
 
 // stage returns a stage by name, and adds it if it is new.
@@ -114,6 +111,9 @@ func (s *Summary) total() (t Cell) {
 
 // ExitStatus is as for all commands that judge; see package results.
 func (s *Summary) ExitStatus() int {
+	if s.Ledger != nil {
+		return s.Ledger.Status()
+	}
 	statuses := []int{tally.Held}
 	for _, st := range s.Stages {
 		for _, c := range st.Cells {
@@ -130,11 +130,7 @@ func (s *Summary) ExitStatus() int {
 func (s *Summary) Word() string { return tally.Word(s.ExitStatus()) }
 
 // write saves the summary in every format.
-func (s *Summary) write(all, dir string) error {
-	nights, err := Nights(all)
-	if err != nil {
-		return err
-	}
+func (s *Summary) write(dir string, nights []*Summary) error {
 	if err := results.WriteJSON(filepath.Join(dir, summaryFile), s); err != nil {
 		return err
 	}

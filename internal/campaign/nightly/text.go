@@ -21,6 +21,9 @@ func (s *Summary) Text(w io.Writer, width int) error {
 			x.text(&major, width)
 		}
 	}
+	if grid := s.evidence().GridText(width); grid != "" {
+		major.WriteString("\n" + grid)
+	}
 	_, err := io.WriteString(w, textfmt.Terminal(major.String()+s.stagesText(width)+minor.String()))
 	return err
 }

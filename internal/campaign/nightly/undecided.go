@@ -2,11 +2,9 @@ package nightly
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -22,17 +20,31 @@ type Undecided struct {
 	Path    string `json:"path,omitempty"`
 }
 
-// addUndecided records why a claim of a run is unknown.
-func (st *Stage) addUndecided(c *Cell, r *executed, result *checkers.Result) {
-	u := Undecided{Cell: c.Name, Runs: 1, Command: r.command(), Path: r.path()}
-	switch {
-	case result.Claim == checkers.Tested:
-		u.Cause, u.Reason = string(cmp.Or(result.Causes...)), result.Reason
-	case result.Code == checkers.Untested: // The claim Tested has the reason.
-		return
-	default:
-		u.Cause, u.Reason = string(result.Claim)+": "+string(result.Code), string(result.Claim)+": "+result.Reason
+// addUndecided counts an undecided run, and records its causes.
+func (st *Stage) addUndecided(c *Cell, r *executed) {
+	if st.specs == nil {
+		st.specs = map[Scope]experiment.Spec{}
 	}
+	st.specs[r.scope] = r.spec
+	c.Undecided++
+	add := func(cause, reason string) {
+		st.addCause(Undecided{Cell: c.Name, Cause: cause, Runs: 1, Reason: reason, Command: r.command(), Path: r.path()})
+	}
+	if r.Untested != "" {
+		c.Unknown += 1 + len(r.Answers)
+		add(string(cmp.Or(r.out.Result(checkers.Tested).Causes...)), r.Untested)
+		return
+	}
+	for _, a := range r.Answers {
+		if a.Verdict == checkers.Unknown {
+			c.Unknown++
+			prefix := string(a.Claim) + ": "
+			add(prefix+string(r.out.Result(a.Claim).Code), prefix+a.Reason)
+		}
+	}
+}
+
+func (st *Stage) addCause(u Undecided) {
 	at := slices.IndexFunc(st.Undecided, func(x Undecided) bool { return x.Cell == u.Cell && x.Cause == u.Cause })
 	if at < 0 {
 		st.Undecided = append(st.Undecided, u)
@@ -53,35 +65,4 @@ func (st *Stage) undecidedOf(c *Cell) (all []Undecided) {
 		return []Undecided{{Cell: c.Name, Cause: why, Runs: c.undecided(), Reason: why, Command: c.Command}}
 	}
 	return all
-}
-
-// enoughRuns is the sample from which too many undecided runs are no longer attributed to chance.
-const enoughRuns = 12
-
-// needsRuns returns a cell that is unknown but could still hold with enoughRuns, or nil. One
-// undecided run in two says little about a cell, so such a cell is run next.
-func (st *Stage) needsRuns() *Cell {
-	for _, c := range st.Cells {
-		if c.status() == tally.Unknown && tally.Tolerated(c.Undecided, enoughRuns) {
-			return c
-		}
-	}
-	return nil
-}
-
-// settle gives further seeds to the simulated cells that need runs. All of their runs count.
-func (n *night) settle(ctx context.Context, stage *Stage) {
-	for c := stage.needsRuns(); c != nil && n.left(n.deadline()) > 4*n.pace; c = stage.needsRuns() {
-		if len(n.summary.Failures) > 0 && n.left(n.searchEnd()) == 0 {
-			return // The reserve is needed for shrinking.
-		}
-		s := stage.specs[c.Scope]
-		s.Seed = n.seed(settleSeeds + n.settled)
-		n.settled++
-		r := n.execute(ctx, s, experiment.Options{})
-		if ctx.Err() != nil {
-			return
-		}
-		n.count(stage, &r)
-	}
 }

@@ -39,8 +39,9 @@ func recipeOf(t *results.Test) recipe {
 // A pass is runs in which claims held. The claim "" means that the whole run held.
 type pass struct {
 	Source
-	claims []checkers.Claim
-	runs   int
+	claims     []checkers.Claim
+	runs       int
+	conclusive bool // see Evidence
 }
 
 type night struct {
@@ -57,7 +58,7 @@ func (l *Log) nightlyPasses(o *Occurrence) (all []pass) {
 		// An inexact count may be of another subject, unless the same series of nightly runs found the failure.
 		runs, exact := nightly.CountPasses(n.summary, o.Test, o.Claim())
 		if runs > 0 && (exact || o.series == path.Dir(n.Path)) {
-			all = append(all, pass{n.Source, []checkers.Claim{o.Claim()}, runs})
+			all = append(all, pass{Source: n.Source, claims: []checkers.Claim{o.Claim()}, runs: runs})
 		}
 	}
 	return all
@@ -69,13 +70,15 @@ type Evidence struct {
 	Passes int
 	// Simulated means that the passes had the seed and the schedule of the failing run.
 	Simulated bool
+	// Conclusive means that the ledger of a campaign shows the failure to be fixed.
+	Conclusive bool
 	// Before the passes, Failed of Runs recorded runs of the test failed.
 	Failed, Runs int
 }
 
 // Suffices reports whether the test would have failed again without a change.
 func (e Evidence) Suffices() bool {
-	if e.Simulated {
+	if e.Simulated || e.Conclusive {
 		return e.Passes > 0
 	}
 	return e.Passes >= fewestPasses && confidence.AsFew(0, e.Passes, e.Failed, e.Runs) < risk
@@ -124,7 +127,9 @@ func (all failingTests) evidence(after, until time.Time) (found []Evidence, fixe
 			case !p.When.After(after):
 				e.Runs += p.runs
 			default:
-				if e.Passes += p.runs; p.When.After(e.Latest.When) {
+				e.Passes += p.runs
+				e.Conclusive = e.Conclusive || p.conclusive
+				if p.When.After(e.Latest.When) {
 					e.Latest = p.Source
 				}
 			}

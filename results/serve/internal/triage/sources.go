@@ -2,15 +2,16 @@ package triage
 
 import (
 	"cmp"
+	"errors"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
-	"github.com/assay-chaos/assay/internal/campaign/symptom"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -21,34 +22,37 @@ func (l *Log) AddRun(from Source, t *results.Test, v *results.Verdicts) (onlyExp
 	l.advance(from)
 	var (
 		held             []checkers.Claim
-		broken, expected []checkers.Result
+		broken, expected []ledger.Finding
 		undecided        bool
 	)
-	for _, r := range slices.SortedStableFunc(slices.Values(v.Results), symptom.BySeverity) {
+	for _, r := range v.Results {
 		switch theory := t.TheoryOf(r.Claim); {
 		case r.Verdict == checkers.Held:
 			held = append(held, r.Claim)
 		case r.Verdict != checkers.Broken: // A shrunk or stopped run is not meant to decide other claims.
 			undecided = undecided || theory != nil && theory.Promised && !t.Small && !v.Stopped
 		case theory == nil || theory.Promised:
-			broken = append(broken, r)
+			broken = append(broken, ledger.Finding{Kind: failure.Of(&r), Reason: r.Reason})
 		case !theory.Informational:
-			expected = append(expected, r)
+			expected = append(expected, ledger.Finding{Kind: failure.Of(&r), Reason: r.Reason})
 		}
 	}
 	switch {
-	case broken != nil || v.Error != "" && !v.Interrupted():
-		l.addOccurrence(from, t, broken, v.Error)
+	case broken != nil:
+		l.addOccurrence(from, t, broken...)
+		return false
+	case v.Error != "" && !v.Interrupted():
+		l.addOccurrence(from, t, ledger.Finding{Kind: failure.OfError(errors.New(v.Error)), Reason: v.Error})
 		return false
 	case expected != nil:
-		l.addOccurrence(from, t, expected, "").expected = true
+		l.addOccurrence(from, t, expected...).expected = true
 	case v.Verdict == checkers.Held:
 		held = append(held, "")
 	}
 	if v.Interrupted() {
 		return false
 	}
-	l.addPass(from, t, held)
+	l.addPass(t, pass{Source: from, claims: held, runs: 1})
 	return expected != nil && !undecided
 }
 
@@ -59,16 +63,21 @@ func (l *Log) AddNightly(from Source, s *nightly.Summary, passed []campaign.Know
 	for _, f := range s.Failures {
 		dir := path.Join(from.Path, "runs", path.Base(f.Path)) // The directory may have been moved.
 		o := l.find(func(o *Occurrence) bool { return o.Path == dir })
+		keys := nightly.Keys(&f)
 		if o == nil {
-			o = l.addOccurrence(from, &f.Test, nil, f.Reason)
-			o.Detail = ""
+			o = l.addOccurrence(from, &f.Test, ledger.Finding{Kind: keys[0].Kind, Reason: f.Reason})
 		}
-		o.Claims, o.Detail, o.expected = f.Claims, cmp.Or(f.Detail, o.Detail), false
+		if !keys[0].Covers(o.Keys[0]) { // The nightly run reported another of the run's violations.
+			o.Keys[0], o.Reason = keys[0], f.Reason
+		}
+		o.Keys, o.expected = append(o.Keys[:1], keys[1:]...), false
 		o.Runs, o.Settings, o.series = max(f.Runs, 1), f.Settings, path.Dir(from.Path)
 		o.known, o.fresh = f.Since != "", f.Since == "" && f.Runs > 0 // Earlier releases recorded neither field.
 	}
 	for _, k := range passed {
-		if decidedNewSeeds(s, &k.Test) {
+		if s.Ledger != nil {
+			l.addFix(from, &k)
+		} else if decidedNewSeeds(s, &k.Test) {
 			l.addRepetition(from, &k)
 		}
 	}
@@ -103,7 +112,15 @@ func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) (only
 			onlyExpected = false
 		}
 	}
+	evidence := r.Ledger()
+	open := func(c ledger.Case) bool { return evidence.Standing(c) != ledger.Fixed }
 	for _, k := range cases {
+		if len(evidence.Cases) > 0 {
+			if !slices.ContainsFunc(k.Cases(), open) {
+				l.addFix(from, &k)
+			}
+			continue
+		}
 		failed := slices.ContainsFunc(r.Regressions, func(f hunt.Failure) bool { return f.Case == k.Name })
 		if slices.Contains(r.Known, k.Name) && !failed && total.Claims[cmp.Or(k.Claims...)].Held > 0 {
 			l.addRepetition(from, &k)
@@ -116,41 +133,43 @@ func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) (only
 func (l *Log) addHunted(from Source, f *hunt.Failure, group int) *Occurrence {
 	o := l.find(func(o *Occurrence) bool {
 		saved := path.Dir(o.Path) == from.Path || f.Path != "" && o.When.Equal(f.Test.Started)
-		return saved && o.cause == huntCause{} && (o.Claim() == f.Claim || slices.Contains(o.Claims, f.Claim))
+		sameClaim := func(k ledger.Key) bool { return k.Claim == f.Claim }
+		return saved && o.cause == huntCause{} && slices.ContainsFunc(o.Keys, sameClaim)
 	})
 	if o == nil {
-		var broken []checkers.Result
-		if f.Claim != "" {
-			code, _, _ := strings.Cut(f.Cause, ": ")
-			broken = []checkers.Result{{Claim: f.Claim, Code: checkers.Code(code), Reason: f.Reason, Detail: f.Cause}}
-		}
-		o = l.addOccurrence(from, &f.Test, broken, f.Reason)
+		o = l.addOccurrence(from, &f.Test, ledger.Finding{Kind: f.Key().Kind, Reason: f.Reason})
 		o.expected = f.Expected
 	}
 	o.Runs, o.known, o.cause = max(f.Runs, 1), f.Case != "", huntCause{from.Path, group}
 	return o
 }
 
-// addRepetition adds a simulated known failure that did not recur. Campaigns do not record whether that run was
-// decided, so callers require other decided runs: a system that serves nothing has not been fixed.
+// addFix adds a known failure that the ledger of a campaign shows to be fixed.
+func (l *Log) addFix(from Source, k *campaign.Known) {
+	l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, conclusive: true})
+}
+
+// addRepetition adds a simulated known failure that did not recur. Earlier releases did not record whether that run
+// was decided, so callers require other decided runs: a system that serves nothing has not been fixed.
 func (l *Log) addRepetition(from Source, k *campaign.Known) {
 	if experiment.Simulated(k.Test.World) {
-		l.addPass(from, &k.Test, k.Claims)
+		l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1})
 	}
 }
 
-func (l *Log) addPass(from Source, t *results.Test, held []checkers.Claim) {
+func (l *Log) addPass(t *results.Test, p pass) {
 	if l.passes == nil {
 		l.passes = map[recipe][]pass{}
 	}
 	key := recipeOf(t)
-	l.passes[key] = append(l.passes[key], pass{from, held, 1})
+	l.passes[key] = append(l.passes[key], p)
 }
 
-func (l *Log) addOccurrence(from Source, t *results.Test, broken []checkers.Result, runError string) *Occurrence {
-	o := &Occurrence{Source: from, Symptom: symptom.Of(t.Setting, broken, runError), Test: t, Reason: runError, Runs: 1}
-	if len(broken) > 0 {
-		o.Reason, o.Code = broken[0].Reason, broken[0].Code
+func (l *Log) addOccurrence(from Source, t *results.Test, findings ...ledger.Finding) *Occurrence {
+	slices.SortFunc(findings, func(a, b ledger.Finding) int { return a.Compare(b.Kind) })
+	o := &Occurrence{Source: from, Test: t, Reason: findings[0].Reason, Runs: 1}
+	for _, f := range findings {
+		o.Keys = append(o.Keys, ledger.KeyOf(t.Setting, f.Kind))
 	}
 	l.occurrences = append(l.occurrences, o)
 	return o

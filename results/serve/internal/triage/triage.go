@@ -1,7 +1,7 @@
 // Package triage groups the failures of a results directory, and decides which are new, ongoing or fixed.
 //
-// Runs of one subject belong together if they have the same [symptom.Symptom], or if a hunt found that they
-// probably have one cause. A break is expected only if its run recorded that the claim was not promised.
+// A run starts a failure if it has a [ledger.Key] that no earlier run of its subject had, unless a hunt found that it
+// probably has the cause of another. A break is expected only if its run recorded that the claim was not promised.
 //
 // A failure is new if it appeared, or returned, within a day of the latest result, and no nightly run or hunt has
 // since reported it as known. It is fixed if each world, setting and N/R/W in which a run of it was recorded has
@@ -11,6 +11,8 @@
 // can also move a bug to other seeds; the failure is new again when one of them is found. In real time a seed repeats
 // nothing, so the evidence is a series of passes of one plan that chance does not explain. A test with another
 // release, option or workload is never evidence. A hunt records no time, so it is dated by its report file.
+//
+// The known failures of a nightly run or a hunt are evidence only if its ledger shows them to be fixed.
 //
 // Nightly runs save no passing run, so their passes in real time come from [nightly.CountPasses]. They may differ from
 // the failing test in load and duration.
@@ -22,7 +24,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign/symptom"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -50,10 +52,9 @@ type Source struct {
 // An Occurrence is a failing run. In a nightly run or a hunt, it stands for all runs that failed in the same way.
 type Occurrence struct {
 	Source
-	symptom.Symptom
+	Keys     []ledger.Key // at least one, the most serious first
 	Test     *results.Test
 	Reason   string
-	Code     checkers.Code // of the most serious violation, if it was recorded
 	Runs     int
 	Settings []string // of all its runs, if a nightly run recorded them
 
@@ -70,7 +71,10 @@ type huntCause struct {
 }
 
 // Claim returns the most serious broken claim, or "" if the run itself failed.
-func (o *Occurrence) Claim() checkers.Claim { return cmp.Or(o.Claims...) }
+func (o *Occurrence) Claim() checkers.Claim { return o.Keys[0].Claim }
+
+// Code returns the code of the most serious violation, if it was recorded.
+func (o *Occurrence) Code() checkers.Code { return o.Keys[0].Code }
 
 // A Failure is the occurrences that have one claim and cause.
 type Failure struct {
@@ -78,18 +82,46 @@ type Failure struct {
 	Occurrences []*Occurrence // the oldest first
 	Returned    bool          // it occurred again after it had counted as fixed
 	Evidence    []Evidence    // the passes since the last occurrence, whether or not they suffice
+
+	keys []ledger.Key // those that it was the first to have
 }
 
 func (f *Failure) last() time.Time { return f.Occurrences[len(f.Occurrences)-1].When }
 
-func (f *Failure) includes(o *Occurrence) bool {
+// admits reports whether an occurrence has the failure's subject, and is expected if the failure is.
+func (f *Failure) admits(o *Occurrence) bool {
 	first := f.Occurrences[0]
 	a, b := first.Test.Subject, o.Test.Subject // The first release recorded none.
-	if first.expected != o.expected || a != b && a != "" && b != "" {
-		return false
+	return first.expected == o.expected && (a == b || a == "" || b == "")
+}
+
+// assign adds an occurrence to the latest failure with one of its keys, or to a new one if it has a new key.
+func assign(all []*Failure, o *Occurrence) []*Failure {
+	var byKey, byCause *Failure
+	unseen := slices.Clone(o.Keys)
+	sameCause := func(x *Occurrence) bool { return x.cause == o.cause && o.cause != huntCause{} }
+	for _, f := range all {
+		if !f.admits(o) {
+			continue
+		}
+		has := func(k ledger.Key) bool { return slices.ContainsFunc(f.keys, k.Same) }
+		if slices.ContainsFunc(unseen, has) {
+			byKey, unseen = f, slices.DeleteFunc(unseen, has)
+		}
+		if slices.ContainsFunc(f.Occurrences, sameCause) {
+			byCause = f
+		}
 	}
-	return first.Same(o.Symptom) || o.cause != huntCause{} &&
-		slices.ContainsFunc(f.Occurrences, func(x *Occurrence) bool { return x.cause == o.cause })
+	f := byKey
+	if len(unseen) > 0 {
+		f = byCause
+	}
+	if f == nil {
+		f = new(Failure)
+		all = append(all, f)
+	}
+	f.Occurrences, f.keys = append(f.Occurrences, o), append(f.keys, unseen...)
+	return all
 }
 
 // Log collects what failed and what passed. The zero value is empty.
@@ -104,11 +136,7 @@ type Log struct {
 func (l *Log) Failures() (all []*Failure) {
 	slices.SortStableFunc(l.occurrences, func(a, b *Occurrence) int { return a.When.Compare(b.When) })
 	for _, o := range l.occurrences {
-		at := slices.IndexFunc(all, func(f *Failure) bool { return f.includes(o) })
-		if at < 0 {
-			at, all = len(all), append(all, new(Failure))
-		}
-		all[at].Occurrences = append(all[at].Occurrences, o)
+		all = assign(all, o)
 	}
 	for _, f := range all {
 		l.classify(f)

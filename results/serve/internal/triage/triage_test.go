@@ -106,3 +106,12 @@ func TestHunts(t *testing.T) {
 	l.AddHunt(hour(5), &hunt.Report{Question: ran, Blocks: decided}, cases)
 	require.Equal(t, []Status{Fixed}, statuses(&l))
 }
+
+func TestAFurtherBrokenPromiseIsNew(t *testing.T) {
+	var l Log
+	r := broken()
+	lost := checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken}
+	l.AddRun(hour(0), &r.test, &results.Verdicts{Results: []checkers.Result{r.result}})
+	l.AddRun(hour(30), &r.test, &results.Verdicts{Results: []checkers.Result{r.result, lost}})
+	require.Equal(t, []Status{New, Ongoing}, statuses(&l))
+}

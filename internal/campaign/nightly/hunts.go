@@ -1,0 +1,120 @@
+package nightly
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+)
+
+// hunt gives each setting an equal share of the time for a guided search.
+func (n *night) hunt(ctx context.Context, until time.Time) error {
+	return n.huntIn(ctx, huntStage, n.simulated(), n.cfg.Settings, until)
+}
+
+func (n *night) huntIn(ctx context.Context, name, world string, settings []string, until time.Time) error {
+	stage, end := n.begin(name)
+	defer end()
+	var skipped []string
+	for i, setting := range settings {
+		began := n.cfg.now()
+		share := n.within(until).Sub(began) / time.Duration(len(settings)-i)
+		if share <= 0 || ctx.Err() != nil {
+			skipped = append(skipped, setting)
+			continue
+		}
+		report, err := n.huntSetting(ctx, world, setting, began.Add(share))
+		switch {
+		case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+			skipped = append(skipped, setting)
+		case err != nil:
+			n.ledger.Gap("the hunt of %s could not start: %v", setting, err)
+		case tooShort(report):
+			skipped = append(skipped, setting)
+		default:
+			stage.addHunt(setting, report, n.cfg.now().Sub(began))
+			if err := n.mergeHunt(ctx, stage, report); err != nil {
+				return err
+			}
+		}
+	}
+	if skipped != nil {
+		n.ledger.Omit("hunts, for lack of time: %s", textfmt.List(skipped))
+	}
+	return nil
+}
+
+// tooShort reports whether a hunt found nothing, and has no runs or so few that chance explains its undecided ones.
+func tooShort(report *hunt.Report) bool {
+	l := report.Ledger()
+	if len(l.Failures) > 0 || len(l.Gaps) > 0 {
+		return false
+	}
+	t := tally.Tally{Runs: report.Total().Runs, Undecided: l.Total().Undecided}
+	least, _ := checkers.Wilson(t.Undecided, t.Runs)
+	byChance := t.Runs < enoughRuns || tally.Tolerated(int(least*float64(t.Runs)), t.Runs)
+	return t.Status() == tally.Unknown && byChance
+}
+
+// mergeHunt adds the ledger of a hunt, and saves its failures.
+func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report) error {
+	n.ledger.Merge(report.Ledger().WithoutNeeds()) // A short hunt would list most of its faults as skipped.
+	total := report.Total()
+	n.summary.CrossCheck.Add(total.CrossCheck)
+	for _, note := range report.Notes {
+		n.summary.Notes = appendNew(n.summary.Notes, note)
+	}
+	for _, hunted := range total.Failures {
+		s, err := hunted.Spec(n.cfg.Subject)
+		if err != nil {
+			return fmt.Errorf("repeating the failure of a hunt (%s): %w", &hunted, err)
+		}
+		r := newExecuted(ctx, s, hunted.Outcome(), nil)
+		r.Findings = hunted.Findings
+		if hunted.Path != "" {
+			r.dir, err = results.Open(hunted.Path)
+			n.saveErr = cmp.Or(n.saveErr, err)
+		}
+		if f := n.addFailure(stage, &r); f != nil {
+			n.publish(ctx, f)
+		}
+	}
+	return nil
+}
+
+// huntSetting hunts until the first failure, or until the time is up.
+func (n *night) huntSetting(ctx context.Context, world, setting string, until time.Time) (*hunt.Report, error) {
+	ctx, stop := n.withDeadline(ctx, n.searchEnd())
+	defer stop()
+	cfg := hunt.Usual(n.cfg.Subject, world)
+	cfg.Base = n.cfg.withWaits(cfg.Base)
+	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
+	cfg.Pinned = n.cfg.override(&cfg.Base)
+	cfg.Partial, cfg.Seeds, cfg.For, cfg.Jobs = true, 0, n.cfg.Budget, min(n.cfg.Workers, hunt.MostJobs)
+	if !experiment.Simulated(world) {
+		cfg.For, cfg.Jobs, cfg.Out = max(1, n.left(until)), 1, n.runsDir()
+		cfg.Run = n.cfg.withSelf(cfg.Run)
+	}
+	runs := 0
+	cfg.Progress = func(*hunt.Report) {
+		runs++
+		n.progress("hunt: %s, %s", setting, textfmt.Plural(runs, "run"))
+		if !n.cfg.now().Before(until) {
+			stop()
+		}
+	}
+	report, err := hunt.Run(ctx, cfg)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	report.Interrupted = false // Its share of the time has ended. Run records an interruption by the user.
+	return report, nil
+}
