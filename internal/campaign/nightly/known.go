@@ -124,7 +124,8 @@ func (id entryID) indexIn(list []campaign.Known) int {
 // that did not recur.
 func (n *night) learn(list []campaign.Known) []campaign.Known {
 	for _, k := range n.failing {
-		text := fmt.Sprintf("%s: %s, last broken on %s", scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
+		text := fmt.Sprintf("%s: %s, last broken on %s",
+			scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
 		at := idOf(&k).indexIn(list)
 		unchanged := at >= 0 && list[at].Last == k.Last // Another campaign may have seen it fail meanwhile.
 		switch standing := n.standing(&k); {
@@ -150,13 +151,24 @@ func (n *night) rememberFailures(list []campaign.Known) []campaign.Known {
 		case f.Claims == nil:
 		case f.known == nil:
 			list = n.remember(list, f)
-		case f.Test.Seed == f.known.Test.Seed && f.Test.HistoryHash != "":
+		default:
 			if at := idOf(f.known).indexIn(list); at >= 0 { // A regression case has its own file.
-				list[at].Test.HistoryHash = f.Test.HistoryHash
+				refresh(&list[at].Test, &f.Test)
 			}
 		}
 	}
 	return list
+}
+
+// refresh updates a stored test from a repetition that failed. It keeps the rate that rests on more failures.
+func refresh(stored, repeated *results.Test) {
+	if repeated.Seed == stored.Seed {
+		stored.HistoryHash = cmp.Or(repeated.HistoryHash, stored.HistoryHash)
+	}
+	rate := repeated.Recurrence
+	if rate != nil && (stored.Recurrence == nil || rate.Failed > stored.Recurrence.Failed) {
+		stored.Recurrence = rate
+	}
 }
 
 // mostAlike bounds the entries for one failure. Every nightly run begins with them, so a bug that

@@ -37,7 +37,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 		return nil
 	}
 	if len(skipped) > 0 {
-		n.ledger.Omit("%s, for lack of time: %s", where, textfmt.List(skipped))
+		n.ledger.Omit("new seeds %s, for lack of time: %s", where, textfmt.List(skipped))
 	}
 	if others := len(n.cfg.Settings) - len(settings); others > 0 {
 		n.ledger.Omit("%s: %s not promise linearizability",
@@ -68,6 +68,14 @@ func (t *realTimeRuns) overtime(until time.Time) time.Time {
 	return until
 }
 
+// beginSetting enters the obligations and omissions of a setting, and returns its next run.
+func (t *realTimeRuns) beginSetting(setting string) experiment.Spec {
+	s := t.realTimeSpec(setting, t.started)
+	t.require(s)
+	campaign.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
+	return s
+}
+
 func (t *realTimeRuns) repeatKnown(ctx context.Context, until time.Time) {
 	for i, known := range t.realTimeKnown {
 		left := len(t.realTimeKnown) - i
@@ -75,6 +83,9 @@ func (t *realTimeRuns) repeatKnown(ctx context.Context, until time.Time) {
 			t.ledger.Gap("there was no time to repeat %s %s",
 				textfmt.Plural(left, "known failure"), experiment.Where(t.realTime()))
 			return
+		}
+		if slices.Contains(t.cfg.Settings, known.spec.Setting) {
+			t.beginSetting(known.spec.Setting)
 		}
 		t.recheck(ctx, known, t.share(until, left+1), func(s experiment.Spec, _ bool) executed {
 			return t.run(ctx, repetition{s, known.known})
@@ -91,9 +102,7 @@ func (t *realTimeRuns) runSettings(ctx context.Context, settings []string, until
 			if turn > 0 && !t.fits(ctx, until) {
 				break
 			}
-			s = t.realTimeSpec(settings[turn%len(settings)], t.started)
-			t.require(s)
-			campaign.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
+			s = t.beginSetting(settings[turn%len(settings)])
 			turn++
 		}
 		t.run(ctx, repetition{spec: s})
