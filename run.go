@@ -36,7 +36,7 @@ func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 // load, and runs with rare behaviour are mutated. [Nemesis] lists the faults to draw from. A hunt
 // makes 300 runs in parallel, 150 in the program world, and 5 in turn in docker or local, unless
 // -assay.runs or -assay.for is set. If it holds, it logs how much it may have missed.
-// See docs/how-to/hunt.md.
+// It rejects -assay.twice. See docs/how-to/hunt.md.
 func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 	t.Helper()
 	gotest.Hunt(t, s, workload, options...)
@@ -59,7 +59,8 @@ func In(setting string) Option { return gotest.In(setting) }
 func Nodes(n int) Option { return gotest.Nodes(n) }
 
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
-// known bug is found, and therefore that the test can fail.
+// known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
+// not name still fails the test.
 func Breaks(claim checkers.Claim) Option { return gotest.Breaks(claim) }
 
 // Worlds chooses where the test runs: "sim", "program", "docker" or "local". The test must pass in

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
 )
 
@@ -36,6 +37,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	var in struct {
 		Title, Command, Tested string
 		World                  string
+		Ledger                 *ledger.Ledger
 		Setups                 []Setup
 		Porcupine              checkers.CrossCheck
 		Priced                 string `json:"prices_title"`
@@ -53,7 +55,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	}
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
-	m.CrossCheck = in.Porcupine
+	m.CrossCheck, m.Ledger = in.Porcupine, in.Ledger
 	m.Tested, m.Setups, m.World = in.Tested, in.Setups, in.World
 	for _, c := range in.Cells {
 		if !slices.Contains(m.Columns, c.Column) {
