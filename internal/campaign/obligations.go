@@ -117,13 +117,9 @@ func countedClaims(s *experiment.Spec) []checkers.Claim {
 	})
 }
 
-// withFaults returns a spec with some entries of its fault list. Their timing is dropped, because it may
-// refer to another entry.
+// withFaults returns a spec with some entries of its fault list. They keep their timing, unless it refers to
+// an entry that is gone.
 func withFaults(s experiment.Spec, faults []nemesis.Spec) experiment.Spec {
-	faults = slices.Clone(faults)
-	for i := range faults {
-		faults[i].When = nemesis.Timing{Boot: faults[i].When.Boot}
-	}
 	s.Nemesis, s.Schedule = nemesis.List(faults), nil
 	return s
 }

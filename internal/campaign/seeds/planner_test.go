@@ -45,6 +45,11 @@ func TestSuspendedPromiseGetsRuns(t *testing.T) {
 	}
 }
 
+func TestShorterListKeepsItsTiming(t *testing.T) {
+	p := NewPlanner(exceptClock(t, "abd", "partition@1x,clock,kill@after=clock"), 1, "")
+	require.Equal(t, "partition@1x,kill", p.shares[1].spec.Nemesis)
+}
+
 func TestPromiseThatEveryFaultSuspendsIsNamed(t *testing.T) {
 	p := NewPlanner(exceptClock(t, "abd", "clock"), 1, "")
 	require.Equal(t, 1, p.Runs)
