@@ -3,7 +3,7 @@
 //
 //   - [Defaults], the size of a campaign in each world;
 //   - [Pool], which executes runs in parallel and delivers their results in order;
-//   - [ReadCorpus], the failures that earlier campaigns saved;
+//   - [ReadCorpus], the failures that earlier campaigns saved, and [Known.Recheck], which looks for them;
 //   - [Save], which shrinks a failure and gives it a run directory;
 //   - package tally, which turns counts of runs into an exit status.
 package campaign

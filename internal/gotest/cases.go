@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -24,7 +25,7 @@ import (
 func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	k.Helper()
 	s.Claims = []checkers.Claim{claim}
-	seeded, asCase := k.command(&s), !k.flags.otherTest() && promised(&s)
+	seeded, asCase := k.command(&s), !k.flags.otherTest() && campaign.Promised(&s)
 	o := k.saveOptions(seeded)
 	k.Logf("seed %d breaks %s; shrinking the run (repeat it with %s)", s.Seed, claim, textfmt.Command(seeded))
 	var unshrunk string
@@ -105,14 +106,6 @@ func (k *test) caseDir() string {
 	return filepath.Join("testdata", "assay", name)
 }
 
-// promised reports whether the setting promises the claim of a regression case.
-func promised(s *experiment.Spec) bool {
-	return !slices.ContainsFunc(s.Claims, func(c checkers.Claim) bool {
-		x, err := s.Expect(c)
-		return err != nil || !x.Holds
-	})
-}
-
 // knownCases runs the regression cases. They can only fail the test: the evidence for its claims comes from
 // its own runs.
 func (k *test) knownCases() {
@@ -133,7 +126,7 @@ func (k *test) knownCases() {
 		if err != nil {
 			k.Fatalf(stale, err)
 		}
-		if !promised(&s) {
+		if !campaign.Promised(&s) {
 			k.Logf("skipped, because the claim is no longer promised: %s", c.File)
 			continue
 		}
@@ -153,31 +146,44 @@ func (k *test) knownCases() {
 // recheck runs a regression case and its variations, and ends the test if one of them fails.
 func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 	k.Helper()
-	runs := 0
+	var last struct {
+		spec experiment.Spec
+		out  *trial.Outcome
+		err  error
+		run  ledger.Run
+	}
+	runs, change := 0, ""
 	evidence := c.Recheck(k.Context(), stored, func(ctx context.Context, s experiment.Spec) (ledger.Run, string) {
 		o := experiment.Options{Replay: k.caseCommand()}
 		if !experiment.Simulated(s.World) {
 			o.Dir = k.directory(&s)
 		}
-		out, err := k.execute(ctx, s, o)
-		if err != nil {
-			k.saveFailedStart(err) // err names the directory from now on
-			k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
-		}
+		last.out, last.err = k.execute(ctx, s, o)
+		last.spec, last.run = s, campaign.Classify(ctx, &s, last.out, last.err, nil)
 		runs++
-		if change := c.Change(out.Hash); change != "" && runs == 1 {
-			k.Logf("%s: %s", c.File, change)
+		if last.err != nil {
+			return last.run, ""
 		}
-		run := campaign.Classify(ctx, &s, out, nil, nil)
-		if len(run.Findings) > 0 {
-			report := out.Story()
-			if experiment.Simulated(s.World) {
-				report = k.report(s, k.caseCommand())
-			}
-			k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, s.Seed, report)
+		if runs == 1 {
+			change = c.Change(last.out.Hash)
 		}
-		return run, out.Hash
+		return last.run, last.out.Hash
 	})
+	// Messages come after the search, where they get the line of the user's test.
+	if change != "" {
+		k.Logf("%s: %s", c.File, change)
+	}
+	if last.err != nil {
+		k.saveFailedStart(last.err) // the error names the directory from now on
+		k.Fatalf("assay: the run of %s with seed %d failed: %v", c.File, last.spec.Seed, last.err)
+	}
+	if len(last.run.Findings) > 0 {
+		report := last.out.Story()
+		if experiment.Simulated(stored.World) {
+			report = k.report(last.spec, k.caseCommand())
+		}
+		k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, last.spec.Seed, report)
+	}
 	held := textfmt.Plural(evidence.Held, "variation")
 	if evidence.Sufficient() {
 		k.Logf("%s: %s (%s held)", c.File, ledger.Fixed, held)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -103,7 +104,7 @@ func (k *test) hunted(r *hunt.Report) {
 
 // saveRecipe saves a broken promise in real time as a regression case, and returns a line that says so.
 func (k *test) saveRecipe(f *hunt.Failure) string {
-	if s, err := f.Spec(k.subject); err != nil || k.flags.otherTest() || !promised(&s) {
+	if s, err := f.Spec(k.subject); err != nil || k.flags.otherTest() || !campaign.Promised(&s) {
 		return ""
 	}
 	file, err := hunt.WriteCase(k.caseDir(), f.AsCase())

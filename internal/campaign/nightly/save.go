@@ -95,7 +95,8 @@ func (n *night) shrink(ctx context.Context, f *Failure, limit time.Duration) err
 	s, kind := f.original.spec, f.key().Kind
 	s.Claims = []checkers.Claim{kind.Claim}
 	o := campaign.SaveOptions{Root: n.runsDir(), Claim: kind.Claim, MustShrink: true}
-	o.Time, o.Seeds, o.Jobs = limit, hunt.ShrinkSeeds, n.cfg.Workers
+	o.Time = limit * 4 / 5 // Save may need the rest to measure the failure's rate
+	o.Seeds, o.Jobs = hunt.ShrinkSeeds, n.cfg.Workers
 	saved, err := campaign.Save(ctx, s, o)
 	if saved.Dir == nil {
 		return err
