@@ -80,6 +80,9 @@ func ReadCorpus(dir string) (all []Known, err error) {
 			continue
 		}
 		t, err := results.ReadTest(file)
+		if errors.Is(err, fs.ErrNotExist) { // another hunt has replaced it with a shrunk case
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

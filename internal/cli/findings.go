@@ -29,6 +29,7 @@ type findings struct {
 	shrink        time.Duration
 	shrinkFlag    *pflag.Flag
 	asJSON, quiet bool
+	record        huntRecord
 }
 
 const defaultHuntOut = runsDir + "/hunt"
@@ -64,10 +65,12 @@ func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
 
 // save saves the report and one run per cause, and prints the first of those runs.
 func (k *findings) save(ctx context.Context, r *hunt.Report) error {
-	dir, err := results.Create(k.out, r.Name())
+	err := k.record.open(k.out, r)
 	if err != nil {
 		return err
 	}
+	defer k.record.close()
+	dir := k.record.dir
 	if err := r.Save(dir.Path()); err != nil {
 		return err
 	}
@@ -174,9 +177,7 @@ func (k *findings) keepPlan(f *hunt.Failure, root string, known bool) ([]string,
 	if root = filepath.Join(root, "interrupted"); known {
 		root = k.knownDir()
 	}
-	t := f.AsCase()
-	t.SubjectFile = of.File
-	file, err := campaign.WriteCase(root, t)
+	file, err := k.writePlan(f, root)
 	return append(append(results.CommandWith("replay"), of.FileFlag()...), file), err
 }
 
@@ -194,7 +195,7 @@ func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCas
 		return nil, err
 	}
 	if asCase {
-		_, err = campaign.WriteCase(k.knownDir(), campaign.CaseOf(out))
+		_, err = k.writeCase(f, k.knownDir(), campaign.CaseOf(out))
 	}
 	return dir, err
 }
@@ -203,8 +204,26 @@ func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCas
 // on another machine.
 func (k *findings) keepOriginal(f *hunt.Failure, asCase bool) (dir *results.Dir, err error) {
 	if asCase {
-		_, err = campaign.WriteCase(k.knownDir(), f.AsCase())
+		_, err = k.writePlan(f, k.knownDir())
 	}
 	dir, _ = results.Open(f.Path)
 	return dir, err
+}
+
+// writePlan saves the run of a failure as a regression case, and returns the file.
+func (k *findings) writePlan(f *hunt.Failure, dir string) (string, error) {
+	t := f.AsCase()
+	if of, err := subject.Named(k.subjects, t.Subject); err == nil { // a merge may lack the subject
+		t.SubjectFile = cmp.Or(t.SubjectFile, of.File)
+	}
+	return k.writeCase(f, dir, t)
+}
+
+// writeCase saves a regression case in place of the one that was saved when its failure was found.
+func (k *findings) writeCase(f *hunt.Failure, dir string, t results.Test) (string, error) {
+	file, err := campaign.WriteCase(dir, t)
+	if err != nil {
+		return "", err
+	}
+	return file, k.record.replace(f, file)
 }

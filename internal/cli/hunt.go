@@ -43,6 +43,19 @@ type huntFlags struct {
 	subject *string
 	shard   string
 	logFile string
+	values  map[string]*givenValue // of the flags of a run
+}
+
+// givenValue keeps the arguments of a flag, because its default depends on the subject and the world, which are
+// known only after all flags were read.
+type givenValue struct {
+	pflag.Value
+	args []string
+}
+
+func (v *givenValue) Set(arg string) error {
+	v.args = append(v.args, arg)
+	return v.Value.Set(arg)
 }
 
 func (p *Program) huntCommand() *cobra.Command {
@@ -61,10 +74,13 @@ func (p *Program) huntCommand() *cobra.Command {
 	f := c.Flags()
 	h.subject = p.subjectFlag(f)
 	h.Base.Flags(f)
+	h.values = map[string]*givenValue{}
 	f.VisitAll(func(flag *pflag.Flag) {
 		usage := traitsOf("hunt", flag.Name).usage
 		flag.Usage = cmp.Or(usage, flag.Usage)
 		flag.Hidden = usage == "" && flag.Name != "subject"
+		h.values[flag.Name] = &givenValue{Value: flag.Value}
+		flag.Value = h.values[flag.Name]
 	})
 	f.BoolVar(&h.Base.Promised, "promised", false, "check only what is promised under each run's faults")
 	f.IntVar(&h.Seeds, "runs", h.Seeds, fmt.Sprintf("number of runs; %d in program, %d in docker and local",
@@ -99,6 +115,7 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 			h.Run.Progress = say.snapshot
 		}
 	}
+	h.saveAsFound(say)
 	log, err := createHuntLog(h.logFile)
 	if err != nil {
 		return err
@@ -131,7 +148,9 @@ func (h *huntFlags) complete(given *pflag.FlagSet) error {
 	s.Flags(flags)
 	given.Visit(func(f *pflag.Flag) {
 		if flags.Lookup(f.Name) != nil {
-			err = errors.Join(err, flags.Set(f.Name, f.Value.String()))
+			for _, arg := range h.values[f.Name].args {
+				err = errors.Join(err, flags.Set(f.Name, arg))
+			}
 			h.Pinned = append(h.Pinned, f.Name)
 		}
 	})

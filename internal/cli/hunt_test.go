@@ -2,12 +2,16 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -66,4 +70,31 @@ func TestHuntRefuses(t *testing.T) {
 	} {
 		require.ErrorContains(t, call(t, two(t), strings.Fields(line)...), says, line)
 	}
+}
+
+func TestHuntSavesAFailureWhenItIsFound(t *testing.T) {
+	subjects := two(t).Subjects
+	h := &huntFlags{Config: hunt.Usual(subjects[0], experiment.Sim),
+		findings: findings{subjects: subjects, out: t.TempDir(), asJSON: true, shrink: time.Hour}}
+	h.Base.Setting, h.Base.Nemesis, h.Base.Rate, h.Seeds = "majority-lww", "clock", 300, 4
+	h.Base.SetDuration(time.Second)
+	say := newTeller(t.Context(), os.Stderr, true)
+	defer say.end()
+	h.saveAsFound(say)
+	r, err := hunt.Run(t.Context(), h.Config)
+	require.NoError(t, err)
+
+	dir := h.record.dir.Path() // as a kill would leave it
+	require.FileExists(t, filepath.Join(dir, string(campaign.HuntMarker)))
+	left, err := hunt.Load(dir)
+	require.NoError(t, err)
+	require.Equal(t, results.ExitBroken, left.ExitStatus())
+	unshrunk, _ := hunt.Cases(h.knownDir())
+	require.Len(t, unshrunk, 1)
+
+	require.NoError(t, h.save(t.Context(), r))
+	require.NoFileExists(t, filepath.Join(dir, string(campaign.HuntMarker)))
+	shrunk, _ := hunt.Cases(h.knownDir())
+	require.Len(t, shrunk, 1)
+	require.NotEqual(t, unshrunk, shrunk)
 }

@@ -10,11 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
 // result is the outcome of starting a node on a state.
@@ -25,10 +27,18 @@ type result struct {
 
 // A suspicion is a failure of a node on the bench.
 type suspicion struct {
-	what    string // a clause
-	symptom string
-	// lost means that the node served wrong data, and later that it failed only after more writes and a power loss.
-	lost, later bool
+	suspected
+	what string // a clause
+}
+
+// suspected is the failure that a whole run has to confirm.
+type suspected struct {
+	failure.Kind
+	later bool // it needs more writes and a power loss, and so another kind of run
+}
+
+func suspect(claim checkers.Claim, detail, what string) *suspicion {
+	return &suspicion{suspected{Kind: failure.Kind{Claim: claim, Detail: detail}}, what}
 }
 
 func (s *suspicion) Error() string { return s.what }
@@ -80,7 +90,7 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
 	case exit != nil:
-		r.suspicion = &suspicion{what: exit.Error(), symptom: s.Symptom(exit.lastLine())}
+		r.suspicion = suspect(checkers.NoCrash, failure.OfError(exit).Detail, exit.Error())
 	case !errors.As(err, &r.suspicion):
 		return r, fmt.Errorf("checking the crash point %s: %w", describe(c), err)
 	}
@@ -207,8 +217,9 @@ func (n *node) retry(ctx context.Context, what string, within time.Duration, try
 	end := n.world.Now() + int64(within)
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
 		limited, cancel := n.world.Timeout(ctx, max(n.test.OpTimeout, pause))
-		failure := try(limited)
-		if cancel(); failure == nil {
+		refusal := try(limited)
+		cancel()
+		if refusal == nil {
 			return nil
 		}
 		if err := n.idle(ctx, pause); err != nil {
@@ -216,7 +227,7 @@ func (n *node) retry(ctx context.Context, what string, within time.Duration, try
 		}
 		if n.world.Now() > end {
 			what = "the node " + what
-			return &suspicion{what: fmt.Sprintf("%s within %s: %v", what, textfmt.Span(within), failure), symptom: what}
+			return suspect(checkers.Recovers, what, fmt.Sprintf("%s within %s: %v", what, textfmt.Span(within), refusal))
 		}
 	}
 }
@@ -271,8 +282,8 @@ func (n *node) verify(ctx context.Context, expected []expectation) error {
 				break
 			}
 			if pause > n.test.Settle {
-				return &suspicion{lost: true, symptom: "lost data",
-					what: fmt.Sprintf("the key %s had the value %v instead of %v", e.key, op.Out, e.allowed[0])}
+				return suspect(checkers.NoLostWrites, "",
+					fmt.Sprintf("the key %s had the value %v instead of %v", e.key, op.Out, e.allowed[0]))
 			}
 			if err := n.idle(ctx, pause); err != nil {
 				return err

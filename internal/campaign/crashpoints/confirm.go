@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -13,7 +14,7 @@ import (
 )
 
 const (
-	// maxAttempts bounds the states with one symptom that are tried in whole runs.
+	// maxAttempts bounds the states with one failure that are tried in whole runs.
 	maxAttempts = 4
 	// confirmed is the count of attempts once one has succeeded.
 	confirmed = -1
@@ -22,13 +23,12 @@ const (
 	laterLoss = "power:" + string(harness.LoseUnsynced)
 )
 
-// confirm reports whether a whole run fails with the crash of a suspect state, or has done so for its symptom.
+// confirm reports whether a whole run fails with the crash of a suspect state, or has done so for its failure.
 func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool, error) {
-	symptom := fmt.Sprint(why.symptom, why.later)
-	if n := s.attempts[symptom]; n == confirmed || n == maxAttempts {
+	if n := s.attempts[why.suspected]; n == confirmed || n == maxAttempts {
 		return n == confirmed, nil
 	}
-	s.attempts[symptom]++
+	s.attempts[why.suspected]++
 	spec, err := c.source.repeat(c, why)
 	if err != nil {
 		return false, fmt.Errorf("planning a run with the crash point %s: %w", describe(c), err)
@@ -42,7 +42,7 @@ func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool,
 		s.execute(ctx, spec, nil)
 	}
 	if s.failed {
-		s.attempts[symptom] = confirmed
+		s.attempts[why.suspected] = confirmed
 	}
 	return s.failed, nil
 }
@@ -62,7 +62,7 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 		entries = append(entries, laterLoss)
 		schedule = append(schedule, harness.Episode{At: min(at+afterCrash, spec.During-downtime), For: downtime,
 			Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: []int{c.Node}}, Loss: harness.LoseUnsynced}})
-	} else if why.lost { // later writes would replace what is lost
+	} else if why.Claim == checkers.NoLostWrites { // later writes would replace what is lost
 		spec.MaxOps = s.writes.invokedBy(origin.At)
 	}
 	earlier, err := nemesis.Parse(spec.Nemesis)

@@ -1,5 +1,4 @@
-// Package crashpoints tests the recovery of a program from every distinct state that a crash could leave on
-// its disk.
+// Package crashpoints tests the recovery of a program from the states that a crash could leave on its disk.
 //
 //  1. A source run records the states. The program world takes the disk at each site (an operation, a class of
 //     files and a call stack), applies each kind of crash to a copy, and keeps one state of each group of similar
@@ -52,15 +51,13 @@ type Explorer struct {
 	// Run executes an ordinary run with a recording, which may be nil. It reports whether the run is a failure
 	// of the hunt. The outcome is nil if there is none.
 	Run func(context.Context, experiment.Spec, *crashpoint.Recording) (_ *trial.Outcome, failed bool)
-	// Symptom returns the key under which a message is grouped with similar ones.
-	Symptom func(message string) string
 
 	begun      int // sources
 	queue      []*candidate
 	postponed  []*candidate // until all sources have run
 	groups     crashpoint.Groups
-	recoveries map[string]int // how often each kind of recovery was followed by writes
-	attempts   map[string]int // to confirm each symptom; confirmed if one has succeeded
+	recoveries map[string]int    // how often each kind of recovery was followed by writes
+	attempts   map[suspected]int // to confirm each failure; confirmed if one has succeeded
 }
 
 // source is a [Source] that has run.
@@ -116,7 +113,7 @@ func (e *Explorer) Step(ctx context.Context, budget int) (_ *Coverage, spent int
 	s := &step{Explorer: e}
 	defer s.closeBench(ctx)
 	if e.attempts == nil {
-		e.attempts, e.recoveries = map[string]int{}, map[string]int{}
+		e.attempts, e.recoveries = map[suspected]int{}, map[string]int{}
 		s.covered.Unexplored = len(e.Sources)
 	}
 	for err == nil && s.spent < budget && !s.failed && !e.Done() && ctx.Err() == nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/dev/testutil/journal"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -99,4 +100,13 @@ func TestCrashPointsNeedCrashes(t *testing.T) {
 	c.Base.Nemesis = "pause"
 	_, err := hunt.Run(t.Context(), c)
 	require.ErrorContains(t, err, "it needs the fault kill or power")
+}
+
+func TestStatesWhoseDataIsNotReadAreNoEvidenceForIt(t *testing.T) {
+	c := crashPoints("none")
+	c.Base.Nemesis, c.Base.Claims = "power", []checkers.Claim{checkers.FreshReads}
+	r := run(t, c)
+	require.NotZero(t, r.Total().CrashPoints.Recovered)
+	require.Equal(t, results.ExitUnknown, r.ExitStatus())
+	require.Contains(t, r.Text(1000), "no run decided no-stale-read under power")
 }

@@ -1,12 +1,10 @@
 package hunt
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"strconv"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
@@ -79,21 +77,6 @@ func (r *logReader) line(_ int, _ int64, line []byte) {
 
 // behaviours returns the templates, sorted.
 func (r *logReader) behaviours() []string { return slices.Sorted(maps.Keys(r.seen)) }
-
-// crashTemplate returns the template of the first crash that no fault excuses, or "".
-func crashTemplate(a *harness.Account) string {
-	for _, c := range a.Crashes {
-		if c.DiskError != "" || c.OutOf != "" || c.Damaged || c.Outage || c.Reconfigured {
-			continue
-		}
-		_, line := harness.LastWords(c.Log)
-		if log := bytes.TrimSpace([]byte(c.Log)); line == "" {
-			line = string(log[bytes.LastIndexByte(log, '\n')+1:])
-		}
-		return string(appendTemplate(nil, []byte(line)))
-	}
-	return ""
-}
 
 // blockNames names the blocks of the nodes' code, in a way that survives most edits of other functions.
 type blockNames struct {

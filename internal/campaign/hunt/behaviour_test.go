@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/redact"
 )
 
@@ -39,10 +38,4 @@ func TestLogBehavioursHaveNoSecret(t *testing.T) {
 	r.line(1, 4, []byte("login with swordfish"))
 	require.Len(t, r.behaviours(), 3)
 	require.NotContains(t, strings.Join(r.behaviours(), " "), "swordfish")
-}
-
-func TestCrashesAreToldApartByTheirMessage(t *testing.T) {
-	of := func(crashes ...harness.Crash) string { return crashTemplate(&harness.Account{Crashes: crashes}) }
-	require.Equal(t, "panic index out of range", of(harness.Crash{Log: "serving\npanic: index out of range [3]\n\ngoroutine 1 [running]:\n"}))
-	require.Equal(t, "record is damaged", of(harness.Crash{Log: "disk failed\n", DiskError: "EIO"}, harness.Crash{Log: "opening\nrecord 7 is damaged\n\n"}))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -45,7 +46,7 @@ func TestBoundsAreRight(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	var verdicts []*observation // without behaviours, which take long to add up
 	for _, o := range runs {
-		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, answers: o.answers})
+		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, run: ledger.Run{Answers: o.run.Answers}})
 	}
 	for _, size := range []int{10, 20, 40, 80} {
 		samples := testsize.Pick(200, 1000)

@@ -11,9 +11,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
-// This file groups failures by their probable cause. A symptom is a claim with its result code, and
-// for a crash the template of its message. Symptoms belong together if their runs share log lines or
-// code that no passing run has.
+// This file groups failures by their probable cause, as a hint for the reader. Failures belong together if their
+// runs share log lines or code that no passing run has.
 
 const (
 	// fewestPassing is how many runs of a block must hold before the others have a signature.
@@ -22,17 +21,12 @@ const (
 	longestSignature, shownSignature = 100, 3
 )
 
-type symptom struct {
-	claim checkers.Claim
-	cause string
-}
-
-// suspect records which of a failing run's behaviours all runs with its symptom have shown.
-func (c *corpus) suspect(o *observation, behaviours []string) {
-	key := symptom{o.failure.Claim, o.failure.Cause}
+// suspect records which of a failing run's behaviours all runs with its failure have shown.
+func (c *corpus) suspect(o *observation) {
+	key := o.failure.Key()
 	earlier, seen := c.suspects[key]
 	common := map[string]bool{}
-	for _, name := range behaviours {
+	for _, name := range slices.Concat(o.behaviours, c.blocks.executed(o.cover)) {
 		if c.byName[name] == nil && (!seen || earlier[name]) {
 			common[name] = true
 		}
@@ -48,7 +42,7 @@ func (c *corpus) sign(failures []Failure) {
 	for i := range failures {
 		f := &failures[i]
 		var lines, functions []string
-		for name := range c.suspects[symptom{f.Claim, f.Cause}] {
+		for name := range c.suspects[f.Key()] {
 			switch {
 			case c.byName[name] != nil:
 			case strings.HasPrefix(name, ofLog):

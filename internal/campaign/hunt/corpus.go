@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -15,12 +16,10 @@ import (
 type corpus struct {
 	trails []*trail
 
-	servers  bool // the runs have log lines and code as behaviours
 	blocks   blockNames
-	passed   int                         // runs that have added their behaviours
-	suspects map[symptom]map[string]bool // see cause.go
-	retries  retries
-	saved    []*observation // the runs of a corpus file
+	passed   int                            // runs that have added their behaviours
+	suspects map[ledger.Key]map[string]bool // see cause.go
+	saved    []*observation                 // the runs of a corpus file
 
 	all    []*behaviour
 	byName map[string]*behaviour
@@ -38,8 +37,9 @@ type lead struct {
 	first    nemesis.Spec    // the entry of the scenario's first row whose turn it is; zero: any
 	spent    []string        // scenarios whose runs mostly repeat a known symptom
 	hopeless []string        // scenarios whose first fault never takes effect
-	// due are the faults of a random run of servers, whose turn it is.
+	// due are the faults of a random run, whose turn it is.
 	due      []nemesis.Spec
+	serves   []task // the obligations for which those faults are due; the claim of the first must count
 	parent   *observation
 	exposure *exposure // the parent's exposure to target; nil: mutate the parent
 }
@@ -67,7 +67,7 @@ type behaviour struct {
 
 func newCorpus() *corpus {
 	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{},
-		suspects: map[symptom]map[string]bool{}}
+		suspects: map[ledger.Key]map[string]bool{}}
 }
 
 func (c *corpus) add(o *observation) {
@@ -76,12 +76,6 @@ func (c *corpus) add(o *observation) {
 		if c.byName[name] == nil {
 			o.fresh++
 		}
-	}
-	if c.servers {
-		c.retries.add(o)
-	}
-	if o.failure != nil && c.servers {
-		c.suspect(o, behaviours)
 	}
 	if o.failure != nil || o.from.exposure != nil { // a targeted run repeats its parent
 		return
@@ -138,14 +132,8 @@ func (c *corpus) trail(name string) *trail {
 
 // choose returns the lead for a run.
 func (c *corpus) choose(rng *rand.Rand) lead {
-	if name := c.retries.next(); name != "" {
-		return lead{retry: name}
-	}
 	if c.saved != nil {
 		return lead{parent: pick(rng, c.saved)}
-	}
-	if c.servers { // mutants of its own runs found no bug sooner than scenarios did
-		return lead{}
 	}
 	var freshest *trail
 	followed := 0

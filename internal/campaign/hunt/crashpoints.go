@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -49,6 +48,7 @@ func (h *hunter) checkCrashPoints() error {
 
 // crashSteps lets an explorer take its steps in the order of their runs, on any worker.
 type crashSteps struct {
+	h        *hunter
 	explorer crashpoints.Explorer
 	previous chan struct{} // closed when the latest planned step has ended; nil before the first
 	credit   int
@@ -57,12 +57,11 @@ type crashSteps struct {
 
 // newCrashSteps returns nil if the hunt tests no crash points.
 func (h *hunter) newCrashSteps(block int) *crashSteps {
-	if named, _ := h.namesCrashPoints(); !h.swarm.servers || !h.swarm.storesFiles || h.Scenarios != "" && !named {
+	if named, _ := h.namesCrashPoints(); !h.swarm.storesFiles || (h.Scenarios != "" && !named) {
 		return nil
 	}
-	s := new(crashSteps)
+	s := &crashSteps{h: h}
 	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Options: h.Run,
-		Symptom: func(message string) string { return string(appendTemplate(nil, []byte(message))) },
 		Run: func(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) (*trial.Outcome, bool) {
 			options, test := h.Run, Record(spec)
 			options.CrashPoints = r
@@ -83,15 +82,14 @@ func (h *hunter) newCrashSteps(block int) *crashSteps {
 func (s *crashSteps) step(ctx context.Context, budget int) (*crashpoints.Coverage, int) {
 	covered, spent, err := s.explorer.Step(ctx, budget)
 	if err != nil {
-		spec := s.explorer.Sources[0].Spec
-		s.ran(&observation{test: Record(spec), failure: failed(spec, err)})
+		s.ran(s.h.failedToPlan(ctx, s.explorer.Sources[0].Spec, err))
 	}
 	return covered, spent
 }
 
 // before returns try, preceded by a step if it is the turn of one. A run of that step that fails takes the
 // place of the run of try. Call it for the runs of a block in order; s may be nil.
-func (s *crashSteps) before(number int, try func(context.Context) *observation) func(context.Context) *observation {
+func (s *crashSteps) before(number int, try attempt) attempt {
 	if s == nil || number%crashPeriod != 1 {
 		return try
 	}
@@ -113,38 +111,12 @@ func (s *crashSteps) before(number int, try func(context.Context) *observation) 
 		s.credit += crashBudget
 		covered, spent := s.step(ctx, s.credit)
 		s.credit -= spent
-		if close(ended); o == nil {
+		close(ended)
+		if o == nil {
 			o = try(ctx)
 		}
 		o.crashPoints = covered
 		return o
-	}
-}
-
-// searchCrashPoints is search for a hunt of crash points alone. Its runs are those of the explorer.
-func (h *hunter) searchCrashPoints(ctx context.Context, numbers func() (int, bool)) {
-	s, began := h.newCrashSteps(h.Shard.Index*h.Block), time.Now()
-	c := newCorpus()
-	c.servers = true
-	defer h.finish(c)
-	bounded, cancel := context.WithCancel(ctx)
-	defer cancel()
-	s.ran = func(o *observation) {
-		number, ok := numbers()
-		switch {
-		case o.unbuilt != nil && ctx.Err() == nil:
-			h.unbuilt = o.unbuilt
-		case ok && (ctx.Err() == nil || o.failure != nil && o.failure.Claim != ""):
-			h.count(number, o, c)
-			return
-		}
-		cancel()
-	}
-	for !s.explorer.Done() && bounded.Err() == nil && !h.report.over() && (h.For == 0 || time.Since(began) < h.For) {
-		covered, _ := s.step(bounded, 2*crashBudget)
-		if blocks := h.report.Blocks; len(blocks) > 0 {
-			blocks[len(blocks)-1].addCrashPoints(covered)
-		}
 	}
 }
 

@@ -36,8 +36,16 @@ func (r *Report) describe(p *Page) *view.Hunt {
 		Uncounted: t.uncountedList(),
 		Build:     r.Assay.String(),
 	}
+	l := r.Ledger()
 	if t.Failures == nil {
-		v.Doubts = r.Doubts()
+		v.Doubts = l.Doubts()
+	}
+	v.Remarks = append(v.Remarks, standingText(l)...)
+	if r.evidence != nil {
+		v.Ledger = l
+	}
+	if r.evidence != nil && !v.Stopped {
+		v.Omissions = l.Omissions()
 	}
 	t.describeExpected(v)
 	t.describeClaims(v)

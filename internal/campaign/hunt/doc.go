@@ -1,5 +1,7 @@
 // Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
+//   - A planner for the world chooses each run (planner.go), and a ledger decides the verdict. Its obligations are
+//     the claims under each fault (duties.go). Unmet ones take the place of guided runs (backlog.go).
 //   - Run i takes its random choices from the hunt's seed plus i.
 //   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are
 //     dense (dense.go), and fitted to measurements of the system (survey.go).
@@ -10,7 +12,7 @@
 //     failures (cause.go).
 //   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
-//   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
+//   - Known failures run first (known.go). The first failure ends the hunt, unless KeepGoing is set.
 //
 // A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
 // That does not apply in real time, where runs cannot be repeated (realplan.go, realrun.go).
@@ -44,9 +46,10 @@
 //
 // # Real time
 //
-// The required scenarios come first, and then every fourth run is random. A scenario's first run has the default
+// The required scenarios come first, and then the obligations that block the verdict. After that every fourth
+// run is random. A scenario's first run has the default
 // workload and options. A fault on the leader waits for the failover; other runs last 8 measured failovers or 2
 // starts, up to 3 minutes. Faults that the machine cannot inject are dropped with a note. Linearizability,
 // isolation levels and watches are checked during the run. A run that the deadline stops counts only if it has
-// already broken one of those claims.
+// already broken a claim.
 package hunt

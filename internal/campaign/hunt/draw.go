@@ -48,6 +48,9 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		if err == nil {
 			run, err = w.fit(&s)
 		}
+		if err == nil && l.serves != nil && len(l.due) > 0 && !w.counts(run, l.serves[0].claim) {
+			continue
+		}
 		if err == nil {
 			if slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool { return w.counts(run, c) }) {
 				s = run.Spec()
@@ -93,12 +96,17 @@ func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment
 // random returns a run with the given faults and random parameters.
 func (w *swarm) random(rng *rand.Rand, seed uint64, faults []nemesis.Spec) experiment.Spec {
 	s := w.base
-	s.Seed, s.Nemesis = seed, nemesis.List(faults)
-	if len(faults) > 0 && w.staysSurvivable() {
-		s.Nemesis += ",survivable"
-	}
+	s.Seed, s.Nemesis = seed, w.faultList(faults)
 	vary(rng, &s, w.free...)
 	return s
+}
+
+// faultList returns the fault list of a random run.
+func (w *swarm) faultList(faults []nemesis.Spec) string {
+	if len(faults) > 0 && w.staysSurvivable() {
+		return nemesis.List(faults) + ",survivable"
+	}
+	return nemesis.List(faults)
 }
 
 // drawScenario gives a run the faults and the load of a scenario.

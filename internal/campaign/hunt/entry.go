@@ -44,7 +44,7 @@ type Entry struct {
 
 func (o *observation) entry() Entry {
 	e := Entry{Number: o.number, Origin: FromRandom, Ops: o.ops, Length: o.length, New: o.fresh,
-		Broken: o.broken, Report: o.failureReport, Test: o.test}
+		Broken: o.broken(), Report: o.failureReport, Test: o.test}
 	if o.idle != "" || o.ops == 0 {
 		e.Uncounted = o.uncounted(o.number).Reason
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -40,3 +41,15 @@ func (h *hunter) planned(t *testing.T, number int, l lead) experiment.Spec {
 	require.NoError(t, err)
 	return s
 }
+
+// plan returns the swarm of a simulated run, and completes its lead.
+func (h *hunter) plan(number int, from *lead) *swarm {
+	return h.planner.(interface{ choose(int, *lead) *swarm }).choose(number, from)
+}
+
+func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
+	w := h.plan(number, &from)
+	return h.tryIn(ctx, w, number, from)
+}
+
+func (h *hunter) real() *realPlanner { return h.planner.(*realPlanner) }

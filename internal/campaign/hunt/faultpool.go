@@ -3,10 +3,10 @@ package hunt
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -18,7 +18,7 @@ type pool struct {
 	period  time.Duration    // of a fault that is frequent; 0: none is
 	targets []string         // that an entry draws from
 	named   bool             // the user has listed the faults: each entry is a group, and is used unchanged
-	// requested has the [requestName] of each fault that the user has listed.
+	// requested has the [ledger.FaultName] of each fault that the user has listed.
 	requested []string
 }
 
@@ -38,7 +38,7 @@ func (w *swarm) newPool(abilities []experiment.Ability) (p pool, err error) {
 		p = pool{groups: slices.Collect(slices.Chunk(run.Faults(), 1)), named: true}
 		for _, f := range run.Faults() {
 			if byName {
-				p.requested = append(p.requested, requestName(f))
+				p.requested = append(p.requested, ledger.FaultName(f))
 			}
 		}
 		slices.Sort(p.requested)
@@ -72,15 +72,6 @@ func (w *swarm) newPool(abilities []experiment.Ability) (p pool, err error) {
 		}
 	}
 	return p, err
-}
-
-// requestName returns the name under which a hunt tracks a fault that the user has listed. That of a
-// fault at named sites includes them, because a pattern may match nothing.
-func requestName(f nemesis.Spec) string {
-	if strings.Contains(f.Options, "site=") {
-		return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
-	}
-	return f.Told().String()
 }
 
 // names returns the faults of random runs, by kind and variant.

@@ -1,16 +1,14 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // MostJobs is how many runs can be under way in one shard: guidance lags by so many.
@@ -31,81 +29,65 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return h.hunt(ctx)
 }
 
-func (h *hunter) hunt(ctx context.Context) (*Report, error) {
-	if h.report.inRealTime() && h.Jobs > 1 && !h.swarm.faults.named { // the faults cannot change under other runs
-		if err := h.probe(ctx); err != nil {
-			return nil, err
-		}
+// hunter has the state of a running hunt.
+type hunter struct {
+	Config
+	planner planner
+	swarm   *swarm   // of the default workload
+	swarms  []*swarm // of all workloads, each repeated according to its weight
+	// rotation is the order in which the scenarios of servers take turns after the opening.
+	rotation      []string
+	duties        duties
+	saved         []savedRun // the corpus of earlier hunts
+	report        *Report
+	announced     int // failures of the report
+	keptUndecided int // run directories
+}
+
+func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
+	h := &hunter{Config: cfg}
+	if err := h.prepare(ctx, nil); err != nil {
+		return nil, err
 	}
-	bounded, cancel := h.withDeadline(ctx)
-	defer cancel()
-	if err := h.known(bounded); err != nil {
+	h.planner = h.newPlanner()
+	return h, h.loadCorpus()
+}
+
+func (h *hunter) hunt(ctx context.Context) (*Report, error) {
+	bounded, stop := context.WithCancel(ctx)
+	defer stop()
+	pool, err := h.planner.start(ctx, stop)
+	if err != nil {
+		return nil, err
+	}
+	defer h.planner.finish()
+	if err := h.recheckKnown(bounded); err != nil {
 		return nil, err
 	}
 	if !h.report.over() {
-		h.search(bounded)
-	}
-	if h.unbuilt != nil {
-		return nil, h.unbuilt
+		if err := h.search(bounded, pool); err != nil {
+			return nil, err
+		}
 	}
 	h.report.Interrupted = ctx.Err() != nil
 	return h.report, nil
 }
 
-// hunter has the state of a running hunt.
-type hunter struct {
-	Config
-	swarm  *swarm   // of the default workload
-	swarms []*swarm // of all workloads, each repeated according to its weight
-	// rotation is the order in which the scenarios of servers take turns after the opening.
-	rotation  []string
-	saved     []savedRun // the corpus of earlier hunts
-	unbuilt   error      // why the first run had no programs, or no world
-	report    *Report
-	announced int // failures of the report
-
-	// For real time. Tests replace the functions, which start clusters.
-	agenda    agenda
-	probed    []experiment.Ability // nil until the machine was probed
-	execute   func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error)
-	abilities func(*experiment.Spec, context.Context) ([]experiment.Ability, error)
-}
-
-func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
-	h := &hunter{Config: cfg, execute: (*experiment.Run).Execute, abilities: (*experiment.Spec).Abilities}
-	h.agenda.planned = map[string]int{}
-	if err := h.prepare(ctx); err != nil {
-		return nil, err
-	}
-	return h, h.loadCorpus()
-}
-
-// prepare creates the swarms, the order of the scenarios, and an empty report.
-func (h *hunter) prepare(ctx context.Context) error {
+// prepare creates the swarms, the order of the scenarios, and an empty report. The abilities are nil unless the
+// machine was probed.
+func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) error {
 	cfg := h.Config
 	scenarios, err := cfg.scenarios()
 	if err != nil {
 		return err
 	}
-	if h.swarm, err = newSwarm(ctx, &cfg, scenarios, h.probed); err != nil {
+	if h.swarm, err = newSwarm(ctx, &cfg, scenarios, abilities); err != nil {
 		return err
 	}
 	if h.swarm.real && !h.swarm.led {
 		scenarios = leaderlessOrder(scenarios)
 	}
-	h.swarms = []*swarm{h.swarm}
-	var again []*swarm
-	for _, load := range cfg.otherWorkloads() {
-		other := cfg
-		other.Base.Workload, other.Base.Promised = load.name, true
-		if w, err := newSwarm(ctx, &other, scenarios, h.probed); err == nil { // the flags or promises may not fit it
-			w.survey = h.swarm.survey
-			if h.swarms = append(h.swarms, w); load.distinct {
-				again = append(again, w)
-			}
-		}
-	}
-	h.swarms = append(h.swarms, again...)
+	dropped := h.addWorkloads(ctx, scenarios, abilities)
 	q := cfg.question()
 	q.Faults, q.Pool = h.swarm.faults.requested, h.swarm.faults.names()
 	for _, s := range scenarios {
@@ -121,6 +103,11 @@ func (h *hunter) prepare(ctx context.Context) error {
 		}
 	}
 	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
+	h.duties = h.newDuties()
+	h.report.demands = h.demands()
+	for _, sentence := range dropped {
+		h.report.demands.Omit("%s", sentence)
+	}
 	for _, w := range h.swarms {
 		if note := w.base.EmulationNote(); note != "" && !slices.Contains(h.report.Notes, note) {
 			h.report.Notes = append(h.report.Notes, note)
@@ -129,70 +116,91 @@ func (h *hunter) prepare(ctx context.Context) error {
 	return h.checkCrashPoints()
 }
 
-// search plans runs and counts them, both in order and exactly MostJobs apart.
-func (h *hunter) search(ctx context.Context) {
-	numbers, stop := iter.Pull(h.numbers)
-	defer stop()
-	if h.report.inRealTime() {
-		h.searchInRealTime(ctx, numbers)
-		return
+// addWorkloads creates the swarms of the further workloads. It returns a sentence for each one that the flags or
+// the promises do not fit.
+func (h *hunter) addWorkloads(
+	ctx context.Context, scenarios []scenario, abilities []experiment.Ability,
+) (dropped []string) {
+	h.swarms = []*swarm{h.swarm}
+	var again []*swarm
+	for _, load := range h.otherWorkloads() {
+		other := h.Config
+		other.Base.Workload, other.Base.Promised = load.name, true
+		w, err := newSwarm(ctx, &other, scenarios, abilities)
+		if err != nil {
+			dropped = append(dropped, fmt.Sprintf("the workload %s is left out: %v", load.name, err))
+			continue
+		}
+		w.survey = h.swarm.survey
+		h.swarms = append(h.swarms, w)
+		if load.distinct {
+			again = append(again, w)
+		}
 	}
-	if _, alone := h.namesCrashPoints(); alone {
-		h.searchCrashPoints(ctx, numbers)
-		return
+	h.swarms = append(h.swarms, again...)
+	return dropped
+}
+
+// search plans runs and counts them, both in order and exactly the pool's window apart. An error means that the
+// first run had no programs, or no world.
+func (h *hunter) search(ctx context.Context, pool campaign.Pool) (err error) {
+	numbers, release := iter.Pull(h.numbers)
+	defer release()
+	// Runs under way at the end are cancelled and still delivered, because they may have a violation or a directory.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	deliver := func(number int, o *observation) {
+		// Dropping the simulated runs after a failure keeps the report independent of the jobs.
+		repeatable := o.failure == nil || o.failure.outcome == nil
+		switch {
+		case err != nil, h.report.over() && repeatable:
+			h.discard(o)
+		case ctx.Err() != nil && o.run.Status() != tally.Broken:
+			if o.took > 0 {
+				h.note("Run %d was stopped after %s, and is not counted.", number+1, seconds(o.took))
+			}
+			h.discard(o)
+		case o.unbuilt != nil && h.report.Blocks == nil:
+			err = o.unbuilt
+			h.discard(o)
+		default:
+			h.count(number, o)
+		}
+		if err != nil || h.report.over() {
+			cancel()
+		}
 	}
-	began := time.Now()
-	var crashes *crashSteps // of the block whose runs are being planned
-	var c, counting *corpus // of the blocks whose runs are being planned, and counted
-	defer func() { h.finish(counting) }()
-	campaign.Pool{Jobs: h.Jobs, Window: MostJobs}.Run(ctx, func() campaign.Job {
+	pool.Run(ctx, func() campaign.Job {
 		number, ok := numbers()
-		if !ok {
+		if !ok || ctx.Err() != nil {
 			return nil
 		}
-		if number%h.Block == 0 {
-			crashes = h.newCrashSteps(number)
-			c = newCorpus()
-			c.servers = h.report.ofServers()
-			c.restore(h.saved)
+		try := h.planner.plan(number)
+		if try == nil {
+			return nil
 		}
-		var from lead // the zero lead draws a run
-		if !h.report.drawn(number) {
-			from = c.choose(h.rng(number, ofParents))
-		}
-		from.hopeless, from.spent = c.retries.hopeless(), c.retries.spent()
-		c := c
-		try := crashes.before(number, func(ctx context.Context) *observation { return h.try(ctx, number, from) })
 		return func(ctx context.Context) campaign.Delivery {
-			if h.For > 0 && time.Since(began) >= h.For {
+			o := try(ctx)
+			if o == nil {
 				return nil
 			}
-			o := try(ctx)
 			return func() bool {
-				if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
-					return false
-				}
-				if counting == nil && o.unbuilt != nil {
-					h.unbuilt = o.unbuilt
-					return false
-				}
-				if counting != c {
-					h.finish(counting)
-					counting = c
-				}
-				h.count(number, o, c)
-				return !h.report.over()
+				deliver(number, o)
+				return true
 			}
 		}
 	})
+	return err
 }
 
-// count adds a run to the corpus of its block, and to the report.
-func (h *hunter) count(number int, o *observation, c *corpus) {
+// count gives a run to the planner and to the report.
+func (h *hunter) count(number int, o *observation) {
 	o.number = number
-	c.add(o)
+	h.planner.learn(o)
 	h.report.add(number, o)
-	h.announce(o)
+	if isNew := h.announce(o); !isNew {
+		h.discardUnlessUndecided(o)
+	}
 	if h.Log != nil {
 		h.Log(o.entry())
 	}
@@ -217,33 +225,13 @@ func (h *hunter) announce(o *observation) bool {
 	return len(added) > 0
 }
 
-// finish completes the last block of the report, whose corpus is c. That is nil before the first block.
-func (h *hunter) finish(c *corpus) {
-	if c == nil || !c.servers {
-		return
-	}
-	block := h.report.Blocks[len(h.report.Blocks)-1]
-	c.sign(block.Failures)
-}
-
-func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
-	w := h.plan(number, &from)
-	return h.tryIn(ctx, w, number, from)
-}
-
 // tryIn draws a run from a swarm, and executes it.
 func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *observation {
 	s, err := w.next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &from)
 	if err != nil {
-		return &observation{failure: failed(s, err)}
+		return h.failedToPlan(ctx, s, err)
 	}
-	if name := "random faults"; w.real && h.Run.Logf != nil {
-		if from.drew != nil {
-			name = from.drew.Name
-		}
-		h.Run.Logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
-	}
-	o := h.observe(ctx, h.economize(w, s))
+	o := h.observe(ctx, h.planner.beforeRun(number, s, from))
 	o.from = from
 	h.excuseSingleNode(o)
 	return o
@@ -253,5 +241,10 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 func (h *hunter) excuseSingleNode(o *observation) {
 	if f := o.failure; f != nil && f.start != nil && o.test.Nodes == 1 && h.swarm.calm.Nodes > 1 {
 		o.failure, o.unstarted, o.idle = nil, true, "the system does not start with one node"
+		o.run.Findings, o.run.Untested = nil, o.idle
 	}
+}
+
+func (h *hunter) note(format string, args ...any) {
+	h.report.Notes = append(h.report.Notes, fmt.Sprintf(format, args...))
 }

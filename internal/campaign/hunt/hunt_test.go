@@ -149,6 +149,7 @@ func TestFailureIsShrunkAndRunFirst(t *testing.T) {
 	again := run(t, c)
 	require.Equal(t, "broken", again.Word())
 	require.Zero(t, again.Total().Runs)
+	require.Contains(t, again.Text(200), "Known and still failing: "+again.Known[0])
 	c.Base.Nemesis, c.Seeds = "none", 1
 	require.Empty(t, run(t, c).Known, "the case needs a fault that is not asked for")
 }
@@ -189,7 +190,7 @@ func TestLittleIsNeverGreen(t *testing.T) {
 	for doubt, change := range map[string]func(*Config){
 		"a hunt needs 10": func(c *Config) { c.Seeds = 3 },
 		"UNKNOWN":         func(c *Config) { c.Seeds, c.For = 0, 1 },
-		"no run had the fault clock": func(c *Config) {
+		"no-stale-read under clock": func(c *Config) {
 			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.FreshReads}
 		},
 		"linearizable counted in no run": func(c *Config) {

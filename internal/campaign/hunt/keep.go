@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -27,6 +26,9 @@ func (f *Failure) AsCase() results.Test {
 	t := f.Test
 	if f.Claim != "" {
 		t.Claims = []checkers.Claim{f.Claim}
+	}
+	if f.Claim != "" && len(f.Findings) > 0 {
+		t.Failures = []failure.Kind{f.Findings[0].Kind}
 	}
 	return t
 }
@@ -76,69 +78,3 @@ func WriteCase(dir string, t results.Test) (string, error) { return campaign.Wri
 
 // Cases returns the files of the cases in a directory, by name; none if there is no such directory.
 func Cases(dir string) ([]string, error) { return campaign.CorpusFiles(dir) }
-
-// known runs the regression cases that the hunt covers.
-func (h *hunter) known(ctx context.Context) error {
-	corpus, err := campaign.ReadCorpus(h.Known)
-	if err != nil {
-		return err
-	}
-	if h.swarm.real { // a shrunk recipe goes before the run that it came from
-		slices.SortStableFunc(corpus, func(a, b campaign.Known) int { return cmp.Compare(a.Test.During, b.Test.During) })
-	}
-	for _, k := range corpus {
-		if k.Test.Claims = k.Claims; !h.covers(&k.Test) {
-			continue
-		}
-		// A pattern of an earlier command line is not a claim of this hunt.
-		if k.Test.LogNever = h.Base.LogNever; k.Claims[0] == checkers.NoForbiddenLog && !slices.Contains(h.Base.Watched(), k.Claims[0]) {
-			continue
-		}
-		var run *experiment.Run
-		s, err := k.Spec(h.Base.Subject, h.Base.Budget)
-		if err == nil {
-			run, err = s.Resolve()
-		}
-		if err != nil {
-			return fmt.Errorf("a known failure cannot be run again: %w (delete the file if it no longer applies)", err)
-		}
-		if !h.swarmOf(&k.Test).counts(run, k.Claims[0]) {
-			continue
-		}
-		if h.swarm.real && h.Run.Logf != nil {
-			h.Run.Logf("known failure %s", k.Name)
-		}
-		o := h.observe(ctx, s)
-		if o.failure == nil || o.cutOff {
-			h.discard(o)
-		}
-		if o.cutOff || ctx.Err() != nil && !h.swarm.real {
-			return nil
-		}
-		h.report.Known = append(h.report.Known, k.Name)
-		if change := k.Change(o.hash); change != "" && !h.swarm.real {
-			h.report.Notes = append(h.report.Notes, fmt.Sprintf("Known failure %s: %s.", k.Name, change))
-		}
-		if f := o.failure; f != nil {
-			f.Case = k.Name
-			h.report.Regressions = append(h.report.Regressions, *f)
-			h.announce(o)
-		}
-		if h.swarm.real && h.report.over() { // each further case would take another cluster
-			break
-		}
-	}
-	return nil
-}
-
-// covers reports whether a regression case matches the hunt's setting, workload, claims and faults.
-func (h *hunter) covers(t *results.Test) bool {
-	s := &h.Base
-	if t.Subject != s.Subject.Name || t.World != s.World || t.Setting != s.Setting || len(t.Claims) == 0 {
-		return false
-	}
-	quorums := (s.R == 0 || s.R == t.R) && (s.W == 0 || s.W == t.W)
-	faults, invalid := t.FaultList() // an invalid list is reported when the case is run
-	return h.swarmOf(t) != nil && quorums && (invalid != nil || h.swarm.faults.allows(faults)) &&
-		(s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
-}

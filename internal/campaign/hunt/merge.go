@@ -33,8 +33,8 @@ func Merge(shards ...*Report) (*Report, error) {
 			all.Lost = append(all.Lost, i)
 			continue
 		}
-		if all.Regressions == nil { // every shard runs them
-			all.Regressions = s.Regressions
+		if all.Regressions == nil { // every shard has the obligations, and runs the known cases
+			all.Regressions, all.evidence = s.Regressions, s.baseLedger()
 		}
 		if all.Notes == nil {
 			all.Notes = s.Notes
@@ -50,6 +50,13 @@ func Merge(shards ...*Report) (*Report, error) {
 	slices.SortFunc(all.Blocks, func(a, b *Tally) int { return a.First - b.First })
 	if !all.KeepGoing {
 		all.endAtFailure()
+	}
+	for i, b := range all.Blocks {
+		if b.Ledger != nil && all.evidence != nil {
+			all.evidence.Merge(b.Ledger)
+			all.Blocks[i] = new(*b)
+			all.Blocks[i].Ledger = nil
+		}
 	}
 	return all, nil
 }

@@ -5,14 +5,15 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
-	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -23,15 +24,14 @@ import (
 
 // observation is what a hunt keeps of a run.
 type observation struct {
+	run           ledger.Run // decides the verdict; the other fields guide the search and describe it
 	test          results.Test
 	listed        []nemesis.Spec // its fault list
 	ops           int
-	hash          string         // of the history; "" if the run failed before it had one
-	faults        []string       // its listed kinds of fault, or the variants that the user has named
-	idle          string         // why it tested too little; "" if it did not
-	cause         checkers.Cause // the kind of that reason
-	moot          bool           // claims were named, and it decided none of them
-	answers       []checkers.Result
+	hash          string                    // of the history; "" if the run failed before it had one
+	faults        []string                  // its listed kinds of fault, or the variants that the user has named
+	idle          string                    // why it tested too little; "" if it did not
+	cause         checkers.Cause            // the kind of that reason
 	unpromised    map[checkers.Claim]string // the reason for each such claim among the answers
 	quorums       quorum.Sizes
 	crossCheck    checkers.CrossCheck
@@ -45,13 +45,13 @@ type observation struct {
 	unstarted     bool              // see ScenarioRuns
 	leaders       Leaders
 	failure       *Failure
+	sourceOnly    bool                  // it only provided crash points, and need not be decided
 	from          lead                  // what it was made from
 	crashPoints   *crashpoints.Coverage // of the step before it; nil: there was none
 
 	// For the log of the hunt; see Entry.
 	number, fresh int
 	length        time.Duration
-	broken        []checkers.Claim
 	failureReport string
 
 	// For real time.
@@ -59,7 +59,6 @@ type observation struct {
 	took         time.Duration
 	timings      Timings
 	episodes     int  // of faults that took effect and healed
-	cutOff       bool // it was stopped before it had a verdict
 	mayLackFault bool // it did not start, possibly because the machine cannot inject its faults
 }
 
@@ -81,38 +80,57 @@ func (h *hunter) observeWith(
 ) (*observation, *trial.Outcome) {
 	o := &observation{test: Record(s)}
 	options.Reach, s.Sampled = true, true
-	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string]bool{}}
-	if h.swarm.servers {
-		o.cover = new(instrument.Cover)
-		options.Cover, options.LogLines = o.cover, logs.line
-	}
-	w := h.swarmOf(&o.test)
-	if h.Log != nil && !w.real && !s.Told() { // no command repeats it, only the plan in its entry
-		options.Replay = []string{}
-	}
 	run, err := s.Resolve()
-	var out *trial.Outcome
-	if err == nil && w.real {
-		out, err = h.executeInRealTime(ctx, run, options, o)
-	} else if err == nil {
-		built := !h.swarm.servers
-		options.Built = func() {
-			if built = true; h.Run.Built != nil {
-				h.Run.Built()
-			}
-		}
-		if out, err = run.Execute(ctx, options); !built {
-			o.unbuilt = err
-		}
-	}
 	if err != nil {
-		o.failure = failed(s, err)
-		o.failure.Path = o.path
+		return h.failedToPlan(ctx, s, err), nil
 	}
+	out, err := h.planner.execute(ctx, run, options, o)
+	w := h.swarmOf(&o.test)
+	o.run = campaign.Classify(ctx, &s, out, err, func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		needsFreeze := d.Stillness != nil && !s.Freeze && s.Claims == nil
+		unasked := needsFreeze && out.Result(c).Verdict == checkers.Unknown
+		return !unasked && w.counts(run, c)
+	})
+	o.run.Series = h.report.series()
+	o.failure = o.newFailure(err)
 	if out == nil {
 		return o, nil
 	}
-	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
+	o.measure(run, out)
+	o.noteFaults(h.report.Faults)
+	o.notePromises(w, run)
+	broken := o.run.Status() == tally.Broken
+	if broken && w.real {
+		o.failure.Test, o.failure.outcome = out.Record(), out
+	}
+	switch early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; {
+	case early && broken: // the violation has left other claims undecided
+		undecided := func(a ledger.Answer) bool { return a.Verdict == checkers.Unknown }
+		o.run.Answers = slices.DeleteFunc(o.run.Answers, undecided)
+		if !w.real {
+			o.idle, o.cause = "", ""
+		}
+	case early && !w.real:
+		o.cause = endedEarly
+	}
+	if broken && h.Log != nil {
+		o.failureReport = out.Story()
+	}
+	return o, out
+}
+
+// failedToPlan returns a run that could not be executed.
+func (h *hunter) failedToPlan(ctx context.Context, s experiment.Spec, err error) *observation {
+	o := &observation{test: Record(s), run: campaign.Classify(ctx, &s, nil, err, nil)}
+	o.run.Series = h.report.series()
+	o.failure = o.newFailure(err)
+	return o
+}
+
+// measure records what a run has shown apart from its verdict.
+func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
+	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), o.behaviours...)
 	o.crossCheck = checkers.CrossCheckOf(out.Results)
 	if l := out.Run.Account.Leadership; l != nil && l.Polled && l.Checks > 0 {
 		o.leaders, o.timings.Failover = Leaders{1, l.Changes, l.Targeted}, l.Failover
@@ -120,81 +138,57 @@ func (h *hunter) observeWith(
 	if o.ops > 0 {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}
-	if o.cover != nil {
-		o.cover.Nodes = nil
-	}
 	for _, x := range out.Exposures {
-		x.At -= out.Run.Start + int64(s.Before)
+		x.At -= out.Run.Start + int64(o.test.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
 	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account)
-	tested := out.Result(checkers.Tested)
+	if o.run.Untested != "" {
+		o.idle, o.cause = o.run.Untested, cmp.Or(out.Result(checkers.Tested).Causes...)
+	}
+	d := run.Deployed()
+	o.quorums = quorum.Sizes{N: d.N, R: d.R, W: d.W}
+}
+
+// noteFaults records the faults of a run, and keeps its evidence only by kind and for the named variants.
+func (o *observation) noteFaults(named []string) {
+	o.injected = slices.DeleteFunc(slices.Clone(o.run.Verified), func(f string) bool { return f == ledger.NoFault })
 	for i, f := range o.listed {
-		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }
-		if tested.Verdict == checkers.Held && slices.ContainsFunc(tested.Unverified, unverified) {
+		name := ledger.FaultName(f)
+		if o.idle == "" && !slices.Contains(o.run.Verified, name) {
 			continue
 		}
 		o.firstVerified = o.firstVerified || i == 0
-		name := f.Kind
-		if variant := requestName(f); slices.Contains(h.report.Faults, variant) {
-			name = variant
+		if !slices.Contains(named, name) {
+			name = f.Kind
 		}
 		if !slices.Contains(o.faults, name) {
 			o.faults = append(o.faults, name)
 		}
 	}
-	for _, e := range run.Schedule() {
-		if f := nemesis.SpecOf(e.Fault).Told(); !slices.Contains(tested.Unverified, f.String()) && !slices.Contains(tested.Unverified, f.Kind) {
-			o.injected = append(o.injected, f.String(), f.Kind)
-		}
+	// This also drops a drawn fault that met nothing in a run that tested enough. It may not apply to the subject,
+	// and is then reported as not covered.
+	untracked := func(f string) bool {
+		return f != ledger.NoFault && !slices.Contains(named, f) && !slices.Contains(o.faults, f)
 	}
-	if tested.Verdict != checkers.Held {
-		o.idle, o.cause = tested.Reason, cmp.Or(tested.Causes...)
-	}
-	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
-		d, _ := checkers.Define(r.Claim)
-		unasked := r.Verdict == checkers.Unknown && d.Stillness != nil && !s.Freeze && s.Claims == nil // only frozen faults decide it
-		return r.Claim == checkers.Tested || unasked || !w.counts(run, r.Claim)
-	})
-	o.moot = len(s.Claims) > 0 && !slices.ContainsFunc(o.answers, func(r checkers.Result) bool {
-		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
-	})
-	for _, r := range out.Broken() {
-		if !w.counts(run, r.Claim) || o.cutOff && !brokenForGood(r.Claim) {
-			continue
-		}
-		if o.broken = append(o.broken, r.Claim); len(o.broken) == 1 {
-			o.failure = &Failure{Claim: r.Claim, Cause: w.causeOf(r, out), Reason: r.Reason, Runs: 1, Test: o.test}
-		}
-	}
-	o.notePromises(w, run)
-	d := run.Deployed()
-	o.quorums = quorum.Sizes{N: d.N, R: d.R, W: d.W}
-	if f := o.failure; o.broken != nil && w.real {
-		o.cutOff, f.Path, f.Test, f.outcome = false, o.path, out.Record(), out
-	}
-	switch early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; {
-	case early && o.broken != nil: // the violation has left other claims undecided
-		o.answers = slices.DeleteFunc(o.answers, func(r checkers.Result) bool { return r.Verdict == checkers.Unknown })
-		if !w.real {
-			o.idle, o.cause = "", ""
-		}
-	case early && !w.real:
-		o.cause = endedEarly
-	}
-	if o.broken != nil && h.Log != nil {
-		o.failureReport = out.Story()
-	}
-	return o, out
+	o.run.Verified = slices.DeleteFunc(o.run.Verified, untracked)
+	o.run.Unverified = slices.DeleteFunc(o.run.Unverified, untracked)
 }
 
-// causeOf returns [Failure.Cause] for a violation.
-func (w *swarm) causeOf(r *checkers.Result, out *trial.Outcome) string {
-	detail := r.Detail
-	if r.Claim == checkers.NoCrash && w.servers {
-		detail = crashTemplate(out.Run.Account)
+// broken returns the claims that the run broke, the most serious first.
+func (o *observation) broken() (claims []checkers.Claim) {
+	for _, f := range o.run.Findings {
+		if f.Claim != "" {
+			claims = append(claims, f.Claim)
+		}
 	}
-	return strings.TrimSuffix(string(r.Code)+": "+detail, ": ")
+	return claims
+}
+
+// moot reports whether claims were named, and the run decided none of them.
+func (o *observation) moot() bool {
+	decided := func(c checkers.Claim) bool { return o.run.Verdict(c) != checkers.Unknown }
+	return len(o.test.Claims) > 0 && !slices.ContainsFunc(o.test.Claims, decided)
 }
 
 // Record returns what decides a run, as [experiment.FromRecord] reads it.
@@ -204,15 +198,20 @@ func Record(s experiment.Spec) results.Test {
 		Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
 }
 
-// failed describes a run that could not be carried out.
-func failed(s experiment.Spec, err error) *Failure {
-	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack trace differs between runs
-	f := &Failure{Cause: "run-failed", Reason: reason, Runs: 1, Test: Record(s)}
+// newFailure returns the findings of a run that ended with an error or none. It returns nil if there are none.
+func (o *observation) newFailure(err error) *Failure {
+	if len(o.run.Findings) == 0 {
+		return nil
+	}
+	f := Failure{Runs: 1, Test: o.test, Path: o.path, Findings: o.run.Findings}.about(0)
 	switch {
+	case f.Claim != "":
 	case trial.UnsavedStart(err):
 		f.Cause, f.start = "failed-start", err
 	case errors.Is(err, harness.ErrStandstill):
 		f.Cause = "standstill"
+	default:
+		f.Cause = "run-failed"
 	}
-	return f
+	return &f
 }

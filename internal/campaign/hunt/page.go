@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -21,7 +22,7 @@ type Page struct {
 	// Command repeats the hunt. The default has the arguments of [RepeatArgs].
 	Command string
 
-	runs map[symptom]SavedRun
+	runs map[ledger.Key]SavedRun
 }
 
 // A SavedRun is where a failure was saved, and how to repeat it. Either may be unknown.
@@ -39,9 +40,9 @@ func SavedIn(f *Failure, dir *results.Dir, shrunk bool) SavedRun {
 // Link makes a failure refer to a run.
 func (p *Page) Link(f *Failure, run SavedRun) {
 	if p.runs == nil {
-		p.runs = map[symptom]SavedRun{}
+		p.runs = map[ledger.Key]SavedRun{}
 	}
-	p.runs[symptom{f.Claim, f.Cause}] = run
+	p.runs[f.Key()] = run
 }
 
 // Write writes or replaces the page.
@@ -65,7 +66,7 @@ func RepeatArgs(r *Report) (args []string) {
 
 // failure describes a failure with its saved run.
 func (p *Page) failure(f *Failure) view.Failure {
-	v, run := f.describe(), p.runs[symptom{f.Claim, f.Cause}]
+	v, run := f.describe(), p.runs[f.Key()]
 	v.Link, v.Command, v.Shrunk = p.linkTo(cmp.Or(run.Dir, f.Path)), textfmt.Command(run.Command), run.Shrunk
 	return v
 }

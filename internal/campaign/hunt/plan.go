@@ -54,40 +54,19 @@ func (q *Question) drawn(number int) bool {
 	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs && q.Inherited == nil
 }
 
-// plan returns the swarm of a run, and completes its lead.
-func (h *hunter) plan(number int, from *lead) *swarm {
-	rng, opening := h.rng(number, ofWorkloads), h.report.opening()
-	if from.parent != nil {
+// follow returns the swarm of a simulated run that its lead or the opening determines, and otherwise nil.
+func (h *hunter) follow(number int, from *lead) *swarm {
+	switch opening := h.report.opening(); {
+	case from.serves != nil:
+		return from.serves[0].swarm
+	case from.parent != nil:
 		return h.swarmOf(&from.parent.test)
-	}
-	if from.retry != "" {
-		return h.planScenario(from.retry, rng.IntN(h.Block), from)
-	}
-	if number < h.report.openingRuns() || h.Scenarios != "" {
+	case from.retry != "":
+		return h.planScenario(from.retry, h.rng(number, ofWorkloads).IntN(h.Block), from)
+	case number < h.report.openingRuns() || h.Scenarios != "":
 		return h.planScenario(opening[number%len(opening)], number/len(opening), from)
 	}
-	if !h.report.ofServers() {
-		return pick(rng, h.swarms)
-	}
-	s, turn := h.report.slotOf(number)
-	switch {
-	case s == randomSlot || h.rotation == nil:
-		w := pick(rng, h.swarms)
-		from.due = w.faults.due(h.Base.Seed+uint64(s), turn)
-		return w
-	case s == guidedSlot: // without guidance
-		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
-	}
-	name := h.rotation[turn%len(h.rotation)]
-	skipped := from.hopeless
-	if from.spent != nil && rng.IntN(4) > 0 { // it keeps some turns, because it may show another bug too
-		skipped = slices.Concat(skipped, from.spent)
-	}
-	skips := func(s string) bool { return slices.Contains(skipped, s) }
-	if others := slices.DeleteFunc(slices.Clone(h.rotation), skips); len(others) > 0 && skips(name) {
-		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
-	}
-	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)
+	return nil
 }
 
 // occurrences counts a value among the first n elements of a repeated cycle.

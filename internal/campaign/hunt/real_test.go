@@ -29,7 +29,7 @@ func localHunter(t *testing.T, setting string, before func(context.Context, *exp
 	c := Usual(sut.Subject(), experiment.Local)
 	c.Base.Setting, c.Base.Workload, c.Seeds, c.Out = setting, "register", 4, t.TempDir()
 	h := hunterOf(t, c)
-	h.execute = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+	h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
 		s := r.Spec()
 		if s.World = experiment.Sim; before != nil {
 			if err := before(ctx, &s); err != nil {
@@ -120,7 +120,7 @@ func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
 		}
 		return nil
 	})
-	h.abilities = func(s *experiment.Spec, _ context.Context) ([]experiment.Ability, error) {
+	h.real().abilities = func(s *experiment.Spec, _ context.Context) ([]experiment.Ability, error) {
 		all, err := s.AssumedAbilities()
 		for i, a := range all {
 			if node.NeedsFaultyDisks(a.Fault.Needs()) {
@@ -138,10 +138,10 @@ func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
 
 func TestRealPlansFollowTheTimings(t *testing.T) {
 	h := localHunter(t, "abd", nil)
-	h.agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
+	h.real().agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
 	durations := map[string]time.Duration{}
 	for number := range 24 {
-		w, from := h.planInRealTime(number)
+		w, from := h.real().choose(number)
 		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
 		require.NoError(t, err)
 		require.EqualValues(t, realRate, s.Rate)
@@ -161,5 +161,47 @@ func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
 		c := Usual(sut.Subject(), experiment.Local)
 		c.Base.Setting, c.Base.Nemesis = "abd", faults
 		require.Equal(t, want, slices.Contains(hunterOf(t, c).report.required(), "total-outage"), faults)
+	}
+}
+
+func TestViolationInAStoppedRunCounts(t *testing.T) {
+	for _, claim := range []checkers.Claim{checkers.NoCrash, checkers.NoLostWrites} {
+		synctest.Test(t, func(t *testing.T) {
+			h := localHunter(t, "abd", nil)
+			h.Seeds, h.report.Seeds, h.For = 0, 0, time.Hour
+			var found []string
+			h.Found = func(f *Failure) { found = append(found, f.Path) }
+			execute := h.real().executeRun
+			h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+				out, err := execute(r, ctx, o)
+				out.Results = []checkers.Result{{Claim: claim, Verdict: checkers.Broken}}
+				<-ctx.Done()
+				return out, errors.Join(err, ctx.Err())
+			}
+			r, saved := hunted(t, h)
+			require.Equal(t, results.ExitBroken, r.ExitStatus())
+			require.Len(t, saved, 1)
+			require.Equal(t, saved, found)
+		})
+	}
+}
+
+func TestUndecidedFaultIsTriedAgain(t *testing.T) {
+	for undecided, want := range map[int]string{1: "held", 2: "unknown"} {
+		tries := 0
+		h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
+			if strings.Contains(s.Nemesis, "power") {
+				tries++
+				if tries <= undecided {
+					s.MaxOps = 3
+				}
+			}
+			return nil
+		})
+		h.Seeds, h.report.Seeds = 5, 5
+		r, _ := hunted(t, h)
+		require.Equal(t, 2, tries)
+		require.Equal(t, want, r.Word(), r.Text(120))
+		require.Equal(t, want == "unknown", strings.Contains(strings.Join(r.Doubts(), " "), "under power"))
 	}
 }

@@ -62,7 +62,6 @@ type agenda struct {
 	later    int            // runs after those of the required scenarios
 	turn     int            // the position in the rotation
 	retries  retries
-	kept     int // undecided runs whose directories were kept
 }
 
 func (a *agenda) add(o *observation) {
@@ -87,12 +86,12 @@ func (a *agenda) duration() time.Duration {
 // randomEvery is the interval of random runs after the required scenarios.
 const randomEvery = 4
 
-// nextScenario returns the scenario of the next run, or "" for a random run. The required scenarios come
-// first, and again if they did not count. Then each optional one has a run, and then all take turns.
-func (h *hunter) nextScenario() string {
-	a, required := &h.agenda, h.report.required()
-	untried := func(name string) bool { return a.planned[name] == 0 }
-	if i := slices.IndexFunc(required, untried); i >= 0 {
+func (a *agenda) untried(scenario string) bool { return a.planned[scenario] == 0 }
+
+// requiredScenario returns a required scenario that has had no run, or none that counted. Otherwise it returns "".
+func (p *realPlanner) requiredScenario() string {
+	a, required := &p.agenda, p.h.report.required()
+	if i := slices.IndexFunc(required, a.untried); i >= 0 {
 		return required[i]
 	}
 	for name := a.retries.next(); name != ""; name = a.retries.next() {
@@ -100,24 +99,42 @@ func (h *hunter) nextScenario() string {
 			return name
 		}
 	}
-	if a.later++; h.rotation == nil || h.Scenarios == "" && a.later%randomEvery == 0 {
+	return ""
+}
+
+// nextScenario returns a scenario, or "" for a random run. Each optional one has a run, and then all take turns.
+func (p *realPlanner) nextScenario() string {
+	h, a := p.h, &p.agenda
+	a.later++
+	randomTurn := h.Scenarios == "" && a.later%randomEvery == 0
+	if h.rotation == nil || randomTurn {
 		return ""
 	}
 	opening := h.report.opening()
-	if i := slices.IndexFunc(opening, untried); i >= 0 {
+	if i := slices.IndexFunc(opening, a.untried); i >= 0 {
 		return opening[i]
 	}
 	a.turn++
 	return h.rotation[(a.turn-1)%len(h.rotation)]
 }
 
-// planInRealTime returns the swarm and the lead of the next run.
-func (h *hunter) planInRealTime(number int) (*swarm, lead) {
-	name, rng := h.nextScenario(), h.rng(number, ofWorkloads)
-	earlier := h.agenda.planned[name]
-	if h.agenda.planned[name]++; name == "" {
+// choose returns the swarm and the lead of the next run. The required scenarios come first, and then the
+// obligations that block the verdict. Random runs take the other kinds of fault in turn.
+func (p *realPlanner) choose(number int) (*swarm, lead) {
+	h, name, rng := p.h, p.requiredScenario(), p.h.rng(number, ofWorkloads)
+	if name == "" && h.Scenarios == "" {
+		if from, ok := p.backlog.serve(p.backlog.evidence.Blocking()); ok {
+			return from.serves[0].swarm.lasting(p.agenda.duration()), from
+		}
+	}
+	if name == "" {
+		name = p.nextScenario()
+	}
+	earlier := p.agenda.planned[name]
+	p.agenda.planned[name]++
+	if name == "" {
 		w := pick(rng, h.swarms)
-		return w.lasting(h.agenda.duration()), lead{due: w.faults.due(h.Base.Seed, earlier)}
+		return w.lasting(p.agenda.duration()), lead{due: w.faults.due(h.Base.Seed, earlier)}
 	}
 	able := h.able(name)
 	if earlier == 0 {
@@ -130,7 +147,7 @@ func (h *hunter) planInRealTime(number int) (*swarm, lead) {
 	}
 	first := f.faults[0][earlier%len(f.faults[0])]
 	if !first.NeedsLeader() { // a fault on the leader waits for the failover by itself
-		w = w.lasting(h.agenda.duration())
+		w = w.lasting(p.agenda.duration())
 	}
 	return w, lead{scenario: &f, first: first}
 }

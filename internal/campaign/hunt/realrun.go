@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -22,62 +22,85 @@ import (
 
 // This file executes the runs of a hunt in docker or local.
 
-// withDeadline returns a context that interrupts the runs in real time after Config.For.
-func (h *hunter) withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	if h.For == 0 || !h.report.inRealTime() {
-		return ctx, cancel
+// realPlanner plans each run when a worker is free for it.
+type realPlanner struct {
+	h       *hunter
+	agenda  agenda
+	backlog *backlog
+	seen    *corpus     // only counts the new behaviours of a run
+	timer   *time.Timer // nil: there is no deadline
+	probed  bool
+
+	// Tests replace these functions, which start clusters.
+	executeRun func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error)
+	abilities  func(*experiment.Spec, context.Context) ([]experiment.Ability, error)
+}
+
+func newRealPlanner(h *hunter) *realPlanner {
+	return &realPlanner{
+		h: h, agenda: agenda{planned: map[string]int{}}, backlog: newBacklog(h.duties), seen: newCorpus(),
+		executeRun: (*experiment.Run).Execute, abilities: (*experiment.Spec).Abilities,
 	}
-	h.agenda.deadline = time.Now().Add(h.For)
-	timer := time.AfterFunc(h.For, cancel) // a run treats an exceeded deadline as its own failure
-	return ctx, func() { timer.Stop(); cancel() }
 }
 
-// searchInRealTime plans each run when a worker is free for it.
-func (h *hunter) searchInRealTime(ctx context.Context, numbers func() (int, bool)) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	seen, jobs, ended := newCorpus(), max(1, h.Jobs), false
-	campaign.Pool{Jobs: jobs, Window: jobs}.Run(ctx, func() campaign.Job {
-		number, ok := numbers()
-		if !ok || ctx.Err() != nil || !h.agenda.hasTime() {
-			return nil
+func (p *realPlanner) start(ctx context.Context, stop func()) (campaign.Pool, error) {
+	h := p.h
+	if h.Jobs > 1 && !h.swarm.faults.named { // the faults cannot change under other runs
+		if _, err := p.probe(ctx); err != nil {
+			return campaign.Pool{}, err
 		}
-		w, from := h.planInRealTime(number)
-		return func(ctx context.Context) campaign.Delivery {
-			o := h.tryIn(ctx, w, number, from)
-			if h.dropUnavailable(ctx, o) {
-				w, from = h.planInRealTime(number)
-				o = h.tryIn(ctx, w, number, from)
-			}
-			return func() bool {
-				switch {
-				case ended:
-					h.discard(o)
-				case o.unbuilt != nil && h.report.Blocks == nil:
-					h.unbuilt = o.unbuilt
-					h.discard(o)
-				case o.cutOff:
-					h.note("Run %d was stopped after %s, and is not counted.", number+1, seconds(o.took))
-					h.discard(o)
-				default:
-					h.agenda.add(o)
-					h.keepOrDiscard(number, o)
-					h.count(number, o, seen)
-				}
-				if ended = h.unbuilt != nil || h.report.over(); ended {
-					cancel() // the other runs are still delivered, so that their directories are removed
-				}
-				return true
-			}
-		}
-	})
+	}
+	if h.For > 0 {
+		p.agenda.deadline = time.Now().Add(h.For)
+		p.timer = time.AfterFunc(h.For, stop) // a run treats an exceeded deadline as its own failure
+	}
+	jobs := max(1, h.Jobs)
+	return campaign.Pool{Jobs: jobs, Window: jobs}, nil
 }
 
-// executeInRealTime saves a run while it happens, stops it at the first certain violation, and measures it.
-func (h *hunter) executeInRealTime(
+func (p *realPlanner) plan(number int) attempt {
+	if !p.agenda.hasTime() {
+		return nil
+	}
+	w, from := p.choose(number)
+	return func(ctx context.Context) *observation {
+		o := p.h.tryIn(ctx, w, number, from)
+		if p.dropUnavailable(ctx, o) {
+			w, from = p.choose(number)
+			o = p.h.tryIn(ctx, w, number, from)
+		}
+		return o
+	}
+}
+
+func (p *realPlanner) beforeRun(number int, s experiment.Spec, from lead) experiment.Spec {
+	name := "random faults"
+	if from.drew != nil {
+		name = from.drew.Name
+	}
+	if logf := p.h.Run.Logf; logf != nil {
+		logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
+	}
+	return s
+}
+
+func (p *realPlanner) learn(o *observation) {
+	p.agenda.add(o)
+	p.backlog.add(o)
+	p.seen.add(o)
+}
+
+func (p *realPlanner) finish() {
+	if p.timer != nil {
+		p.timer.Stop()
+	}
+}
+
+// execute saves a run while it happens, stops it at the first certain violation, and measures it.
+func (p *realPlanner) execute(
 	ctx context.Context, run *experiment.Run, options experiment.Options, o *observation,
 ) (out *trial.Outcome, err error) {
+	h := p.h
 	if h.Out != "" {
 		if options.Dir, err = results.Create(h.Out, o.test.Name); err != nil {
 			o.unbuilt = err
@@ -88,12 +111,13 @@ func (h *hunter) executeInRealTime(
 	w, began := h.swarmOf(&o.test), time.Now()
 	options.StopOn = slices.DeleteFunc(run.Claims(), func(c checkers.Claim) bool { return !w.counts(run, c) })
 	options.Progress = func(s harness.Snapshot) {
-		if o.timings.Start = cmp.Or(o.timings.Start, time.Since(began)); h.Run.Progress != nil {
+		o.timings.Start = cmp.Or(o.timings.Start, time.Since(began))
+		if h.Run.Progress != nil {
 			h.Run.Progress(s)
 		}
 	}
-	out, err = h.execute(run, ctx, options)
-	o.took, o.cutOff = time.Since(began), err != nil && ctx.Err() != nil
+	out, err = p.executeRun(run, ctx, options)
+	o.took = time.Since(began)
 	if errors.Is(err, node.ErrNoEngine) || errors.Is(err, node.ErrNoNamespaces) {
 		o.unbuilt = err
 	}
@@ -113,61 +137,57 @@ func (h *hunter) executeInRealTime(
 	return out, err
 }
 
-// brokenForGood reports whether a violation of the claim stands although the run was cut off. The other
-// claims depend on the healing, the recovery or the final reads.
-func brokenForGood(c checkers.Claim) bool {
-	return c == checkers.Linearizable || checkers.IsLevel(c) || slices.Contains(checkers.FeedClaims(), c)
-}
-
 // dropUnavailable reports whether a run failed because this machine cannot inject its faults. The hunt
 // then continues without them. Probing the machine starts two clusters, so it is put off until this case.
-func (h *hunter) dropUnavailable(ctx context.Context, o *observation) bool {
-	if !o.mayLackFault || o.cutOff || o.unbuilt != nil || h.probed != nil || h.swarm.faults.named {
+func (p *realPlanner) dropUnavailable(ctx context.Context, o *observation) bool {
+	h := p.h
+	if !o.mayLackFault || o.run.Stopped || o.unbuilt != nil || p.probed || h.swarm.faults.named {
 		return false
 	}
-	probed := *h
-	if err := probed.probe(ctx); err != nil || slices.Equal(probed.report.Pool, h.report.Pool) {
-		o.cutOff = ctx.Err() != nil
+	lost, err := p.probe(ctx)
+	if err != nil || len(lost) == 0 {
 		return false // the error of the run is reported
 	}
-	lost := slices.DeleteFunc(slices.Clone(h.report.Pool), func(f string) bool {
-		return slices.Contains(probed.report.Pool, f)
-	})
-	h.note("These faults are not available here: %s. A run failed with: %s.", textfmt.List(lost), o.failure.Reason)
-	h.report.Pool, h.report.Opening = probed.report.Pool, probed.report.Opening
-	h.probed, h.swarm, h.swarms, h.rotation = probed.probed, probed.swarm, probed.swarms, probed.rotation
-	if h.discard(o); o.from.drew != nil {
-		h.agenda.planned[o.from.drew.Name]--
+	h.note("These faults are not available here: %s. A run failed with: %s.", textfmt.List(lost), o.run.Reason())
+	h.discard(o)
+	if o.from.drew != nil {
+		p.agenda.planned[o.from.drew.Name]--
 	}
 	return true
 }
 
-// probe prepares the hunt again, with the faults that this machine can inject.
-func (h *hunter) probe(ctx context.Context) (err error) {
-	if h.probed, err = h.abilities(&h.swarm.calm, ctx); err != nil {
-		return err
+// probe prepares the hunt again with the faults that this machine can inject, and returns the others.
+func (p *realPlanner) probe(ctx context.Context) (lost []string, err error) {
+	h, r := p.h, p.h.report
+	abilities, err := p.abilities(&h.swarm.calm, ctx)
+	if err != nil {
+		return nil, err
 	}
-	return h.prepare(ctx)
+	able := hunter{Config: h.Config}
+	if err := able.prepare(ctx, abilities); err != nil {
+		return nil, err
+	}
+	lost = slices.DeleteFunc(r.Pool, func(f string) bool { return slices.Contains(able.report.Pool, f) })
+	h.swarm, h.swarms, h.rotation, h.duties = able.swarm, able.swarms, able.rotation, able.duties
+	r.Pool, r.Opening, r.demands = able.report.Pool, able.report.Opening, able.report.demands
+	p.probed, p.backlog.duties = true, able.duties
+	if len(lost) > 0 {
+		r.demands.Omit("this machine cannot inject %s", textfmt.List(lost))
+	}
+	return lost, nil
 }
 
-// keptUndecided is how many undecided runs keep their directories.
-const keptUndecided = 3
+// mostUndecided is how many undecided runs keep their directories.
+const mostUndecided = 3
 
-// keepOrDiscard keeps the directory of the first failure of each cause, and of the first undecided runs.
-func (h *hunter) keepOrDiscard(number int, o *observation) {
-	unknown := func(r checkers.Result) bool { return r.Verdict == checkers.Unknown }
-	switch {
-	case o.path == "":
-	case o.failure != nil:
-		if slices.ContainsFunc(h.report.Total().Failures, o.failure.sameCause) {
-			h.discard(o)
-		}
-	case (o.idle != "" || slices.ContainsFunc(o.answers, unknown)) && h.agenda.kept < keptUndecided:
-		h.agenda.kept++
-		h.note("Run %d was undecided, and is saved in %s", number+1, o.path)
-	default:
+// discardUnlessUndecided keeps only the directories of the first undecided runs.
+func (h *hunter) discardUnlessUndecided(o *observation) {
+	if o.path == "" || o.run.Status() != tally.Unknown || h.keptUndecided == mostUndecided {
 		h.discard(o)
+		return
 	}
+	h.keptUndecided++
+	h.note("Run %d was undecided, and is saved in %s", o.number+1, o.path)
 }
 
 // discard removes the directory of a run, if it has one.
@@ -175,10 +195,6 @@ func (h *hunter) discard(o *observation) {
 	if err := os.RemoveAll(o.path); err != nil {
 		h.note("A run directory was not removed: %v.", err)
 	}
-}
-
-func (h *hunter) note(format string, args ...any) {
-	h.report.Notes = append(h.report.Notes, fmt.Sprintf(format, args...))
 }
 
 func seconds(d time.Duration) string { return textfmt.Span(d.Round(100 * time.Millisecond)) }

@@ -10,18 +10,19 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
-// enterReleased enters the counts of a report that was stored without a ledger, so that it keeps its verdict.
+// releasedLedger has the counts of a report that was stored without a ledger, so that it keeps its verdict.
 // Such a report does not record which claim held under which fault.
-func (r *Report) enterReleased(l *ledger.Ledger, t *Tally) {
+func (r *Report) releasedLedger(t *Tally) *ledger.Ledger {
+	l := new(ledger.Ledger)
 	anyFault := ledger.Obligation{Scope: r.series().Scope, Claim: checkers.Tested, Fault: "any fault"}
 	l.Credit(anyFault, ledger.Evidence{Need: ledger.Incidental, Held: t.Tested})
-	if _, alone := r.namesCrashPoints(); alone || r.Partial {
-		return
+	if _, alone := r.namesCrashPoints(); alone {
+		return l
 	}
 	if !tally.Tolerated(t.Runs-t.Tested, t.Runs) {
 		l.Gap("%s, and %s; the first tested too little: %s",
 			tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle)
-		return
+		return l
 	}
 	for kind, runs := range t.Faults {
 		if runs == 0 && (!r.inRealTime() || slices.Contains(r.Faults, kind)) {
@@ -34,6 +35,7 @@ func (r *Report) enterReleased(l *ledger.Ledger, t *Tally) {
 				"or the hunt was too short", f)
 		}
 	}
+	return l
 }
 
 // findings returns Findings, or the one finding that an earlier release stored.

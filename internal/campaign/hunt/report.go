@@ -1,6 +1,10 @@
 package hunt
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
@@ -23,6 +27,11 @@ type Report struct {
 	Blocks     []*Tally               `json:"blocks"` // in order
 	Behaviours confidence.Discoveries `json:"behaviours"`
 
+	// evidence has the known cases and the runs, except those in [Tally.Ledger]. It is nil if the report was
+	// stored without a ledger.
+	evidence *ledger.Ledger
+	// demands has the obligations and omissions of a running hunt, which change if a fault is not available.
+	demands  ledger.Ledger
 	coverage coverage
 	corpus   savedCorpus
 }
@@ -30,7 +39,7 @@ type Report struct {
 // Failure is the first of the runs that broke a claim, or could not be made, for one cause.
 type Failure struct {
 	Claim checkers.Claim `json:"claim,omitempty"` // "": the run itself failed
-	// Cause is the key by which failures are grouped: the code and detail of the result, or the kind of error.
+	// Cause is the code and detail of the result, or the kind of error. [Failure.Key] identifies the failure.
 	Cause  string       `json:"cause"`
 	Reason string       `json:"reason"`
 	Runs   int          `json:"runs"`
@@ -59,7 +68,14 @@ func (f *Failure) Outcome() *trial.Outcome { return f.outcome }
 // Key identifies the failure in the hunt's ledger.
 func (f *Failure) Key() ledger.Key { return ledger.KeyOf(f.Test.Setting, f.findings()[0].Kind) }
 
-func (f *Failure) sameCause(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }
+// about returns the failure with its i-th finding in front.
+func (f Failure) about(i int) Failure {
+	x := f.Findings[i]
+	f.Findings = slices.Concat(f.Findings[i:i+1], f.Findings[:i], f.Findings[i+1:])
+	f.Claim, f.Reason = x.Claim, x.Reason
+	f.Cause = strings.TrimSuffix(string(x.Code)+": "+x.Detail, ": ")
+	return f
+}
 
 // Err returns the error of a run that failed to start, for [trial.SaveFailedStart]. It is nil for
 // all other failures, and for those that were read from a file.
@@ -67,7 +83,7 @@ func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
 	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: confidence.Discoveries{},
-		corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
+		evidence: new(ledger.Ledger), corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
 }
 
 // add counts the next run.
@@ -76,9 +92,34 @@ func (r *Report) add(number int, o *observation) {
 		r.Blocks = append(r.Blocks, newTally(first))
 	}
 	r.Blocks[len(r.Blocks)-1].add(o.tally(number, r.drawn(number)))
+	o.run.Number = number
+	if !o.sourceOnly {
+		r.currentLedger().Add(o.run)
+	}
 	r.Behaviours.Add(number, o.behaviours...)
 	r.coverage.add(o.cover)
 	o.cover = nil
+}
+
+// currentLedger returns the ledger for the evidence of the last block.
+func (r *Report) currentLedger() *ledger.Ledger {
+	if r.Shard.Of == 1 {
+		return r.evidence
+	}
+	last := r.Blocks[len(r.Blocks)-1]
+	last.Ledger = cmp.Or(last.Ledger, new(ledger.Ledger))
+	return last.Ledger
+}
+
+// baseLedger returns a copy of the entries that belong to no block, or nil if the report has no ledger.
+func (r *Report) baseLedger() *ledger.Ledger {
+	if r.evidence == nil {
+		return nil
+	}
+	l := new(ledger.Ledger)
+	l.Merge(r.evidence)
+	l.Merge(&r.demands)
+	return l
 }
 
 // Total adds all blocks up. Its failures begin with the regressions.

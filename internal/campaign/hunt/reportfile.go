@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results"
 )
@@ -46,8 +48,27 @@ func (r *Report) JSON(w io.Writer) error {
 		Total        *Tally            `json:"total"`
 		Coverage     []PackageCoverage `json:"coverage,omitempty"`
 		Groups       []Group           `json:"groups,omitempty"`
-		*Report
-	}{r.Word(), r.Thoroughness(), r.Total(), r.Coverage(), r.Groups(), r})
+		stored
+	}{r.Word(), r.Thoroughness(), r.Total(), r.Coverage(), r.Groups(), r.stored()})
+}
+
+// stored is a report with its ledger.
+type stored struct {
+	*Report
+	Ledger *ledger.Ledger `json:"ledger,omitempty"`
+	// Base is the part of a shard's ledger that belongs to no block.
+	Base *ledger.Ledger `json:"base_ledger,omitempty"`
+}
+
+func (r *Report) stored() stored {
+	s := stored{Report: r}
+	if r.evidence != nil {
+		s.Ledger = r.Ledger()
+	}
+	if r.Shard.Of > 1 {
+		s.Base = r.baseLedger()
+	}
+	return s
 }
 
 // Save writes hunt.json, hunt.txt, index.html and any coverage and corpus into a directory that exists.
@@ -78,6 +99,16 @@ func (r *Report) Save(dir string) error {
 	})
 }
 
+// Checkpoint writes hunt.json and index.html for a running hunt, as they would be if it were interrupted now.
+func Checkpoint(r *Report, dir string) error {
+	stopped := *r
+	stopped.Interrupted = true
+	if err := results.WriteFile(filepath.Join(dir, jsonFile), stopped.JSON); err != nil {
+		return err
+	}
+	return (&Page{Dir: dir}).Write(&stopped)
+}
+
 // Load reads the report in a directory. An error names the file.
 func Load(dir string) (*Report, error) {
 	path := filepath.Join(dir, jsonFile)
@@ -89,9 +120,11 @@ func Load(dir string) (*Report, error) {
 		return nil, err
 	}
 	r := new(Report)
-	if err := formats.Hunt.DecodeJSON(path, text, r); err != nil {
+	file := stored{Report: r}
+	if err := formats.Hunt.DecodeJSON(path, text, &file); err != nil {
 		return nil, err
 	}
+	r.evidence = cmp.Or(file.Base, file.Ledger)
 	lines := filepath.Join(dir, linesFile)
 	if text, err = results.ReadFile(lines); err == nil {
 		err = rangecheck.InFile(lines, json.Unmarshal(text, &r.coverage))

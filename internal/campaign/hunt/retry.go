@@ -1,13 +1,17 @@
 package hunt
 
+import (
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+)
+
 // retries are the scenarios of servers whose runs have not counted so far. They take the place of guided
 // runs, because a hunt is unknown without them, and their next turn may be far away.
 type retries struct {
 	queue []string
 	runs  map[string]ScenarioRuns
-	// repeats counts, by scenario, the failures whose symptom an earlier run had.
-	repeats  map[string]int
-	symptoms map[symptom]bool
+	// repeats counts, by scenario, the failures that an earlier run had.
+	repeats map[string]int
+	seen    map[ledger.Key]bool
 }
 
 // mostRetries bounds the retries of a scenario in a block.
@@ -18,14 +22,14 @@ func (r *retries) add(o *observation) {
 		return
 	}
 	if r.runs == nil {
-		r.runs, r.repeats, r.symptoms = map[string]ScenarioRuns{}, map[string]int{}, map[symptom]bool{}
+		r.runs, r.repeats, r.seen = map[string]ScenarioRuns{}, map[string]int{}, map[ledger.Key]bool{}
 	}
 	name := o.from.drew.Name
 	if f := o.failure; f != nil {
-		if s := (symptom{f.Claim, f.Cause}); r.symptoms[s] {
+		if s := f.Key(); r.seen[s] {
 			r.repeats[name]++
 		} else {
-			r.symptoms[s] = true
+			r.seen[s] = true
 		}
 	}
 	n := r.runs[name]
@@ -62,7 +66,7 @@ func (r *retries) hopeless() (names []string) {
 	return names
 }
 
-// spent returns the scenarios in which most runs, and at least two, have repeated a known symptom.
+// spent returns the scenarios in which most runs, and at least two, have repeated a known failure.
 func (r *retries) spent() (names []string) {
 	for name, n := range r.repeats {
 		if n >= 2 && 2*n > r.runs[name].Runs {

@@ -30,15 +30,12 @@ func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
 	return o
 }
 
-// countAll makes the runs the block of a shard, and returns its corpus.
-func countAll(h *hunter, first int, runs ...*observation) *corpus {
-	c := newCorpus()
-	c.servers = true
+// countAll makes the runs the block of a shard.
+func countAll(h *hunter, first int, runs ...*observation) {
 	for i, o := range runs {
-		h.count(first+i, o, c)
+		h.count(first+i, o)
 	}
-	h.finish(c)
-	return c
+	h.planner.finish()
 }
 
 func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {

@@ -16,9 +16,6 @@ const briefFlag, stopOnFlag = "brief", "stop-on"
 // A hunt that keeps going looks for further bugs, which a frequent symptom would hide by ending most runs before
 // their faults. Its runs therefore end only at a crash, after which little is tested.
 func (h *hunter) economize(w *swarm, s experiment.Spec) experiment.Spec {
-	if !w.servers {
-		return s
-	}
 	s.Brief = h.Base.Brief || !slices.Contains(h.Pinned, briefFlag)
 	run, err := s.Resolve()
 	if s.StopOn = h.Base.StopOn; err != nil || slices.Contains(h.Pinned, stopOnFlag) {

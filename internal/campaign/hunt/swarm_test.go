@@ -100,7 +100,7 @@ func TestProgressIsDecidedUnderFaults(t *testing.T) {
 		faults, unknown string
 	}{
 		{"kill,pause", ""},
-		{"kill:quick", "no run with the fault kill:quick tested enough to decide a claim"},
+		{"kill:quick", "no run decided progresses under kill:quick"},
 	} {
 		config := asked(t, "nemesis", c.faults, "claims", "progresses", "rate", "300").Config
 		config.Seeds = 40

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
@@ -47,6 +48,8 @@ type Tally struct {
 	Quorums []quorum.Sizes `json:"quorums,omitempty"`
 	// CrashPoints is nil unless a hunt of programs has tested some.
 	CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
+	// Ledger has the runs of a block. Only shards have it, because a merge drops the blocks after a failure.
+	Ledger *ledger.Ledger `json:"ledger,omitempty"`
 }
 
 // Leaders counts what happened to the leader.
@@ -110,11 +113,11 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	}
 	for _, kind := range o.faults {
 		t.Faults[kind] = t.Tested
-		if o.moot {
+		if o.moot() {
 			t.Faults[kind] = 0
 		}
 	}
-	for _, r := range o.answers {
+	for _, r := range o.run.Answers {
 		var a Answers
 		switch {
 		case r.Verdict == checkers.Held && drawn:
@@ -182,12 +185,33 @@ func (t *Tally) add(later *Tally) {
 			a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why), a.Unpromised + b.Unpromised, cmp.Or(a.Because, b.Because)}
 	}
 	for _, f := range later.Failures {
-		if i := slices.IndexFunc(t.Failures, f.sameCause); i >= 0 {
-			t.Failures[i].Runs += f.Runs
-			t.Failures[i].Expected = t.Failures[i].Expected && f.Expected
-			t.Failures[i].Signature = shared(t.Failures[i].Signature, f.Signature)
-		} else {
-			t.Failures = append(t.Failures, f)
-		}
+		t.addFailure(f)
 	}
+}
+
+// addFailure counts runs under their most serious failure. If the first of them also has a failure that no listed
+// run has, it is listed for that one instead, so that every failure in the ledger has a run to be saved.
+func (t *Tally) addFailure(f Failure) {
+	at := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Key() == f.Key() })
+	if at < 0 {
+		t.Failures = append(t.Failures, f)
+		return
+	}
+	if i := slices.IndexFunc(f.Findings, t.lacks); i >= 0 {
+		first := f.about(i)
+		first.Runs = 1
+		f.Runs--
+		t.Failures = append(t.Failures, first)
+	}
+	if same := &t.Failures[at]; f.Runs > 0 {
+		same.Runs += f.Runs
+		same.Expected = same.Expected && f.Expected
+		same.Signature = shared(same.Signature, f.Signature)
+	}
+}
+
+// lacks reports whether no listed run has a finding.
+func (t *Tally) lacks(x ledger.Finding) bool {
+	same := func(y ledger.Finding) bool { return x.Kind == y.Kind }
+	return !slices.ContainsFunc(t.Failures, func(f Failure) bool { return slices.ContainsFunc(f.Findings, same) })
 }

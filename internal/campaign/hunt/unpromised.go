@@ -12,13 +12,13 @@ import (
 // notePromises records which of the checked claims were not promised under the run's faults.
 func (o *observation) notePromises(w *swarm, run *experiment.Run) {
 	o.unpromised = map[checkers.Claim]string{}
-	for _, r := range o.answers {
+	for _, r := range o.run.Answers {
 		if x := run.Deployed().Expect(r.Claim); !x.Holds && slices.Contains(w.doubted, r.Claim) {
 			o.unpromised[r.Claim] = x.Reason
 		}
 	}
-	if o.broken != nil {
-		o.failure.Expected = !slices.ContainsFunc(o.broken, func(c checkers.Claim) bool {
+	if o.broken() != nil {
+		o.failure.Expected = !slices.ContainsFunc(o.broken(), func(c checkers.Claim) bool {
 			_, unpromised := o.unpromised[c]
 			return !unpromised
 		})

@@ -25,8 +25,15 @@ const huntLonger = "raise --for or --runs"
 
 // Ledger returns the evidence that decides the hunt. The caller may change the result.
 func (r *Report) Ledger() *ledger.Ledger {
-	l, t := new(ledger.Ledger), r.Total()
-	r.enterReleased(l, t)
+	l, t := r.baseLedger(), r.Total()
+	if l == nil {
+		l = r.releasedLedger(t)
+	}
+	for _, b := range r.Blocks {
+		if b.Ledger != nil {
+			l.Merge(b.Ledger)
+		}
+	}
 	for _, f := range t.Failures {
 		if l.Failures[f.Key()].Runs == 0 { // it was stored without a ledger
 			l.Add(ledger.Run{Series: r.series(), Number: f.Number, Name: f.Test.Name, Findings: f.findings()})

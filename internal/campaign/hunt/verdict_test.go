@@ -8,13 +8,16 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
 // answered returns n runs that had one kind of fault, and answered so to one claim.
 func answered(n int, fault string, v checkers.Verdict, idle string) []*observation {
-	r := checkers.Result{Claim: checkers.Linearizable, Verdict: v, Reason: "no memory"}
-	return slices.Repeat([]*observation{{ops: 100, faults: []string{fault}, idle: idle, answers: []checkers.Result{r}}}, n)
+	run := ledger.Run{Verified: []string{fault}, Untested: idle,
+		Answers: []ledger.Answer{{Claim: checkers.Linearizable, Verdict: v, Reason: "no memory"}}}
+	return slices.Repeat([]*observation{{ops: 100, faults: []string{fault}, idle: idle, run: run}}, n)
 }
 
 // reportOf counts runs as those of a whole hunt.
@@ -22,6 +25,9 @@ func reportOf(s Search, runs ...[]*observation) *Report {
 	r := newReport(Question{Search: s}, Shard{Of: 1})
 	for i, o := range slices.Concat(runs...) {
 		r.add(i, o)
+		for _, fault := range o.faults {
+			r.demands.Require(ledger.Obligation{Claim: checkers.Linearizable, Fault: fault}, ledger.Default)
+		}
 	}
 	return r
 }
@@ -44,7 +50,10 @@ func TestWhatItTakesToBeGreen(t *testing.T) {
 		"a fault in idle runs":         {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough to decide a claim"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.doubts, reportOf(Search{Block: 4}, c.first, c.then).Doubts())
+			r := reportOf(Search{Block: 4}, c.first, c.then)
+			require.Equal(t, c.doubts == nil, r.Word() == "held", r.Doubts())
+			r.evidence = nil // as an earlier release stored it
+			require.Equal(t, c.doubts, r.Doubts())
 		})
 	}
 }
@@ -121,4 +130,49 @@ func TestUnconfirmedCrashStateIsNeverGreen(t *testing.T) {
 	tally.CrashPoints.Unconfirmed, tally.CrashPoints.Suspect = 1, "the key a was lost"
 	require.Len(t, r.crashPointDoubts(tally), 1)
 	require.Contains(t, r.crashPointDoubts(tally)[0], "the key a was lost")
+}
+
+func TestEveryFailureInTheLedgerHasARun(t *testing.T) {
+	breaking := func(claims ...checkers.Claim) []*observation {
+		o := &observation{run: ledger.Run{Name: "a run"}}
+		for _, c := range claims {
+			o.run.Findings = append(o.run.Findings, ledger.Finding{Kind: failure.Kind{Claim: c}})
+		}
+		o.failure = o.newFailure(nil)
+		return []*observation{o}
+	}
+	const stale, lost = checkers.Linearizable, checkers.NoLostWrites
+	for _, block := range []int{1, 3} {
+		r := reportOf(Search{Block: block, KeepGoing: true}, breaking(stale), breaking(stale, lost), breaking(stale, lost))
+		require.Len(t, r.Violations(), 2)
+		for i, f := range r.Violations() {
+			require.Equal(t, i, f.Number)
+			require.Equal(t, i, r.Ledger().Failures[f.Key()].First.Number)
+		}
+	}
+}
+
+func TestPartialHuntNeedsNoMinimumButNoSuspect(t *testing.T) {
+	r := reportOf(Search{Block: 4, Partial: true}, answered(1, "kill", checkers.Held, ""))
+	require.Equal(t, "held", r.Word())
+	r.Blocks[0].CrashPoints = &crashpoints.Coverage{States: 1, Unconfirmed: 1}
+	require.Equal(t, "unknown", r.Word())
+}
+
+func TestUnmetObligationsGetRunsInWhichTheyCount(t *testing.T) {
+	h := asked(t, "setting", "majority-lww", "nemesis", "partition,clock,kill", "claims", "no-stale-read,recovers")
+	h.Base.Promised = true
+	h = hunterOf(t, h.Config)
+	o := ledger.Obligation{Scope: h.report.series().Scope, Claim: checkers.FreshReads, Fault: "partition"}
+	b := newBacklog(h.duties)
+	require.Contains(t, b.evidence.Blocking(), o)
+	underClock := ledger.Obligation{Scope: o.Scope, Claim: checkers.Recovers, Fault: "clock"}
+	from, ok := b.serve([]ledger.Obligation{o, underClock})
+	require.True(t, ok)
+	require.Equal(t, "partition", h.planned(t, 0, from).Nemesis, "the promise excepts clock")
+	for runs := 1; runs <= mostServings; runs++ {
+		b.add(&observation{from: from})
+		from, ok = b.serve([]ledger.Obligation{o})
+		require.Equal(t, runs < mostServings, ok)
+	}
 }

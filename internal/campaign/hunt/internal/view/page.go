@@ -8,16 +8,18 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 //go:embed hunt.html
 var pageSource string
 
 var pageTemplate = template.Must(template.New("hunt.html").Funcs(template.FuncMap{
-	"style": func() template.CSS { return template.CSS(plot.Style) },
-	"code":  plot.Code,
-	"count": textfmt.Count,
-	"text":  textfmt.Printable,
+	"style":  func() template.CSS { return template.CSS(plot.Style) },
+	"legend": func() string { return ledger.Legend },
+	"code":   plot.Code,
+	"count":  textfmt.Count,
+	"text":   textfmt.Printable,
 }).Parse(pageSource))
 
 // HTML writes a page that needs no other file and no network.

@@ -41,6 +41,9 @@ func (h *Hunt) Text(width int) string {
 	if !h.Stopped {
 		p.table(h.Claims)
 		p.say(h.ClaimNotes...)
+		if h.Ledger != nil {
+			p.WriteString(h.Ledger.GridText(width))
+		}
 		p.say(h.Faults.sentence(), h.Scenarios.sentence(), h.Inapplicable.sentence())
 		p.table(h.Code)
 	}
@@ -68,6 +71,9 @@ func (h *Hunt) begin(width int) *printer {
 
 // end adds the verdict, and returns the text.
 func (h *Hunt) end(p *printer) string {
+	for _, o := range h.Omissions {
+		p.say("Not tested: " + o + ".")
+	}
 	if h.Causes == nil && h.Doubts == nil {
 		p.say("HELD: " + h.Answer + ".")
 	}

@@ -2,6 +2,8 @@
 // All three are rendered from one [Hunt]. Its strings may contain foreign text, which each form escapes.
 package view
 
+import "github.com/assay-chaos/assay/internal/campaign/ledger"
+
 // Hunt is what a reader learns about a hunt.
 type Hunt struct {
 	Verdict string // "held", "broken", "unknown" or "failed"
@@ -12,6 +14,10 @@ type Hunt struct {
 	Answer string
 	// Doubts are the reasons why the hunt is incomplete, without a full stop.
 	Doubts []string
+	// Omissions are what the verdict does not cover, without a full stop.
+	Omissions []string
+	// Ledger provides the table of claims by faults. It is nil for a report of an earlier release.
+	Ledger *ledger.Ledger
 	// Remarks are the sentences that every form has. Method has those that the summary omits.
 	Remarks, Method []string
 	// Bound summarizes the bounds in Claims. It is empty unless the hunt held and has one.

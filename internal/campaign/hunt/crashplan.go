@@ -1,0 +1,95 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// crashPlanner plans a hunt of programs that tests only crash points. Its runs are those of the explorer.
+type crashPlanner struct {
+	programPlanner
+	queue   []*observation // executed and not yet counted
+	covered crashpoints.Coverage
+}
+
+func (p *crashPlanner) start(context.Context, func()) (campaign.Pool, error) {
+	p.crashes = p.h.newCrashSteps(p.h.Shard.Index * p.h.Block)
+	p.crashes.ran = func(o *observation) {
+		o.sourceOnly = o.run.Status() == tally.Unknown
+		if o.failure != nil { // the hunt may have no number left for the last run of a step
+			p.queue = slices.Insert(p.queue, 0, o)
+		} else {
+			p.queue = append(p.queue, o)
+		}
+	}
+	return campaign.Pool{Jobs: 1, Window: 1}, nil
+}
+
+func (p *crashPlanner) plan(int) attempt {
+	p.began = cmp.Or(p.began, time.Now())
+	return func(ctx context.Context) (o *observation) {
+		for len(p.queue) == 0 {
+			if p.crashes.explorer.Done() || ctx.Err() != nil || !p.hasTime() {
+				return nil
+			}
+			covered, _ := p.crashes.step(ctx, 2*crashBudget)
+			p.covered.Add(covered)
+		}
+		o, p.queue = p.queue[0], p.queue[1:]
+		return o
+	}
+}
+
+// finish enters the checked states as evidence. A state counts for every kind of crash, because crashes that
+// leave the same files share one.
+func (p *crashPlanner) finish() {
+	p.programPlanner.finish()
+	r := p.h.report
+	if r.Blocks == nil {
+		return
+	}
+	r.Blocks[len(r.Blocks)-1].addCrashPoints(&p.covered)
+	for o, d := range p.h.duties {
+		if !slices.ContainsFunc(d.faults, leavesCrashStates) || !p.h.crashPointsCheck(o.Claim, d) {
+			continue
+		}
+		e := ledger.Evidence{Held: p.covered.Recovered + p.covered.Refused}
+		if concernsData(o.Claim) {
+			e.Held, e.Undecided = p.covered.Served+p.covered.Refused, p.covered.Recovered-p.covered.Served
+		}
+		if e.Undecided > 0 {
+			e.Held = p.covered.Served
+			e.FirstUndecided.Reason = "crash points read only the registers of a single node, " +
+				"for linearizable or no-lost-write"
+		}
+		r.currentLedger().Credit(o, e)
+	}
+}
+
+func leavesCrashStates(f nemesis.Spec) bool {
+	return f.Kind == "kill" || f.Kind == "power" || f.Overlaps(nemesis.Spec{Kind: "disk", Variant: "bitflip"})
+}
+
+// crashPointsCheck reports whether crash points are about a claim: that the node starts, or that it keeps the
+// data of their main workload.
+func (h *hunter) crashPointsCheck(c checkers.Claim, d duty) bool {
+	if concernsData(c) {
+		main := slices.MaxFunc(h.swarms, func(a, b *swarm) int { return a.registerRank() - b.registerRank() })
+		return slices.Contains(d.swarms, main)
+	}
+	return c == checkers.NoCrash || c == checkers.Recovers
+}
+
+func concernsData(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	return d.Models != nil
+}
