@@ -87,6 +87,9 @@ func ThisBuild() Build { return hunt.ThisBuild() }
 //		Run   experiment.Options // of every run
 //		// Progress is called after each run, never concurrently. It must not keep the report.
 //		Progress func(*Report)
+//		// Found, if not nil, is called as soon as the report gains a failure, before Progress and never concurrently.
+//		// That includes a known case that fails again, and a run that could not be carried out.
+//		Found func(*Failure)
 //		// Log, if not nil, is called for each run, in order and never concurrently.
 //		Log func(Entry)
 //		// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
@@ -140,7 +143,7 @@ type Expected = hunt.Expected
 //
 //	type Failure struct {
 //		Claim checkers.Claim `json:"claim,omitempty"` // "": the run itself failed
-//		// Cause is the key by which failures are grouped: the code and detail of the result, or the kind of error.
+//		// Cause is the code and detail of the result, or the kind of error. [Failure.Key] identifies the failure.
 //		Cause  string       `json:"cause"`
 //		Reason string       `json:"reason"`
 //		Runs   int          `json:"runs"`
@@ -155,11 +158,14 @@ type Expected = hunt.Expected
 //		Signature []string `json:"signature,omitempty"`
 //		// Path is the run directory of a run in real time; see [Config.Out].
 //		Path string `json:"path,omitempty"`
+//		// Findings are all failures of the first run, starting with this one. Earlier releases did not record them.
+//		Findings []ledger.Finding `json:"findings,omitempty"`
 //		// contains filtered or unexported fields
 //	}
 //	func (f *Failure) AsCase() results.Test
 //	func (f *Failure) Err() error
 //	func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, o experiment.ShrinkOptions) (*results.Dir, *trial.Outcome, error)
+//	func (f *Failure) Key() ledger.Key
 //	func (f *Failure) Outcome() *trial.Outcome
 //	func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error)
 //	func (f *Failure) String() string
@@ -259,6 +265,7 @@ type Question = hunt.Question
 //	func (r *Report) ExitStatus() int
 //	func (r *Report) Groups() (groups []Group)
 //	func (r *Report) JSON(w io.Writer) error
+//	func (r *Report) Ledger() *ledger.Ledger
 //	func (r *Report) Name() string
 //	func (r *Report) Save(dir string) error
 //	func (r *Report) SaveCorpus(dir string) (string, error)
@@ -323,6 +330,9 @@ type ScenarioRuns = hunt.ScenarioRuns
 //		ScenarioFile string `json:"scenario_file,omitempty"`
 //		// Scenarios is a list of names, as on the command line. If it is not empty, every run has one of them.
 //		Scenarios string `json:"scenarios,omitempty"`
+//		// Partial means that the hunt is part of a campaign that merges its ledger, and may have little time. It then
+//		// needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
+//		Partial bool `json:"partial,omitempty"`
 //	}
 type Search = hunt.Search
 
@@ -369,6 +379,8 @@ type Shard = hunt.Shard
 //		Quorums []quorum.Sizes `json:"quorums,omitempty"`
 //		// CrashPoints is nil unless a hunt of programs has tested some.
 //		CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
+//		// Ledger has the runs of a block. Only shards have it, because a merge drops the blocks after a failure.
+//		Ledger *ledger.Ledger `json:"ledger,omitempty"`
 //	}
 type Tally = hunt.Tally
 

@@ -33,7 +33,8 @@ func Enough(s *experiment.Spec, c checkers.Claim) int { return matrix.Enough(s, 
 // Run runs the matrix. The result depends on the config alone, not on timing.
 // An error means that it could not be carried out; a run that failed by itself
 // is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
-// the runs that had ended by then. If only the prices could not be measured, it also returns both.
+// the runs that had ended by then. It also returns both if a promise was broken, or if only the prices
+// could not be measured.
 func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix.Run(ctx, c) }
 
 // Config says what to compare.
@@ -81,6 +82,8 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
 //		// recorded nothing.
 //		Observe func(s experiment.Spec, out *trial.Outcome, err error)
+//		// Announce receives a line for each cell's first run that breaks a promise, once that run is saved.
+//		Announce func(line string)
 //		// Building: see experiment.Options.
 //		Building func(doing string)
 //

@@ -82,6 +82,8 @@ type Cell = nightly.Cell
 //		// Progress is told now and then how much of the budget is used up, of 1, and on what;
 //		// never concurrently.
 //		Progress func(used float64, on string)
+//		// Found is called for each distinct failure once it is stored, before it is shrunk; never concurrently.
+//		Found func(Failure)
 //
 //		// Profiles is used if Settings is empty.
 //		//
@@ -178,8 +180,12 @@ type Stage = nightly.Stage
 //		Doubts []string `json:"doubts"`
 //		// Skipped lists what was left out without affecting the verdict, and why.
 //		Skipped []string `json:"skipped,omitempty"`
-//		// Resolved lists the known failures that have stopped failing with this nightly run.
+//		// Resolved lists the known failures that this nightly run has shown to be fixed.
 //		Resolved []string `json:"resolved,omitempty"`
+//		// NotReproduced lists the known failures that neither recurred nor were shown to be fixed.
+//		NotReproduced []string `json:"not_reproduced,omitempty"`
+//		// Ledger decides the verdict, and the other fields describe it. Summaries of earlier releases have none.
+//		Ledger *ledger.Ledger `json:"ledger,omitempty"`
 //		// Notes are remarks that do not affect the verdict, as sentences.
 //		Notes []string      `json:"notes,omitempty"`
 //		Assay results.Build `json:"assay"`
