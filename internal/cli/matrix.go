@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -135,6 +136,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if err := canMake(save); err != nil { // fail before the runs
 					return err
 				}
+				defer markMatrix(&cfg, save)()
 			}
 			m, err := matrix.Run(c.Context(), cfg)
 			say.end()
@@ -281,6 +283,24 @@ func canMake(dir string) error {
 		return canMake(up)
 	}
 	return err
+}
+
+// markMatrix marks a directory as that of an unfinished matrix once its runs begin, so that a refused
+// command creates nothing. It returns the function that removes the marker.
+func markMatrix(cfg *matrix.Config, dir string) (unmark func()) {
+	remove := func() {}
+	mark := sync.OnceFunc(func() {
+		_ = os.MkdirAll(dir, 0o755) // saving the matrix reports an error
+		if marked, err := campaign.MatrixMarker.Set(dir); err == nil {
+			remove = marked
+		}
+	})
+	show := cfg.Progress
+	cfg.Progress = func(p matrix.Progress) {
+		mark()
+		show(p)
+	}
+	return func() { remove() }
 }
 
 // commandLine returns the command with the given flags, except those that only affect presentation.

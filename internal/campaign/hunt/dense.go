@@ -99,7 +99,7 @@ const (
 // The run gets the options under which that time was measured. It does not check recovers, which shares the bound
 // but includes the start of a node.
 func (w *swarm) boundStalls(s *experiment.Spec) {
-	if !w.servers || !w.lengthens || s.RecoverWithin != 0 || w.deployed.RecoverWithin != 0 {
+	if !w.lengthens || s.RecoverWithin != 0 || w.deployed.RecoverWithin != 0 {
 		return
 	}
 	failover, full := w.survey.failover(), s.WithWaits()

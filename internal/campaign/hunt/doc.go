@@ -1,6 +1,7 @@
 // Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
-//   - A planner for the world chooses each run (planner.go), and a ledger decides the verdict. Its obligations are
+//   - A planner for the world chooses each run (planner.go), and its strategy shapes it (strategy.go).
+//   - A ledger decides the verdict. Its obligations are
 //     the claims under each fault (duties.go). Unmet ones take the place of guided runs (backlog.go).
 //   - Run i takes its random choices from the hunt's seed plus i.
 //   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are

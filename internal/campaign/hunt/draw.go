@@ -103,7 +103,7 @@ func (w *swarm) random(rng *rand.Rand, seed uint64, faults []nemesis.Spec) exper
 
 // faultList returns the fault list of a random run.
 func (w *swarm) faultList(faults []nemesis.Spec) string {
-	if len(faults) > 0 && w.staysSurvivable() {
+	if len(faults) > 0 && w.survivable {
 		return nemesis.List(faults) + ",survivable"
 	}
 	return nemesis.List(faults)
@@ -118,15 +118,7 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 		}
 	}
 	vary(rng, s, f.load...)
-	if w.lengthens && !w.faults.timed() {
-		if w.servers {
-			stretch(s, list, w.slowdown(s, f.Failover), !w.fixedRate)
-		}
-		list = repeat(s, list, f.Repeat)
-	}
-	if w.servers {
-		list = w.faults.nameActions(rng, list)
-	}
+	list = w.strategy.schedule(w, rng, s, f, list)
 	for i := range list {
 		e := &list[i]
 		if e.When == (nemesis.Timing{To: wholePhase}) {

@@ -48,30 +48,24 @@ func (w *swarm) newPool(abilities []experiment.Ability) (p pool, err error) {
 	if abilities == nil {
 		abilities, err = w.calm.AssumedAbilities()
 	}
-	p.targets = []string{"", "", "majority", "all"}
-	switch {
-	case w.real && w.led:
-		p.targets = []string{"", "", "leader"}
-	case w.real:
-		p.targets = []string{""}
-	case w.servers:
-		p.period = serverPeriod
-	default:
-		p.period = 500 * time.Millisecond
-	}
+	var possible []nemesis.Spec
 	for _, a := range abilities {
-		switch f := a.Fault; {
-		case a.Refusal != nil, w.real && !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced):
-		case f.Traits().Any(harness.FailsDisk) && !w.servers && !w.real: // a state machine that handles them
-			p.add(f)
-		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)),
-			w.staysSurvivable() && disablesMajority(f):
+		if a.Refusal == nil {
+			possible = append(possible, a.Fault)
+		}
+	}
+	return w.strategy.pool(w, possible), err
+}
+
+// addAll adds faults, of which only scenarios have the rare ones.
+func (p *pool) addAll(faults []nemesis.Spec, rare func(nemesis.Spec) bool) {
+	for _, f := range faults {
+		if rare(f) {
 			p.rare = append(p.rare, f)
-		default:
+		} else {
 			p.add(f)
 		}
 	}
-	return p, err
 }
 
 // names returns the faults of random runs, by kind and variant.

@@ -56,26 +56,25 @@ func (f *field[T]) among(values ...T) parameter {
 
 // byWorld is like among, with separate values for state machines and for servers.
 func (f *field[T]) byWorld(stateMachines, servers []T) parameter {
-	return f.from(func(w *swarm) []T {
-		if w.servers {
-			return servers
-		}
-		return stateMachines
-	})
+	return f.either(func(*swarm) []T { return stateMachines }, func(*swarm) []T { return servers })
 }
 
 // from returns a parameter whose values depend on the hunt.
 func (f *field[T]) from(candidates func(*swarm) []T) parameter {
+	return f.either(candidates, candidates)
+}
+
+// either is like from, with separate values for state machines and for servers.
+func (f *field[T]) either(stateMachines, servers func(*swarm) []T) parameter {
 	return parameter{
-		flag: f.flag,
-		values: func(w *swarm) []value {
-			switch {
-			case !w.real:
-				return f.values(candidates(w)...)
-			case f.real != nil:
-				return f.values(f.real(w)...)
+		flag:     f.flag,
+		machines: func(w *swarm) []value { return f.values(stateMachines(w)...) },
+		programs: func(w *swarm) []value { return f.values(servers(w)...) },
+		realTime: func(w *swarm) []value {
+			if f.real == nil {
+				return f.values(f.get(&w.base))
 			}
-			return f.values(f.get(&w.base))
+			return f.values(f.real(w)...)
 		},
 		parse: func(text string) (value, error) {
 			v, err := f.parse(text)

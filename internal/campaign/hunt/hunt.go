@@ -49,7 +49,7 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 	if err := h.prepare(ctx, nil); err != nil {
 		return nil, err
 	}
-	h.planner = h.newPlanner()
+	h.planner = h.swarm.strategy.newPlanner(h)
 	return h, h.loadCorpus()
 }
 
@@ -84,9 +84,7 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 	if h.swarm, err = newSwarm(ctx, &cfg, scenarios, abilities); err != nil {
 		return err
 	}
-	if h.swarm.real && !h.swarm.led {
-		scenarios = leaderlessOrder(scenarios)
-	}
+	scenarios = h.swarm.strategy.order(h.swarm, scenarios)
 	dropped := h.addWorkloads(ctx, scenarios, abilities)
 	q := cfg.question()
 	q.Faults, q.Pool = h.swarm.faults.requested, h.swarm.faults.names()

@@ -21,7 +21,7 @@ func (h *hunter) recheckKnown(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if h.swarm.real { // a shrunk recipe goes before the run that it came from
+	if h.report.inRealTime() { // a shrunk recipe goes before the run that it came from
 		slices.SortStableFunc(corpus, func(a, b campaign.Known) int { return cmp.Compare(a.Test.During, b.Test.During) })
 	}
 	began := time.Now()
@@ -46,12 +46,12 @@ func (h *hunter) recheckKnown(ctx context.Context) error {
 		if !h.swarmOf(&k.Test).counts(run, k.Claims[0]) {
 			continue
 		}
-		if h.swarm.real && h.Run.Logf != nil {
+		if h.report.inRealTime() && h.Run.Logf != nil {
 			h.Run.Logf("known failure %s", k.Name)
 		}
 		h.recheck(ctx, &k, s, began)
 		// In real time each further case would take another cluster.
-		if ctx.Err() != nil || (h.swarm.real && h.report.over()) {
+		if ctx.Err() != nil || (h.report.inRealTime() && h.report.over()) {
 			break
 		}
 	}

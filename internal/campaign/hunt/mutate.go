@@ -22,7 +22,8 @@ func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s expe
 	if s, err = w.restore(parent); err != nil {
 		return s, err
 	}
-	if s.Seed = seed; s.Freeze && !w.freezes && w.servers {
+	s.Seed = seed
+	if s.Freeze && !w.freezes && w.costly {
 		return s, errors.New("a frozen run of programs is too long to be mutated")
 	}
 	switch way := rng.IntN(4); {

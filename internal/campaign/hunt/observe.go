@@ -101,17 +101,18 @@ func (h *hunter) observeWith(
 	o.noteFaults(h.report.Faults)
 	o.notePromises(w, run)
 	broken := o.run.Status() == tally.Broken
-	if broken && w.real {
+	repeatable := !h.report.inRealTime()
+	if broken && !repeatable {
 		o.failure.Test, o.failure.outcome = out.Record(), out
 	}
 	switch early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; {
 	case early && broken: // the violation has left other claims undecided
 		undecided := func(a ledger.Answer) bool { return a.Verdict == checkers.Unknown }
 		o.run.Answers = slices.DeleteFunc(o.run.Answers, undecided)
-		if !w.real {
+		if repeatable {
 			o.idle, o.cause = "", ""
 		}
-	case early && !w.real:
+	case early && repeatable:
 		o.cause = endedEarly
 	}
 	if broken && h.Log != nil {

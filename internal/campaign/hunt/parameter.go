@@ -13,14 +13,15 @@ import (
 // A parameter is a field of the plan that a hunt varies.
 type parameter struct {
 	flag string // its name in Config.Pinned and in scenario files
-	// values returns the candidates of random runs. A value that is listed twice is drawn twice as often.
-	values func(*swarm) []value
-	parse  func(text string) (value, error)
+	// These return the candidates of random runs. A value that is listed twice is drawn twice as often.
+	machines, programs, realTime func(*swarm) []value
+	parse                        func(text string) (value, error)
 }
 
 // parameters are drawn in this order, so any change to the list changes every seeded hunt.
 var parameters = []parameter{
-	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).from((*swarm).sizes),
+	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).
+		either(sizes(0, 0, 0, 1, 2, 2), sizes(0, 0, 0, 0, 0, 2)), // five servers cost 2.5 times as much as three
 	fieldAt("n", func(s *experiment.Spec) *int { return &s.N }).among(0, 0, 3),
 	fieldAt("clients", func(s *experiment.Spec) *int { return &s.Clients }).
 		inRealTime(func(w *swarm) []int { return []int{w.base.Clients, w.base.Clients, 2 * w.base.Clients} }).
@@ -33,7 +34,8 @@ var parameters = []parameter{
 		inRealTime(func(*swarm) []float64 { return []float64{0, 0, 0.2} }).
 		byWorld([]float64{0, 0, 0, 0.1, 0.75, 0.9}, []float64{0, 0, 0.1, 0.1, 0.75}),
 	fieldAt("deletes", func(s *experiment.Spec) *float64 { return &s.Deletes }).
-		inRealTime((*swarm).deleteShares).from((*swarm).deleteShares),
+		inRealTime(deleteShares(0, 0, 0.2)). // only state machines have enough operations for a small share
+		either(deleteShares(0, 0, 0, 0.05, 0.2), deleteShares(0, 0, 0.2)),
 	fieldAt("speculate", func(s *experiment.Spec) *bool { return &s.Speculate }).among(false, false, true),
 	fieldAt("move-every", func(s *experiment.Spec) *int { return &s.MoveEvery }).among(0, 0, 0, 1, 10),
 	optionsField.inRealTime((*swarm).optionLists).from((*swarm).optionLists),
@@ -44,7 +46,7 @@ var parameters = []parameter{
 		among(0, 0, 0, 0, 50*time.Millisecond),
 	fieldAt("faster", func(s *experiment.Spec) *int { return &s.Faster }).among(0, 0, 0, 0, 5),
 	fieldAt("backlog", func(s *experiment.Spec) *int { return &s.Backlog }).among(0, 0, 16),
-	fieldAt("rate", func(s *experiment.Spec) *float64 { return &s.Rate }).from((*swarm).rates),
+	fieldAt("rate", func(s *experiment.Spec) *float64 { return &s.Rate }).either(machineRates, serverRates),
 	fieldAt("burst", func(s *experiment.Spec) *int { return &s.Burst }).
 		byWorld(nil, []int{20, 40}),
 	// Preemption finds races in memory, but makes races between messages rarer.
@@ -54,7 +56,8 @@ var parameters = []parameter{
 		byWorld(nil, []int{0, 0, 0, 0, 0, 1}),
 	fieldAt("quiet-checks", func(s *experiment.Spec) *bool { return &s.QuietChecks }).
 		byWorld(nil, []bool{false, true}),
-	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).from((*swarm).durations),
+	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).
+		either(machineDurations, serverDurations),
 }
 
 // parameterNamed returns the parameter of a flag.
@@ -73,43 +76,45 @@ func parameterNamed(flag string) (parameter, error) {
 // lack some kind of operation in that phase, and do not count.
 const minOpsBeforeFaults = 100
 
-func (w *swarm) sizes() []int {
-	n := 3
-	if w.minNodes > 0 {
-		n = w.base.Nodes
+// sizes returns clusters with some more nodes than the smallest.
+func sizes(more ...int) func(*swarm) []int {
+	return func(w *swarm) (all []int) {
+		smallest := 3
+		if w.minNodes > 0 {
+			smallest = w.base.Nodes
+		}
+		for _, n := range more {
+			all = append(all, smallest+n)
+		}
+		return all
 	}
-	if w.servers { // five cost 2.5 times as much as three
-		return []int{n, n, n, n, n, n + 2}
-	}
-	return []int{n, n, n, n + 1, n + 2, n + 2}
 }
 
-func (w *swarm) rates() []float64 {
-	if w.servers {
-		return []float64{serverRate / 2, serverRate, 2 * serverRate}
-	}
+func machineRates(w *swarm) []float64 {
 	rate := w.base.Rate
 	least := min(rate, math.Ceil(minOpsBeforeFaults/w.base.Before.Seconds()))
 	return []float64{max(rate/5, least), max(rate/5, least), max(rate/2, least), rate}
 }
 
-func (w *swarm) durations() []time.Duration {
-	if w.servers {
-		const d = serverDuration
-		return []time.Duration{d, d, d, d, d, 2 * d}
-	}
+func serverRates(*swarm) []float64 { return []float64{serverRate / 2, serverRate, 2 * serverRate} }
+
+func machineDurations(w *swarm) []time.Duration {
 	d := w.base.Duration()
 	return []time.Duration{d, d, d, 2 * d}
 }
 
-func (w *swarm) deleteShares() []float64 {
-	switch {
-	case !w.base.Subject.Deletes:
-		return nil
-	case w.servers, w.real: // their runs have too few operations for a small share
-		return []float64{0, 0, 0.2}
+func serverDurations(*swarm) []time.Duration {
+	const d = serverDuration
+	return []time.Duration{d, d, d, d, d, 2 * d}
+}
+
+func deleteShares(shares ...float64) func(*swarm) []float64 {
+	return func(w *swarm) []float64 {
+		if !w.base.Subject.Deletes {
+			return nil
+		}
+		return shares
 	}
-	return []float64{0, 0, 0, 0.05, 0.2}
 }
 
 // A choice is a parameter with the values that one hunt or scenario draws from.
@@ -124,7 +129,7 @@ func (w *swarm) choices(pinned []string) (free []choice) {
 		if slices.Contains(pinned, p.flag) {
 			continue
 		}
-		if values := w.possible(p.values(w)); len(values) > 0 {
+		if values := w.possible(w.strategy.candidates(w, p)); len(values) > 0 {
 			free = append(free, choice{p.flag, values})
 		}
 	}

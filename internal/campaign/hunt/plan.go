@@ -87,7 +87,7 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
 	w := able[turn%uint64(len(able))]
 	from.scenario = w.scenarioNamed(name)
-	if first := from.scenario.faults[0]; w.servers {
+	if first := from.scenario.faults[0]; w.costly { // too few runs to leave the first fault to chance
 		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
 			turn += uint64(earlier / max(len(able), len(first)))
 		}

@@ -29,19 +29,6 @@ type planner interface {
 // An attempt executes a planned run. It returns nil if the hunt has ended meanwhile.
 type attempt func(context.Context) *observation
 
-func (h *hunter) newPlanner() planner {
-	_, onlyCrashPoints := h.namesCrashPoints()
-	switch {
-	case h.report.inRealTime():
-		return newRealPlanner(h)
-	case !h.report.ofServers():
-		return &machinePlanner{simulated{h: h}}
-	case onlyCrashPoints:
-		return &crashPlanner{programPlanner: programPlanner{simulated: simulated{h: h}}}
-	}
-	return &programPlanner{simulated: simulated{h: h}}
-}
-
 // simulated is what the planners of state machines and of programs share. Their runs depend only on the seed and
 // on earlier runs of the same block.
 type simulated struct {

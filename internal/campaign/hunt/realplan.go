@@ -20,19 +20,6 @@ const realRate, realBurst = 100, 4
 // inRealTime reports whether the nodes are real processes.
 func (q *Question) inRealTime() bool { return !experiment.Simulated(q.World) }
 
-// forRealTime returns the base of a hunt in real time.
-func forRealTime(base experiment.Spec, pinned []string) experiment.Spec {
-	if !slices.Contains(pinned, "rate") && base.Rate == experiment.WorldNamed(base.World).Campaign.Rate {
-		if base.Rate = realRate; !slices.Contains(pinned, "burst") {
-			base.Burst = realBurst
-		}
-	}
-	if !slices.Contains(pinned, "clients") {
-		base.Adjust(experiment.AddClients)
-	}
-	return base
-}
-
 // Timings are what a hunt has measured of a real system. Each is 0 until it is measured.
 type Timings struct {
 	// Start is the shortest time until a new cluster served. The first start may include building an image.
@@ -172,13 +159,6 @@ func leaderlessOrder(scenarios []scenario) []scenario {
 		return 1
 	}
 	return slices.SortedStableFunc(slices.Values(scenarios), func(a, b scenario) int { return rank(a) - rank(b) })
-}
-
-// staysSurvivable reports whether random runs are limited to what the setting declares that it survives.
-// Beyond that, many real systems need an operator.
-func (w *swarm) staysSurvivable() bool {
-	survives := w.deployed.Survives
-	return w.real && w.base.Nemesis == "" && survives != nil && *survives > 0
 }
 
 // disablesMajority reports whether a variant makes most nodes faulty at once.

@@ -104,10 +104,7 @@ func (w *swarm) offer(wanted nemesis.Spec, anyFault bool) (nemesis.Spec, bool) {
 		}
 	}
 	entry, ok := w.faults.offers(wanted, anyFault)
-	// A verdict in real time rests on a few scenarios, so a fault on other nodes cannot stand in for theirs.
-	sameTarget := entry.NeedsLeader() && wanted.NeedsLeader() ||
-		entry.Variant == wanted.Variant && entry.Options == wanted.Options
-	if w.real && !sameTarget {
+	if !w.strategy.substitutes(entry, wanted) {
 		return nemesis.Spec{}, false
 	}
 	return entry, ok

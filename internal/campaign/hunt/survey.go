@@ -27,9 +27,6 @@ type survey struct {
 var noSurvey = survey{func() []string { return nil }, func() time.Duration { return 0 }}
 
 func (w *swarm) newSurvey(ctx context.Context, o experiment.Options) survey {
-	if !w.servers {
-		return noSurvey
-	}
 	return survey{
 		fileClasses: sync.OnceValue(func() []string { return w.surveyFiles(ctx, o) }),
 		failover:    sync.OnceValue(func() time.Duration { return w.surveyFailover(ctx, o) }),

@@ -20,19 +20,20 @@ import (
 //
 // Source: Groce, Zhang, Eide, Chen, Regehr, Swarm testing, ISSTA 2012.
 type swarm struct {
-	base      experiment.Spec
-	calm      experiment.Spec // the base without faults
-	free      []choice
-	servers   bool // the nodes are whole programs in a simulator
-	real      bool // the nodes are real processes
-	grows     bool // nodes are added where a run needs them
-	minNodes  int  // see subject.Setting; 0 if it does not apply
-	lengthens bool // a targeted run may extend the fault phase
-	fixedRate bool // the user or the setting has chosen the rate
-	rereads   bool // a targeted run may make the clients read the exposed key
-	freezes   bool // every requested claim needs frozen faults
-	faults    pool
-	scenarios []fittedScenario
+	base       experiment.Spec
+	calm       experiment.Spec // the base without faults
+	free       []choice
+	strategy   strategy
+	costly     bool // runs take much CPU time, and so does the survey
+	survivable bool // random runs stay within what the setting survives
+	grows      bool // nodes are added where a run needs them
+	minNodes   int  // see subject.Setting; 0 if it does not apply
+	lengthens  bool // a targeted run may extend the fault phase
+	fixedRate  bool // the user or the setting has chosen the rate
+	rereads    bool // a targeted run may make the clients read the exposed key
+	freezes    bool // every requested claim needs frozen faults
+	faults     pool
+	scenarios  []fittedScenario
 	// unfit has the reason for each scenario that does not apply, by name.
 	unfit       map[string]error
 	deployed    subject.Deployed // without faults
@@ -45,12 +46,9 @@ type swarm struct {
 }
 
 func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []experiment.Ability) (*swarm, error) {
-	base, pinned, servers := c.Base, c.Pinned, experiment.WorldNamed(c.Base.World).Compiled
-	if servers {
-		base, pinned = forServers(base, pinned)
-	}
-	w := &swarm{servers: servers, unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"),
-		lengthens: !slices.Contains(pinned, "duration"), fixedRate: slices.Contains(pinned, "rate")}
+	base, pinned := c.Base, c.Pinned
+	w := &swarm{strategy: strategyOf(base.World), survey: noSurvey, unfit: map[string]error{}}
+	w.grows = !slices.Contains(pinned, "nodes")
 	if w.grows {
 		base.Adjust(experiment.DefaultNodes)
 		if set, err := base.Subject.Setting(base.Setting); err == nil && set.MinNodes > 0 && experiment.Simulated(base.World) {
@@ -64,17 +62,18 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 			pinned = append(slices.Clone(pinned), "move-every")
 		}
 	}
-	if w.real = !experiment.Simulated(base.World); w.real {
-		base = forRealTime(base, pinned)
-	}
+	base, pinned = w.strategy.defaults(base, pinned)
+	w.lengthens, w.fixedRate = !slices.Contains(pinned, "duration"), slices.Contains(pinned, "rate")
 	w.base, w.calm = base, base
 	w.calm.Nemesis = ""
 	calm, err := w.fit(&w.calm)
 	if err != nil {
 		return nil, err
 	}
-	w.describeSystem(calm.Deployed())
-	w.survey = w.newSurvey(ctx, c.Run)
+	w.deployed = calm.Deployed()
+	cluster := nemesis.ClusterOf(w.deployed.System, w.calm.Nodes)
+	w.led = cluster.Check(nemesis.Spec{Kind: "kill", Options: "leader"}) == nil
+	w.strategy.describe(ctx, w, c.Run)
 	if w.faults, err = w.newPool(probed); err != nil {
 		return nil, err
 	}
@@ -98,13 +97,13 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 	if w.doubted, err = w.doubtedClaims(); err != nil {
 		return nil, err
 	}
-	if servers { // before the scenarios, which could start the survey
+	if w.costly { // before the scenarios, which could start the survey
 		if _, err := w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{}); err != nil {
 			return nil, err
 		}
 	}
 	w.fitScenarios(scenarios)
-	if !servers {
+	if !w.costly {
 		_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
 	}
 	return w, err
@@ -135,18 +134,6 @@ func (w *swarm) fitScenarios(scenarios []scenario) {
 		} else {
 			w.scenarios = append(w.scenarios, slices.Repeat([]fittedScenario{f}, max(1, s.Weight))...)
 		}
-	}
-}
-
-// describeSystem records what scenarios need to know of the system.
-func (w *swarm) describeSystem(d subject.Deployed) {
-	w.deployed, w.storesFiles = d, true
-	w.led = nemesis.ClusterOf(d.System, w.calm.Nodes).Check(nemesis.Spec{Kind: "kill", Options: "leader"}) == nil
-	if w.real && w.calm.Nodes == 1 { // no other node could take over
-		w.led = false
-	}
-	if w.servers || w.real {
-		w.storesFiles = storesFiles(d.System, w.calm.Nodes)
 	}
 }
 

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
@@ -63,29 +62,6 @@ type Failure struct {
 
 func (f Failure) merge(other Failure) Failure {
 	return Failure{f.Runs + other.Runs, f.First.earlier(other.First)}
-}
-
-// Keeps reports whether a run that was added is the example of a failure, and so must be saved.
-func (l *Ledger) Keeps(r Run) bool {
-	return slices.ContainsFunc(r.Findings, func(f Finding) bool {
-		first := l.Failures[KeyOf(r.Series.Setting, f.Kind)].First
-		return first.Number == r.Number && first.Run == r.Name
-	})
-}
-
-// Groups lists the failures for a report, in the order of their examples. Those with the same example
-// form a group, the most serious first.
-func (l *Ledger) Groups() (groups [][]Key) {
-	byExample := func(a, b Key) int { return l.Failures[a].First.compareRuns(l.Failures[b].First) }
-	keys := l.Failures.Keys()
-	slices.SortStableFunc(keys, byExample)
-	for i, key := range keys {
-		if i == 0 || byExample(keys[i-1], key) != 0 {
-			groups = append(groups, nil)
-		}
-		groups[len(groups)-1] = append(groups[len(groups)-1], key)
-	}
-	return groups
 }
 
 // Case is a failure of an earlier campaign, and the name under which it was saved.
