@@ -1,0 +1,76 @@
+//go:build linux && nightly
+
+package gauntlet
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
+	"github.com/assay-chaos/assay/results"
+)
+
+func TestLocalDefects(t *testing.T) {
+	for _, f := range frontEnds {
+		for _, d := range defects {
+			row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, exposing("local", d)).requireVerdict(d) })
+		}
+	}
+}
+
+// Containers have the planners of the local world, so a sample suffices.
+func TestDockerDefects(t *testing.T) {
+	for _, d := range defects {
+		row(t, string(d), func(w workspace) { hunt(w, exposing("docker", d)).requireVerdict(d) })
+	}
+}
+
+func TestLocalInterrupts(t *testing.T) {
+	for _, f := range frontEnds {
+		if !f.is("run", "series", "matrix", "hunt", "nightly") {
+			continue
+		}
+		for _, d := range []replica.Defect{replica.None, replica.StaleReads, replica.Panic} {
+			s := exposing("local", d)
+			s.Stop, s.Phase = interrupt, recovery
+			row(t, f.name+"/"+string(d), func(w workspace) { testStop(w, f, s, 1) })
+		}
+	}
+}
+
+func TestLocalKilledAfterFailure(t *testing.T) {
+	for _, f := range frontEnds {
+		if f.is("series", "matrix", "hunt", "nightly") { // The others end with the failure.
+			s := exposing("local", replica.StaleReads)
+			s.Stop, s.StopRun = kill, 2
+			row(t, f.name, func(w workspace) { testKill(w, f, s) })
+		}
+	}
+}
+
+// The run with the panic waits for its node until the deadline stops it.
+func TestLocalPanicAtDeadline(t *testing.T) {
+	t.Parallel()
+	s := exposing("local", replica.Panic)
+	s.Onset, s.Stop, s.StopRun, s.Phase = 3, deadline, 3, recovery
+	newWorkspace(t).command(s, "hunt", "--for=3m", "--recover-within=10m").requireVerdict(s.Defect)
+}
+
+// Default faults that cannot find a missing sync must say so.
+func TestLocalDefaultsNamePower(t *testing.T) {
+	for _, f := range frontEnds {
+		if !f.is("matrix", "nightly") {
+			continue
+		}
+		row(t, f.name, func(w workspace) {
+			o := f.run(w, script{World: "local", Defect: replica.NoSync})
+			o.requireStatus(results.ExitHeld, results.ExitBroken, results.ExitUnknown)
+			if o.status != results.ExitBroken {
+				require.NotNil(w, o.report().Ledger)
+				require.Contains(w, fmt.Sprint(o.report().Ledger.Omissions()), "power")
+			}
+		})
+	}
+}
