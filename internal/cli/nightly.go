@@ -15,7 +15,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -82,15 +81,14 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			if s == nil {
 				return err
 			}
-			word := s.Word()
 			if errors.Is(err, context.Canceled) && c.Context().Err() != nil {
-				word, err = results.Interrupted, nil
+				err = nil // The verdict reports the interruption.
 			}
 			if asJSON {
-				return ended(s.ExitStatus(), errors.Join(err, printIndented(c.OutOrStdout(), nightlyResult{word, s})))
+				return ended(s.ExitStatus(), errors.Join(err, printIndented(c.OutOrStdout(), nightlyResult{s.Word(), s})))
 			}
 			if _, terminal := columns(c.OutOrStdout()); terminal {
-				return ended(s.ExitStatus(), errors.Join(err, tellNight(c.OutOrStdout(), s, word)))
+				return ended(s.ExitStatus(), errors.Join(err, tellNight(c.OutOrStdout(), s)))
 			}
 			earlier, e := nightly.Nights(cfg.Dir)
 			earlier = slices.DeleteFunc(earlier, func(x *nightly.Summary) bool { return !x.Started.Before(s.Started) })
@@ -125,10 +123,10 @@ type nightlyResult struct {
 }
 
 // tellNight prints the result of a nightly run for a terminal.
-func tellNight(w io.Writer, s *nightly.Summary, word string) error {
+func tellNight(w io.Writer, s *nightly.Summary) error {
 	width, _ := columns(w)
 	var b strings.Builder
-	b.WriteString(textfmt.Wrap(width, "", "  ", strings.ToUpper(word)+": "+s.Headline()))
+	b.WriteString(textfmt.Wrap(width, "", "  ", strings.ToUpper(s.Word())+": "+s.Headline()))
 	if err := s.Text(&b, width); err != nil {
 		return err
 	}
