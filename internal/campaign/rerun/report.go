@@ -105,6 +105,9 @@ func (r *Report) finish() {
 	if r.Conclusion == NoBaseline || r.Conclusion == TooFewRuns {
 		r.Ledger.Gap("the runs do not show that the failure has become rarer")
 	}
+	if r.Interrupted {
+		r.Ledger.Interrupt()
+	}
 }
 
 // needsMoreRuns reports whether the runs are too few for a conclusion, or for a later rerun to use as its baseline.
@@ -200,7 +203,7 @@ func (r *Report) storedSeedText() string {
 func (r *Report) conclusionText() string {
 	c := &r.Changed
 	notSeen := "The failure was not seen in " + textfmt.Plural(c.decided(), "run")
-	if c.decided() == 0 && r.ExitStatus() == tally.Unknown {
+	if c.decided() == 0 && r.ExitStatus() != tally.Broken {
 		return r.undecidedText()
 	} else if c.decided() == 0 {
 		notSeen = "The failure was not seen"
