@@ -95,8 +95,11 @@ func rerun(w workspace, s script) outcome {
 	single(original, stale).requireStatus(results.ExitBroken)
 	dir := filepath.Dir(original.find(`/verdicts\.json$`)[0])
 	original.start(stale, "rerun", dir, "--"+stale.budget(8, 4)).requireStatus(results.ExitBroken)
-	// A simulated rerun saves a run only if it knows of a change.
-	return w.start(s, "rerun", dir, "--recover-within=9s", "--json", "--out=out", "--"+s.budget(8, 4))
+	args := []string{"rerun", dir, "--json", "--out=out", "--" + s.budget(8, 4)}
+	if s.simulated() { // It saves a run only if it knows of a change.
+		args = append(args, "--recover-within=9s")
+	}
+	return w.start(s, args...)
 }
 
 // merge combines a shard of the healthy store with one that follows the script.
