@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
@@ -79,7 +80,7 @@ func (c *Config) priceRuns(r *row) []priceRun {
 		s, x := r.spec, &situations[k]
 		s.Rate, s.Keys, s.Nemesis = priceRate, priceKeys, ""
 		s.SetDuration(priceDuration)
-		s.Claims = c.judged(r)[:1] // the measurement does not use the verdict
+		s.Claims = c.judged(r)[:1] // the cells check the others
 		if x.fault != nil {
 			if s.Nodes < 2 {
 				continue // no node would remain
@@ -91,19 +92,30 @@ func (c *Config) priceRuns(r *row) []priceRun {
 	return runs
 }
 
-// run executes the measurement.
-func (p *priceRun) run(ctx context.Context) {
-	err := p.measure(ctx)
-	if p.done = ctx.Err() == nil; err != nil {
+// run executes the measurement, and returns what experiment.Execute did.
+func (p *priceRun) run(ctx context.Context) (*trial.Outcome, error) {
+	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{})
+	err := runErr
+	if err == nil {
+		err = p.measure(out)
+	}
+	p.done = ctx.Err() == nil
+	if err != nil {
 		p.err = fmt.Errorf("%s: %w", p.situation.near, err)
 	}
+	return out, runErr
 }
 
-func (p *priceRun) measure(ctx context.Context) error {
-	out, err := experiment.Execute(ctx, p.spec, experiment.Options{})
-	if err != nil {
-		return err
+// listed returns the spec with its fault in the fault list, on which promises depend.
+func (p *priceRun) listed() experiment.Spec {
+	s := p.spec
+	if len(s.Schedule) > 0 {
+		s.Nemesis = s.Schedule[0].Fault.Kind()
 	}
+	return s
+}
+
+func (p *priceRun) measure(out *trial.Outcome) error {
 	h := out.Run.History
 	from, to := int64(0), h.End()
 	if p.situation.fault != nil {

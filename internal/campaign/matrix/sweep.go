@@ -247,10 +247,7 @@ func (w *sweep) finish(r *rowRuns) error {
 		w.followUps = append(w.followUps, w.exampleJob(x))
 	}
 	for i := range r.prices {
-		w.followUps = append(w.followUps, func(ctx context.Context) campaign.Delivery {
-			r.prices[i].run(ctx)
-			return w.counted(func() {})
-		})
+		w.followUps = append(w.followUps, w.priceJob(&r.cells[0].row, &r.prices[i]))
 	}
 	return nil
 }

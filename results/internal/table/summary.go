@@ -168,6 +168,8 @@ func (m *Matrix) verdict() (word, color, says string) {
 	})
 	kept := "no promise was broken"
 	switch status := m.ExitStatus(); {
+	case status == command.ExitBroken && in[Surprise] == 0:
+		return "BROKEN", "1;91", "a promise, in a run that measured costs"
 	case status == command.ExitBroken:
 		return "BROKEN", "1;91", fmt.Sprintf("%s of %s", textfmt.Count(in[Surprise]), textfmt.Plural(promised, "promise"))
 	case status == command.ExitInterrupted:

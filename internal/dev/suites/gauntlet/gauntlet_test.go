@@ -95,10 +95,9 @@ func TestStops(t *testing.T) {
 	}
 }
 
-// The deadline of a nightly run can fall into its hunt or its matrix. The runs that measure the matrix's
-// costs come next, and are not covered: their verdicts do not count.
+// The deadline of a nightly run can fall into its hunt, its matrix, or the runs that measure the matrix's costs.
 func TestDeadlineInLaterStages(t *testing.T) {
-	for run := 22; run <= 40; run += testsize.Pick(12, 3) {
+	for run := 23; run <= 49; run += testsize.Pick(10, 2) {
 		s := exposing("sim", replica.Panic)
 		s.Onset, s.Stop, s.StopRun, s.Phase = run, deadline, run, recovery
 		row(t, fmt.Sprint(run), func(w workspace) { nightly(w, s).requireVerdict(s.Defect) })

@@ -1,0 +1,55 @@
+package matrix
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// priceJob measures a cost. Its run is no evidence for a promise, but can break one.
+func (w *sweep) priceJob(r *row, p *priceRun) campaign.Job {
+	return func(ctx context.Context) campaign.Delivery {
+		out, err := p.run(ctx)
+		s := p.listed()
+		deployed, invalid := s.Deployed()
+		promised := func(c checkers.Claim) bool {
+			return invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
+		}
+		run := campaign.Classify(ctx, &s, out, err, promised)
+		run.Series = ledger.Series{Scope: r.scope(), Name: "costs"}
+		if run.Status() != tally.Broken {
+			return w.counted(func() {})
+		}
+		return w.counted(func() {
+			w.m.Ledger.Add(run)
+			if w.Observe != nil {
+				w.Observe(s, out, err)
+			}
+			w.announcePrice(ctx, s, run)
+		})
+	}
+}
+
+// announcePrice reports a broken promise that no cell shows, and saves its run if that can be repeated.
+func (w *sweep) announcePrice(ctx context.Context, s experiment.Spec, run ledger.Run) {
+	line := fmt.Sprintf("BROKEN  %s: %s, while its costs were measured: %s",
+		run.Findings[0].Claim, run.Series.Setting, run.Reason())
+	if w.Out != "" && experiment.Simulated(s.World) {
+		saved, err := w.save(context.WithoutCancel(ctx), s, campaign.SaveOptions{Root: w.Out})
+		if saved.Dir != nil {
+			line += "; see " + saved.Dir.Path()
+		} else {
+			w.err = cmp.Or(w.err, err)
+		}
+	}
+	w.m.Notes = append(w.m.Notes, line)
+	if w.Announce != nil {
+		w.Announce(line)
+	}
+}
