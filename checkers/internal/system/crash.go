@@ -133,7 +133,7 @@ func crashes(all []harness.Crash) string {
 // quoted strings, and words with digits.
 var variable = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
 
-// signature identifies a crash regardless of its node, its time, its line and the values in its message.
+// signature identifies a crash regardless of its node, its time and the values in its message.
 func signature(c *harness.Crash) string {
 	text, message, ok := strings.Cut(c.How, ": ")
 	if ok {
@@ -146,7 +146,7 @@ func signature(c *harness.Crash) string {
 	} else if !strings.Contains(c.How, cause) {
 		text += "; " + variable.ReplaceAllString(cause, "#")
 	}
-	return crashsig.Normalize(text)
+	return text
 }
 
 func crashCount(n int) string {
