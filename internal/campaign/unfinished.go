@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -18,16 +19,21 @@ const (
 	MatrixMarker  Marker = "matrix.unfinished"
 )
 
-// Set marks an existing directory, and returns the function that removes the marker.
-func (m Marker) Set(dir string) (remove func(), err error) {
+// Set marks a directory that the campaign has created, and returns the function that removes the marker.
+func (m Marker) Set(dir string) (remove func(), err error) { return m.set(dir, filelock.Lock) }
+
+// Claim is like Set for a directory that another campaign may be using. It then returns filelock.ErrHeld.
+func (m Marker) Claim(dir string) (remove func(), err error) { return m.set(dir, filelock.Try) }
+
+func (m Marker) set(dir string, acquire func(string) (io.Closer, error)) (remove func(), err error) {
 	path := filepath.Join(dir, string(m))
-	lock, err := filelock.Share(path)
+	lock, err := acquire(path)
 	if err != nil {
 		return nil, fmt.Errorf("marking the campaign as running: %w", err)
 	}
 	return func() {
 		lock.Close()
-		os.Remove(path) // Another campaign in the directory may have removed it.
+		os.Remove(path)
 	}, nil
 }
 

@@ -282,6 +282,7 @@ func TestWhatIsToldIsTrue(t *testing.T) {
 	require.Equal(t, 24*10*time.Second, inContainers(&cfg), "a run for each setting, size, mix and seed")
 
 	var b bytes.Buffer
-	require.NoError(t, tellNight(&b, &nightly.Summary{Failures: []nightly.Failure{{Cell: "one", Reason: "x", Path: "runs/1"}, {Cell: "two", Reason: "y", Detail: "y", Path: "runs/2"}}}, "broken"))
+	stages := []*nightly.Stage{{Cells: []*nightly.Cell{{Runs: 2, Broken: 2}}}}
+	require.NoError(t, tellNight(&b, &nightly.Summary{Stages: stages, Failures: []nightly.Failure{{Cell: "one", Reason: "x", Path: "runs/1"}, {Cell: "two", Reason: "y", Detail: "y", Path: "runs/2"}}}))
 	require.Regexp(t, `(?s)^BROKEN: 2 new failures.*✗ one\n +x\n.*runs/1\n  ✗ two\n +y\n.*runs/2\n`, b.String())
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -136,7 +135,15 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if err := canMake(save); err != nil { // fail before the runs
 					return err
 				}
-				defer markMatrix(&cfg, save)()
+				own, release, err := claimMatrixDir(save)
+				if err != nil {
+					return err
+				}
+				defer release()
+				if cfg.Out == save {
+					cfg.Out = own
+				}
+				save = own
 			}
 			m, err := matrix.Run(c.Context(), cfg)
 			say.end()
@@ -283,24 +290,6 @@ func canMake(dir string) error {
 		return canMake(up)
 	}
 	return err
-}
-
-// markMatrix marks a directory as that of an unfinished matrix once its runs begin, so that a refused
-// command creates nothing. It returns the function that removes the marker.
-func markMatrix(cfg *matrix.Config, dir string) (unmark func()) {
-	remove := func() {}
-	mark := sync.OnceFunc(func() {
-		_ = os.MkdirAll(dir, 0o755) // saving the matrix reports an error
-		if marked, err := campaign.MatrixMarker.Set(dir); err == nil {
-			remove = marked
-		}
-	})
-	show := cfg.Progress
-	cfg.Progress = func(p matrix.Progress) {
-		mark()
-		show(p)
-	}
-	return func() { remove() }
 }
 
 // commandLine returns the command with the given flags, except those that only affect presentation.

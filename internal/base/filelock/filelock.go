@@ -3,6 +3,7 @@
 package filelock
 
 import (
+	"errors"
 	"io"
 	"os"
 )
@@ -10,23 +11,28 @@ import (
 type mode int
 
 const (
-	shared mode = iota
-	exclusive
-	probe // exclusive, without waiting
+	exclusive mode = iota
+	probe          // exclusive, without waiting
 )
 
 // Lock creates a file if necessary, and waits for an exclusive lock on it.
 func Lock(path string) (io.Closer, error) { return open(path, exclusive) }
 
-// Share is like [Lock], but several processes can hold the lock.
-func Share(path string) (io.Closer, error) { return open(path, shared) }
+// ErrHeld means that another process has the lock.
+var ErrHeld = errors.New("the file is locked")
+
+// Try is like [Lock], but returns [ErrHeld] instead of waiting.
+func Try(path string) (io.Closer, error) { return open(path, probe) }
 
 func open(path string, m mode) (io.Closer, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o666)
 	if err != nil {
 		return nil, err
 	}
-	lock(f, m)
+	if busy := lock(f, m); busy {
+		f.Close()
+		return nil, ErrHeld
+	}
 	return f, nil
 }
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-var flags = [...]int{shared: syscall.LOCK_SH, exclusive: syscall.LOCK_EX, probe: syscall.LOCK_EX | syscall.LOCK_NB}
+var flags = [...]int{exclusive: syscall.LOCK_EX, probe: syscall.LOCK_EX | syscall.LOCK_NB}
 
 func lock(f *os.File, m mode) (busy bool) {
 	for {

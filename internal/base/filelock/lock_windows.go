@@ -9,7 +9,6 @@ import (
 var flags = [...]uint32{
 	exclusive: windows.LOCKFILE_EXCLUSIVE_LOCK,
 	probe:     windows.LOCKFILE_EXCLUSIVE_LOCK | windows.LOCKFILE_FAIL_IMMEDIATELY,
-	shared:    0,
 }
 
 func lock(f *os.File, m mode) (busy bool) {
