@@ -79,9 +79,11 @@ func (k *Known) planSearch(s experiment.Spec) search {
 	spec.InSeries = true
 	least, most := variationLimits(&spec)
 	if !measured {
-		// Simulated series start at seed 1 by default, so a high seed suggests a rare failure.
+		// Simulated series start at seed 1 by default, so a high seed suggests a rare failure. Random
+		// seeds and those of nightly runs are far higher, and suggest nothing.
+		const highestCounted = 100_000
 		runs := least
-		if experiment.Simulated(s.World) {
+		if experiment.Simulated(s.World) && s.Seed <= highestCounted {
 			runs = max(least, 4*int(min(s.Seed, uint64(most/4))))
 		}
 		return search{spec: spec, runs: runs}

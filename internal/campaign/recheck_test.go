@@ -104,6 +104,7 @@ func TestBudgetFollowsTheRate(t *testing.T) {
 		"damaged rate":       {world: experiment.Sim, rate: rate(7, -1), variations: 100},
 		"no rate":            {world: experiment.Sim, seed: 1, variations: 100},
 		"no rate, late seed": {world: experiment.Sim, seed: 304, variations: 500},
+		"no rate, nightly":   {world: experiment.Sim, seed: 2026010100000, variations: 100},
 		"no rate, unchanged": {world: experiment.Sim, hash: "stored"},
 		"real time":          {world: experiment.Local, rate: rate(4, 4), variations: 8, fixed: true},
 		"real time, no rate": {world: experiment.Local, seed: 304, variations: 2},

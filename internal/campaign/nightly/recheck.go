@@ -57,6 +57,9 @@ func originOf(k *campaign.Known) string { return cmp.Or(k.First, k.Name) }
 // recheckSimulated counts the stored run in the stage, and a variation only if it fails.
 func (n *night) recheckSimulated(ctx context.Context, stage *Stage, of repetition, until time.Time) {
 	n.recheck(ctx, of, until, func(s experiment.Spec, variation bool) executed {
+		if variation {
+			n.progress("known failures: varying %s", s.Name())
+		}
 		r := n.execute(ctx, s, experiment.Options{})
 		r.known = of.known
 		if !variation || len(r.Findings) > 0 {

@@ -43,15 +43,16 @@ func TestMatrix(t *testing.T) {
 	})
 }
 
-// knownStage runs the known failures of a nightly directory, and stops before the other stages.
-func knownStage(t *testing.T, dir string) (total nightly.Cell, notes []string) {
+// knownStage runs the known failures of a nightly directory, and stops before the other stages. Unless
+// whole is set, it stops before the first variation.
+func knownStage(t *testing.T, dir string, whole bool) (total nightly.Cell, notes []string) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	s, err := nightly.Run(ctx, nightly.Config{
 		Subject: sut.Subject("node"), Budget: 10 * time.Hour, Date: "2026-01-02", Dir: dir, Workers: 1,
 		Worlds: []string{"sim"}, Settings: []string{"abd"}, DockerDuration: time.Second,
 		Progress: func(_ float64, on string) {
-			if !strings.HasPrefix(on, "known failures") {
+			if !strings.HasPrefix(on, "known failures") || (!whole && strings.Contains(on, "varying")) {
 				cancel()
 			}
 		},
@@ -95,7 +96,7 @@ func TestNightly(t *testing.T) {
 
 		// The planted bug is gone, so every promise holds.
 		saved := strings.Count(string(read(t, dir, "failing.json")), `"world"`)
-		total, notes := knownStage(t, dir)
+		total, notes := knownStage(t, dir, true)
 		require.Equal(t, saved, total.Runs)
 		require.Positive(t, total.Promises)
 		require.Len(t, notes, saved)
@@ -105,7 +106,7 @@ func TestNightly(t *testing.T) {
 		}
 
 		replace(t, filepath.Join(dir, "failing.json"), `"world"`, `"history_hash": "00", "world"`)
-		_, notes = knownStage(t, dir)
+		_, notes = knownStage(t, dir, false)
 		require.Contains(t, notes[0], "its history differs from the recorded one")
 	})
 }
