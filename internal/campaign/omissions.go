@@ -64,7 +64,21 @@ func OmitPromises(l *ledger.Ledger, s experiment.Spec) {
 	for _, o := range alone.Unmet() {
 		claims = append(claims, o.Claim)
 	}
-	covered := countedClaims(&s)
+	omitUncovered(l, s, claims, countedClaims(&s))
+}
+
+// OmitSuspended enters the promises of a spec's setting for which the ledger has no obligation, because each
+// of the campaign's faults suspends them. There are none if the user chose the claims.
+func OmitSuspended(l *ledger.Ledger, s experiment.Spec) {
+	calm := withFaults(s, nil)
+	calm.Promised = true
+	if s.Claims == nil {
+		omitUncovered(l, s, countedClaims(&calm), nil)
+	}
+}
+
+// omitUncovered enters the claims that are neither covered nor in the ledger.
+func omitUncovered(l *ledger.Ledger, s experiment.Spec, claims, covered []checkers.Claim) {
 	for o := range l.Evidence {
 		if o.Scope == ScopeOf(&s) {
 			covered = append(covered, o.Claim)
@@ -74,6 +88,7 @@ func OmitPromises(l *ledger.Ledger, s experiment.Spec) {
 		return slices.Contains(covered, c) || !s.CanJudge(c)
 	})
 	if len(left) > 0 {
-		l.Omit("%s, which the setting %s does not promise under these faults", checkers.ListClaims(left), s.Setting)
+		l.Omit("%s, which the setting %s does not promise under these faults in %s",
+			checkers.ListClaims(left), s.Setting, s.World)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -60,7 +61,7 @@ func (s *Server) readNights(nights []report, log *triage.Log) {
 			n.Verdict, n.About = damaged, err.Error()
 			continue
 		}
-		n.When, n.Verdict, n.About = summary.Started, summary.Word(), summary.Headline()
+		n.When, n.Verdict, n.About = summary.Started, summary.Word(), summary.Headline()+untested(summary.Ledger)
 		for world, x := range nightly.Scopes(summary) {
 			n.addScope(world, x.Setting, quorum.Sizes{N: x.N, R: x.R, W: x.W})
 		}
@@ -83,7 +84,7 @@ func (s *Server) readHunts(hunts []report, log *triage.Log) {
 			h.Verdict, h.About = damaged, err.Error()
 			continue
 		}
-		h.Verdict, h.About = r.Word(), describeHunt(r)
+		h.Verdict, h.About = r.Word(), describeHunt(r)+untested(r.Ledger())
 		for _, q := range append(r.Total().Quorums, r.Quorums) {
 			h.addScope(r.World, r.Setting, q)
 		}
@@ -95,6 +96,14 @@ func (s *Server) readHunts(hunts []report, log *triage.Log) {
 			h.Verdict = expected
 		}
 	}
+}
+
+// untested returns a sentence on what a campaign that held does not cover, or "". The ledger may be nil.
+func untested(l *ledger.Ledger) string {
+	if l == nil || l.Status() != tally.Held || len(l.Omissions()) == 0 {
+		return ""
+	}
+	return " Not tested: " + textfmt.Clip(strings.Join(l.Omissions(), "; ")+".", 300)
 }
 
 func describeHunt(r *hunt.Report) string {
@@ -135,6 +144,7 @@ func (r *report) readMatrix(file string) error {
 	var m struct {
 		World  string
 		Exit   int
+		Ledger *ledger.Ledger
 		Setups []results.Setup
 		Cells  []struct {
 			Row   string
@@ -163,5 +173,6 @@ func (r *report) readMatrix(file string) error {
 	}
 	r.Verdict = tally.Word(m.Exit)
 	r.About = fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "cell"))
+	r.About += untested(m.Ledger)
 	return nil
 }

@@ -125,6 +125,9 @@ func (h *hunter) demands() (l ledger.Ledger) {
 		}
 		l.Require(o, d.need)
 	}
+	if !h.Partial {
+		campaign.OmitSuspended(&l, h.swarm.calm)
+	}
 	rare := pool{groups: [][]nemesis.Spec{h.swarm.faults.rare}}
 	left := slices.DeleteFunc(rare.names(), func(f string) bool { return slices.Contains(h.report.Pool, f) })
 	if len(left) > 0 && h.Scenarios == "" {

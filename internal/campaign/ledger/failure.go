@@ -2,7 +2,9 @@ package ledger
 
 import (
 	"cmp"
+	"sort"
 
+	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
@@ -88,6 +90,18 @@ func (r Recheck) merge(other Recheck) Recheck {
 
 // Sufficient reports whether enough runs held.
 func (r Recheck) Sufficient() bool { return r.Needed > 0 && r.Held >= r.Needed }
+
+// PassesNeeded returns how many passes in real time show that a failure is fixed, if nobody measured its
+// rate and it is only known to have occurred in some recorded runs. It returns 0 if it is too rare for that.
+func PassesNeeded(failed, runs int) int {
+	// Campaigns save only failing runs, which overstates the rate, so a few passes never suffice.
+	const fewest, most, risk = 20, 100_000, 0.05
+	n := sort.Search(most, func(n int) bool { return n >= fewest && confidence.AsFew(0, n, failed, runs) < risk })
+	if n == most {
+		return 0
+	}
+	return n
+}
 
 // Know enters a known failure, with any evidence that it is fixed.
 func (l *Ledger) Know(c Case, r Recheck) { l.Cases.add(c, r) }

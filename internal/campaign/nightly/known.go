@@ -126,6 +126,7 @@ func (n *night) learn(list []campaign.Known) []campaign.Known {
 	for _, k := range n.failing {
 		text := fmt.Sprintf("%s: %s, last broken on %s",
 			scopeOf(k.Test.Plan).label(), checkers.ListClaims(k.Claims), k.Last)
+		n.creditPasses(&k)
 		at := idOf(&k).indexIn(list)
 		unchanged := at >= 0 && list[at].Last == k.Last // Another campaign may have seen it fail meanwhile.
 		switch standing := n.standing(&k); {
@@ -133,6 +134,9 @@ func (n *night) learn(list []campaign.Known) []campaign.Known {
 			list[at].Passed = n.cfg.Date
 			n.summary.Resolved = append(n.summary.Resolved, text)
 		case standing != ledger.StillFailing:
+			if r := n.ledger.Cases[cmp.Or(k.Cases()...)]; r.Held < r.Needed {
+				text += fmt.Sprintf("; %d of the %d passes that would show a fix", r.Held, r.Needed)
+			}
 			n.summary.NotReproduced = append(n.summary.NotReproduced, text)
 		}
 	}

@@ -46,9 +46,8 @@ func TestARunWithTwoFailuresDoesNotJoinThem(t *testing.T) {
 			record(n, abd("kill"), out)
 		}
 		require.Len(t, n.report().Failures, 2)
-		for i, group := range n.ledger.Groups() {
-			require.Equal(t, group, Keys(&n.summary.Failures[i]))
-		}
+		listed := append(Keys(&n.summary.Failures[0]), Keys(&n.summary.Failures[1])...)
+		require.ElementsMatch(t, n.ledger.Failures.Keys(), listed)
 	}
 }
 
@@ -144,4 +143,32 @@ func TestFailuresAreStoredWhenFound(t *testing.T) {
 	listed, err := campaign.ReadList(cfg.Dir)
 	require.NoError(t, err)
 	require.Len(t, listed, 2)
+}
+
+func TestPassesInRealTimeAddUpOverNights(t *testing.T) {
+	for nights, want := range map[int]ledger.Standing{1: ledger.NotReproduced, 2: ledger.Fixed} {
+		listed := listedFailure()
+		k := &listed[0]
+		k.Test.World = experiment.Docker
+		n, scope := knowing(t, listed), scopeOf(k.Test.Plan)
+		for range nights {
+			s := &Summary{Date: n.cfg.Date, Ledger: new(ledger.Ledger)}
+			stage := s.stage(experiment.Docker)
+			stage.cell(scope).Promises = 12
+			stage.Passes = []Passes{{Scope: scope, Variant: variantOf(&k.Test), Claims: k.Claims, Runs: 12}}
+			n.earlier = append(n.earlier, s)
+		}
+		n.creditPasses(k)
+		require.Equal(t, want, n.ledger.Standing(k.Cases()[0]))
+	}
+}
+
+func TestAPromiseThatAllFaultsSuspendIsNamed(t *testing.T) {
+	n, s := newNight(config(t)), abd("power")
+	s.Setting = "abd-nofsync"
+	require.NoError(t, n.makeDir())
+	n.require(s)
+	summary, err := n.finish(nil)
+	require.NoError(t, err)
+	require.Regexp(t, "linearizable.*which the setting abd-nofsync does not promise", summary.Skipped)
 }

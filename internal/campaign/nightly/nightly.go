@@ -101,7 +101,8 @@ type night struct {
 	settled  int // seeds that nextNeeded has used
 	counted  int // runs outside hunts
 	duties   map[ledger.Obligation]*duty
-	saveErr  error // the first; the search goes on
+	required map[ledger.Scope]experiment.Spec // a spec of each scope that has obligations
+	saveErr  error                            // the first; the search goes on
 
 	failing       []campaign.Known       // the entries of failing.json that were not fixed
 	since         map[ledger.Case]string // when each known failure was found
@@ -113,6 +114,7 @@ func newNight(cfg Config) *night {
 	n := &night{
 		cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{},
 		duties: map[ledger.Obligation]*duty{}, since: map[ledger.Case]string{},
+		required: map[ledger.Scope]experiment.Spec{},
 	}
 	n.summary = Summary{
 		Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
@@ -291,6 +293,9 @@ func (n *night) finish(err error) (*Summary, error) {
 	}
 	for _, d := range n.canaries.doubts() {
 		n.ledger.Gap("%s", d)
+	}
+	for _, s := range n.required {
+		campaign.OmitSuspended(&n.ledger, s)
 	}
 	listErr := campaign.UpdateList(n.cfg.Dir, n.learn)
 	s := n.report()

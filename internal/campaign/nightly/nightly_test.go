@@ -395,7 +395,11 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, results.ExitBroken, first.ExitStatus())
 	require.LessOrEqual(t, first.Took, cfg.Budget, "by the test's clock")
-	failures := len(first.Ledger.Groups())
+	examples := map[int]bool{}
+	for _, f := range first.Ledger.Failures {
+		examples[f.First.Number] = true
+	}
+	failures := len(examples)
 	require.Len(t, first.Failures, failures)
 	require.Equal(t, checkers.Linearizable, first.Failures[0].Claims[0])
 	require.Equal(t, checkers.NoLostWrites, first.Failures[1].Claims[0], "a later run also lost writes")

@@ -25,6 +25,7 @@ func (n *night) require(s experiment.Spec) {
 	}
 	checked := slices.Concat(s.Judged(), s.Answered())
 	s.Claims, s.Promised = nil, true
+	n.required[campaign.ScopeOf(&s)] = s
 	var promises ledger.Ledger
 	campaign.Require(&promises, campaign.ScopeOf(&s), s, need)
 	for o, e := range promises.Evidence {

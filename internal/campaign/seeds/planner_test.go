@@ -53,7 +53,7 @@ func TestShorterListKeepsItsTiming(t *testing.T) {
 func TestPromiseThatEveryFaultSuspendsIsNamed(t *testing.T) {
 	p := NewPlanner(exceptClock(t, "abd", "clock"), 1, "")
 	require.Equal(t, 1, p.Runs)
-	require.Equal(t, []string{"linearizable, no-lost-write, which the setting only does not promise under these faults"},
+	require.Equal(t, []string{"linearizable, no-lost-write, which the setting only does not promise under these faults in sim"},
 		p.Ledger.Omitted)
 }
 

@@ -54,6 +54,9 @@ func OfError(err error) Kind {
 // Covers reports whether other is the same failure. What an earlier release did not store matches anything.
 func (k Kind) Covers(other Kind) bool {
 	k, other = k.normalized(), other.normalized()
+	if k.Claim == "" { // an error has nothing but its detail
+		return k == other
+	}
 	return k.Claim == other.Claim && (k.Code == "" || k.Code == other.Code) && (k.Detail == "" || k.Detail == other.Detail)
 }
 

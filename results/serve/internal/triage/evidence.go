@@ -8,17 +8,10 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
-	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-)
-
-const (
-	// risk bounds the probability that a series of passes in real time is chance.
-	risk = 0.05
-	// fewestPasses is the shortest such series. Campaigns save only failing runs, which overstates the failure rate.
-	fewestPasses = 20
 )
 
 // A recipe is equal for comparable tests.
@@ -81,7 +74,7 @@ func (e Evidence) Suffices() bool {
 	if e.Simulated || e.Conclusive {
 		return e.Passes > 0
 	}
-	return e.Passes >= fewestPasses && confidence.AsFew(0, e.Passes, e.Failed, e.Runs) < risk
+	return ledger.Recheck{Held: e.Passes, Needed: ledger.PassesNeeded(e.Failed, e.Runs)}.Sufficient()
 }
 
 // A deployment needs its own evidence.
