@@ -8,9 +8,9 @@ const (
 
 var inWeakClaims = []bug{
 	{"a session has to read its write of unknown outcome", guard{pkg: weak, test: "TestSessionsAgreeWithOracle", says: "read-your-writes by real-time: "},
-		in(weak+"/sessions.go", "if r.At(i).Outcome == history.OK {\n\t\t\t\town[s]", "if r.At(i).Outcome != history.Fail {\n\t\t\t\town[s]")},
+		in(weak+"/sessions.go", "if r.acknowledged(i) {", "if r.accesses[i].wrote {")},
 	{"of two writes that touch the first is older", guard{pkg: weak, test: "TestSessionsAgreeWithOracle", says: "older than its own"},
-		in(weak+"/sessions.go", "return a.last < b.first", "return a.last <= b.first")},
+		in(weak+"/sessions.go", "end < r.op(than).Call", "end <= r.op(than).Call")},
 	{"a write is lost though a replica that may have it was not read", guard{pkg: "checkers", test: "TestLostWrites"}.at("a replica could not be read"),
 		in(weak+"/ending.go", "answered && end.silent == 0", "answered && end.silent < len(rows)")},
 }
@@ -81,13 +81,13 @@ var inHunts = []bug{
 	{"guided runs count towards the bound on a rate", guard{pkg: "internal/campaign/hunt", test: "TestBoundsRestOnDrawnRunsThatHeld", says: "other runs count for the rate"},
 		in("internal/campaign/hunt/verdict.go", "Unseen(a.Drawn)", "Unseen(a.Held)")},
 	{"runs that count as drawn are guided", guard{pkg: "internal/campaign/hunt", test: "TestDrawnRunsRestOnTheirSeedAlone", says: "rests on more than its seed"},
-		in("internal/campaign/hunt/hunt.go", "if !h.report.drawn(number) {", "if !h.Unguided {")},
+		in("internal/campaign/hunt/machineplan.go", "if p.h.report.drawn(number) {", "if p.h.Unguided {")},
 	{"runs in which a claim cannot fail count for its rate", guard{pkg: "internal/campaign/hunt", test: "TestWhatIsNotedOfARun", says: "counts for its rate"},
-		in("internal/campaign/hunt/observe.go", " || !w.counts(run, r.Claim)", "")},
+		in("internal/campaign/hunt/observe.go", " && w.counts(run, c)", "")},
 	{"the bound on a new behaviour is wrong twice as often", guard{pkg: "internal/domain/confidence", test: "TestNovelty", says: "0.05^(1/100)"},
 		in("internal/domain/confidence/confidence.go", "math.Log(risk)", "math.Log(2*risk)")},
 	{"a strike takes faults that the user has left out", everySort.at("faults"),
 		in("internal/campaign/hunt/target.go", "May: w.faults.aims", "May: func(nemesis.Spec) bool { return true }")},
 	{"the swarm damages disks unasked", everySort.at("no damage unless it is named"),
-		in("internal/campaign/hunt/faultpool.go", "case f.Traits().Any(harness.NotHunted) &&", "case false &&")},
+		in("internal/campaign/hunt/machinestrategy.go", "return f.Traits().Any(harness.NotHunted) &&", "return false &&")},
 }
