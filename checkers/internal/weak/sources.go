@@ -56,30 +56,24 @@ type writeTable struct {
 }
 
 func newWriteTable(v view.View, initial history.Value) writeTable {
-	places := make([]int32, 0, v.Len()+1)
-	places = append(places, none)
+	expected := v.Len()*5/8 + 1
+	writes, written := make([]write, 1, expected), make([]history.Value, 1, expected)
+	writes[0], written[0] = write{call: view.Beginning, end: view.Beginning, place: none}, initial
 	for i := range v.Len() {
-		if _, wrote := view.Writes(v.At(i)); wrote {
-			places = append(places, int32(i))
+		o := v.At(i)
+		if value, wrote := view.Writes(o); wrote {
+			writes = append(writes, write{call: o.Call, end: o.End(), place: int32(i)})
+			written = append(written, value)
 		}
 	}
 	size := 4
-	for size < 2*len(places) {
+	for size < 2*len(writes) {
 		size *= 2
 	}
-	t := writeTable{
-		values: make([]history.Value, 0, len(places)),
-		writes: make([]write, len(places)),
-		slots:  make([]int32, size),
-	}
-	numbers := make([]int32, len(places))
-	numbers[0] = t.add(initial)
-	t.writes[0] = write{call: view.Beginning, end: view.Beginning, place: none}
-	for i := 1; i < len(places); i++ {
-		o := v.At(int(places[i]))
-		value, _ := view.Writes(o)
+	t := writeTable{values: written[:0], writes: writes, slots: make([]int32, size)} // add compacts written in place
+	numbers := make([]int32, len(writes), len(writes)+1)
+	for i, value := range written {
 		numbers[i] = t.add(value)
-		t.writes[i] = write{call: o.Call, end: o.End(), place: places[i]}
 	}
 	if t.repeats() {
 		t.group(numbers)
