@@ -114,10 +114,13 @@ func (t *writeTable) add(v history.Value) int32 {
 // number returns the number of a value, or none if it was never written.
 func (t *writeTable) number(v history.Value) int32 { return *t.slot(v) - 1 }
 
+// slot keeps blocks of consecutive values together, which saves cache misses because workloads count up.
 func (t *writeTable) slot(v history.Value) *int32 {
+	const block = 16
 	mask := uint64(len(t.slots) - 1)
-	hash := uint64(v) * 0x9e3779b97f4a7c15
-	for k := (hash ^ hash>>32) & mask; ; k = (k + 1) & mask {
+	hash := uint64(v) / block * 0x9e3779b97f4a7c15
+	first := (hash ^ hash>>32) + uint64(v)%block
+	for k := first & mask; ; k = (k + block + 1) & mask { // an odd step visits every slot
 		if s := t.slots[k]; s == 0 || t.values[s-1] == v {
 			return &t.slots[k]
 		}
