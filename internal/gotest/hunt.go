@@ -79,7 +79,7 @@ func (k *test) hunted(r *hunt.Report) {
 		}
 	}
 	broken := len(found) > 0
-	found = slices.DeleteFunc(found, func(f hunt.Failure) bool { return f.Claim == k.opts.breaks })
+	found = slices.DeleteFunc(found, func(f hunt.Failure) bool { return k.decisive(f.Findings).Claim == k.opts.breaks })
 	switch {
 	case broken && len(found) == 0:
 		k.Logf("as expected:\n%s", text)

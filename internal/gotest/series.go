@@ -65,7 +65,20 @@ func (k *test) runAll() {
 	}
 }
 
-// reportFailures fails the test, unless the most serious failure of each run is the one that it expects.
+// decisive returns the finding of a run that decides the test. An expected violation explains a broken
+// invariant or assertion of the same run, but not a crash.
+func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
+	for _, claim := range []checkers.Claim{checkers.NoCrash, k.opts.breaks} {
+		for _, f := range findings {
+			if f.Claim == claim {
+				return f
+			}
+		}
+	}
+	return findings[0]
+}
+
+// reportFailures fails the test, unless the decisive failure of each run is the one that it expects.
 func (k *test) reportFailures(runs []seeds.Result) {
 	k.Helper()
 	var unexpected *seeds.Result
@@ -74,7 +87,7 @@ func (k *test) reportFailures(runs []seeds.Result) {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
 			k.Errorf("assay: the run with seed %d failed: %v", r.Spec.Seed, r.Err)
 		}
-		switch f := r.Findings[0]; {
+		switch f := k.decisive(r.Findings); {
 		case f.Claim == "":
 		case f.Claim == k.opts.breaks:
 			k.Logf("as expected, %s is broken with seed %d: %s", f.Claim, r.Spec.Seed, f.Reason)
@@ -86,7 +99,7 @@ func (k *test) reportFailures(runs []seeds.Result) {
 	}
 	switch {
 	case unexpected != nil && experiment.Simulated(k.base.World):
-		k.broke(unexpected.Spec, unexpected.Findings[0].Claim)
+		k.broke(unexpected.Spec, k.decisive(unexpected.Findings).Claim)
 	case unexpected != nil:
 		k.Fatalf("\n%s", unexpected.Outcome.Story()) // it cannot be repeated
 	case runs[0].Err != nil:
