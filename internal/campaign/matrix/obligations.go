@@ -121,10 +121,10 @@ func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 
 // noteGap enters a cell without a promise that shows a defect of the test.
 func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
-	switch state := e.State(); {
-	case state == results.Silent:
+	switch {
+	case e.State() == results.Silent:
 		l.Gap("%s: %s is no longer broken under %s", cl.row.scope(), claim, cl.mix.Name)
-	case state == results.Undecided && e.Expected != results.Holds:
+	case e.Tried() && e.Failed == 0 && e.Observed() == checkers.Unknown && e.Expected != results.Holds:
 		l.Gap("%s: too few runs decided %s under %s", cl.row.scope(), claim, cl.mix.Name)
 	}
 }
