@@ -94,8 +94,8 @@ func rerun(w workspace, s script) outcome {
 	stale := script{World: s.World, Nemesis: s.Nemesis, Defect: replica.StaleReads}
 	single(original, stale).requireStatus(results.ExitBroken)
 	dir := filepath.Dir(original.find(`/verdicts\.json$`)[0])
-	original.start(stale, "rerun", dir, "--"+stale.budget(8, 4)).requireStatus(results.ExitBroken)
-	args := []string{"rerun", dir, "--json", "--out=out", "--" + s.budget(8, 4)}
+	original.start(stale, "rerun", dir, "--"+stale.budget(8, 5)).requireStatus(results.ExitBroken)
+	args := []string{"rerun", dir, "--json", "--out=out", "--" + s.budget(8, 5)}
 	if s.simulated() { // It saves a run only if it knows of a change.
 		args = append(args, "--recover-within=9s")
 	}
