@@ -198,3 +198,9 @@ func TestSessionReasons(t *testing.T) {
 		require.Equal(t, c.reason, r.Reason)
 	}
 }
+
+// Putting a tick in the order of the history makes the first read precede its write, which must not excuse it.
+func TestReadOfAWriteInItsOwnTickCounts(t *testing.T) {
+	in := Input{History: checktest.Parse(t, "r1@0-4:0 d@4-4:1 rnil@4-8:0 w1@4-8:1")}
+	require.Equal(t, Broken, JudgeOptions{}.checker(MonotonicReads)(in, Budget{}).Verdict)
+}

@@ -143,7 +143,25 @@ func (x *indexer) observable(r *register, read int) sources {
 		}
 		from = from[:len(from)-1]
 	}
+	if len(from) == 0 && x.h.Recorded != nil {
+		return r.sourcesInTick(read)
+	}
 	return from
+}
+
+// sourcesInTick returns the sources of a read that lost them when its tick was divided. It must not become
+// a phantom, because most claims would then ignore it.
+func (r *register) sourcesInTick(read int) sources {
+	o, all := r.At(read), r.of(r.accesses[read].value)
+	for i, w := range all {
+		if r.h.RecordedTime(w.call) > r.h.RecordedTime(o.Return) {
+			break
+		}
+		if r.op(w.place).Process != o.Process {
+			return all[:i+1]
+		}
+	}
+	return nil
 }
 
 // places returns the number of operations.
