@@ -35,6 +35,7 @@ type pass struct {
 	claims     []checkers.Claim
 	runs       int
 	conclusive bool // see Evidence
+	accepted   bool // see Evidence
 }
 
 type night struct {
@@ -65,14 +66,20 @@ type Evidence struct {
 	Simulated bool
 	// Conclusive means that the ledger of a campaign shows the failure to be fixed.
 	Conclusive bool
+	// Accepted means that one simulated pass suffices: the failure was an error, or a campaign of an earlier
+	// release reported it as resolved.
+	Accepted bool
 	// Before the passes, Failed of Runs recorded runs of the test failed.
 	Failed, Runs int
 }
 
 // Suffices reports whether the test would have failed again without a change.
 func (e Evidence) Suffices() bool {
-	if e.Simulated || e.Conclusive {
-		return e.Passes > 0
+	switch {
+	case e.Conclusive:
+		return true
+	case e.Simulated: // any edit can move a violation to other seeds
+		return e.Accepted
 	}
 	return ledger.Recheck{Held: e.Passes, Needed: ledger.PassesNeeded(e.Failed, e.Runs)}.Sufficient()
 }
@@ -122,6 +129,7 @@ func (all failingTests) evidence(after, until time.Time) (found []Evidence, fixe
 			default:
 				e.Passes += p.runs
 				e.Conclusive = e.Conclusive || p.conclusive
+				e.Accepted = e.Accepted || p.accepted || t.claim == ""
 				if p.When.After(e.Latest.When) {
 					e.Latest = p.Source
 				}

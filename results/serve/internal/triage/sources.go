@@ -153,7 +153,7 @@ func (l *Log) addFix(from Source, k *campaign.Known) {
 // was decided, so callers require other decided runs: a system that serves nothing has not been fixed.
 func (l *Log) addRepetition(from Source, k *campaign.Known) {
 	if experiment.Simulated(k.Test.World) {
-		l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1})
+		l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, accepted: true})
 	}
 }
 

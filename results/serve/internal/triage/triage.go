@@ -7,8 +7,8 @@
 // since reported it as known. It is fixed if each world, setting and N/R/W in which a run of it was recorded has
 // [Evidence] from after its last occurrence. Every other failure is ongoing, including one that was not tested again.
 //
-// In a simulator, the evidence is a repetition of a failing test with its seed and schedule. A change of the code
-// can also move a bug to other seeds; the failure is new again when one of them is found. In real time a seed repeats
+// In a simulator, a pass with the seed and schedule of a violation is shown but does not suffice, because a change
+// of the code can move a bug to other seeds. In real time a seed repeats
 // nothing, so the evidence is a series of passes of one plan that chance does not explain. A test with another
 // release, option or workload is never evidence. A hunt records no time, so it is dated by its report file.
 //
