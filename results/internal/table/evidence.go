@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -17,10 +18,25 @@ func (m *Matrix) notes(all bool) []string {
 		return m.Notes
 	}
 	remarks := m.Ledger.Remarks()
-	if more := len(remarks) - mostRemarks; more > 1 && !all {
-		remarks = append(remarks[:mostRemarks], fmt.Sprintf("For %d more such notes, see %s or add -v.", more, savedTable))
+	if all || len(remarks) <= mostRemarks+1 {
+		return slices.Concat(remarks, m.Notes)
 	}
-	return slices.Concat(remarks, m.Notes)
+	// The last remarks are about obligations without evidence. One line names their faults instead.
+	shown := min(mostRemarks, len(m.Ledger.Doubts())+len(m.Ledger.Omitted))
+	more := fmt.Sprintf("For %d more such notes, see %s or add -v.", len(remarks)-shown, savedTable)
+	if faults := m.unmetFaults(); faults != nil {
+		more = fmt.Sprintf("Not tested: some promises under %s. For all %d notes, see %s or add -v.",
+			textfmt.List(faults), len(remarks), savedTable)
+	}
+	return slices.Concat(remarks[:shown], []string{more}, m.Notes)
+}
+
+func (m *Matrix) unmetFaults() (faults []string) {
+	for _, o := range m.Ledger.Unmet() {
+		faults = append(faults, o.Fault)
+	}
+	slices.Sort(faults)
+	return slices.Compact(faults)
 }
 
 // evidence returns the ledger's grid, or nil.
