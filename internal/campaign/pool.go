@@ -1,6 +1,10 @@
 package campaign
 
 import (
+	"cmp"
+	"os"
+	"strings"
+
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -12,13 +16,24 @@ type (
 	Delivery = workpool.Delivery
 )
 
-// PoolFor returns the pool for a world. Runs in real time would slow each other down, so they get
-// one worker.
+// mostClusters is the default limit on concurrent runs in real time. Each needs one of an engine's few subnets.
+const mostClusters = 8
+
+// PoolFor returns the pool for a world. In real time, jobs is only a limit: the load of the machine decides.
 func PoolFor(world string, jobs int) Pool {
-	if !experiment.Simulated(world) {
-		jobs = 1
+	w := experiment.WorldNamed(world)
+	switch {
+	case w.Simulated:
+		return Pool{Jobs: jobs}
+	case w.Containers && remoteEngine(): // its load cannot be measured here
+		jobs = cmp.Or(jobs, 1)
 	}
-	return Pool{Jobs: jobs}
+	return Pool{Jobs: cmp.Or(jobs, mostClusters), Gate: workpool.ByLoad()}
+}
+
+func remoteEngine() bool {
+	host := os.Getenv("DOCKER_HOST")
+	return host != "" && !strings.HasPrefix(host, "unix://")
 }
 
 // Each returns a source of the given jobs.

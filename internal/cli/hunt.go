@@ -86,7 +86,7 @@ func (p *Program) huntCommand() *cobra.Command {
 	f.IntVar(&h.Seeds, "runs", h.Seeds, fmt.Sprintf("number of runs; %d in program, %d in docker and local",
 		huntRuns(experiment.Program), huntRuns(experiment.Docker)))
 	f.DurationVar(&h.For, "for", 0, "hunt for this long instead of --runs")
-	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one per processor; 1 in docker and local)")
+	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: by processors and load)")
 	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; a shard gets whole blocks")
 	f.BoolVar(&h.Unguided, "unguided", false, "derive no run from an earlier one")
 	f.BoolVar(&h.KeepGoing, "keep-going", false, "continue after a failure, and group failures by cause")
@@ -109,10 +109,12 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
 	h.Corpus = h.corpusDir()
-	if !experiment.Simulated(h.Base.World) { // each run is announced, and shows its own progress
-		h.Out, h.Run.Logf, h.Progress = filepath.Join(h.out, "runs"), say.line, nil
-		if say.screen != nil && h.Jobs <= 1 {
-			h.Run.Progress = say.snapshot
+	if !experiment.Simulated(h.Base.World) { // each run is announced
+		h.Out, h.Run.Logf = filepath.Join(h.out, "runs"), say.line
+		if say.screen == nil {
+			h.Progress = nil
+		} else if h.Jobs == 1 {
+			h.Progress, h.Run.Progress = nil, say.snapshot
 		}
 	}
 	h.saveAsFound(say)

@@ -190,7 +190,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	for _, name := range ofRuns {
 		f.AddFlag(ofRun.Lookup(name))
 	}
-	f.IntVar(&cfg.Workers, "jobs", 0, "runs at a time (default: one per processor)")
+	f.IntVar(&cfg.Workers, "jobs", 0, "most runs at a time (default: by processors and load)")
 	f.StringVar(&cfg.Out, "out", runsDir+"/matrix", "directory for the page and counterexamples; '' saves none")
 	f.StringVar(&format, "format", formats[0], strings.Join(formats, ", "))
 	f.BoolVar(&asJSON, "json", false, "print the matrix as JSON, and no progress")

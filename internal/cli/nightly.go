@@ -70,6 +70,8 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			}
 			if c.Flags().Changed("docker-duration") {
 				cfg.DockerOverrides.Duration = cfg.DockerDuration
+			} else { // a small budget gets more runs
+				cfg.DockerDuration = min(cfg.DockerDuration, max(cfg.Budget/12, 12*time.Second)).Round(time.Second)
 			}
 			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			cfg.Progress = say.part
@@ -107,10 +109,10 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.DurationVar(&cfg.Overrides.Duration, "duration", 0, "length of a run in every world")
 	f.DurationVar(&cfg.Overrides.OpTimeout, "op-timeout", 0, "how long a client waits for an operation")
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
-	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
+	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local; less if --for is under 6m")
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, traitsOf("hunt", "recover-within").usage)
 	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, traitsOf("hunt", "start-timeout").usage)
-	f.IntVar(&cfg.Workers, "jobs", 0, "simulated runs at a time (default: one per processor)")
+	f.IntVar(&cfg.Workers, "jobs", 0, "most runs at a time (default: by processors and load)")
 	f.BoolVar(&asJSON, "json", false, "print the verdict and the summary as JSON, and no progress")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c

@@ -88,7 +88,7 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f.StringVar(&k.claim, "claims", "", "the one broken `claim` to look for (default: the most serious)")
 	f.IntVar(&k.Runs, "runs", 0, "seeds to try (default: 20 for programs, 200 in sim, else 5; more if needed)")
 	f.DurationVar(&k.For, "for", 0, "stop after this long, also within a run")
-	f.IntVar(&k.Jobs, "jobs", 0, "simulated runs at a time (default: one per processor)")
+	f.IntVar(&k.Jobs, "jobs", 0, "most runs at a time (default: by processors and load)")
 	f.StringVar(&k.Out, "out", runsDir, "parent of the saved run's directory")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")

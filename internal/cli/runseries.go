@@ -19,7 +19,7 @@ import (
 func (f *runFlags) seriesFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&f.series.Runs, "runs", 0, "try this many seeds, counting up from --seed or 1")
 	flags.BoolVar(&f.series.KeepGoing, "keep-going", false, "with --runs: continue after a broken run")
-	flags.IntVar(&f.series.Jobs, "jobs", 0, "with --runs: simulated runs at a time (default: one per processor)")
+	flags.IntVar(&f.series.Jobs, "jobs", 0, "with --runs: most runs at a time (default: by processors and load)")
 }
 
 // checkSingle rejects the flags of a series in a single run.

@@ -28,6 +28,9 @@ type Pool struct {
 	// Drain also delivers the jobs that had started when the series ended, so that a violation in one of
 	// them is not lost. Which jobs these are depends on timing.
 	Drain bool
+	// Gate, if not nil, decides how many jobs run at a time, up to Jobs. A job is then created only when it
+	// can start, and Window is not used. See [Steady].
+	Gate Gate
 }
 
 // Workers returns how many jobs run at a time.
@@ -40,6 +43,10 @@ func (p Pool) Workers() int { return cmp.Or(p.Jobs, runtime.GOMAXPROCS(0)) }
 // Run returns when no work is left, or when a job or its delivery ends the series. No job starts
 // after ctx is done. Jobs that are still running at the end are cancelled and waited for.
 func (p Pool) Run(ctx context.Context, next func() Job) {
+	if p.Gate != nil {
+		p.runGated(ctx, next)
+		return
+	}
 	type task struct {
 		job  Job
 		done chan Delivery

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -54,8 +55,10 @@ func (p *realPlanner) start(ctx context.Context, stop func()) (campaign.Pool, er
 		p.agenda.deadline = time.Now().Add(h.For)
 		p.timer = time.AfterFunc(h.For, stop) // a run treats an exceeded deadline as its own failure
 	}
-	jobs := max(1, h.Jobs)
-	return campaign.Pool{Jobs: jobs, Window: jobs}, nil
+	if h.Jobs == 0 {
+		return campaign.PoolFor(h.Base.World, 0), nil
+	}
+	return campaign.Pool{Jobs: h.Jobs, Window: h.Jobs}, nil
 }
 
 func (p *realPlanner) plan(number int) attempt {
@@ -144,7 +147,7 @@ func (p *realPlanner) dropUnavailable(ctx context.Context, o *observation) bool 
 	if !o.mayLackFault || o.run.Stopped || o.unbuilt != nil || p.probed || h.swarm.faults.named {
 		return false
 	}
-	lost, err := p.probe(ctx)
+	lost, err := p.probe(workpool.Alone(ctx)) // the faults cannot change under other runs
 	if err != nil || len(lost) == 0 {
 		return false // the error of the run is reported
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -15,7 +16,7 @@ import (
 // priceJob measures a cost. Its run is no evidence for a promise, but can break one.
 func (w *sweep) priceJob(r *row, p *priceRun) campaign.Job {
 	return func(ctx context.Context) campaign.Delivery {
-		out, err := p.run(ctx)
+		out, err := p.run(workpool.Alone(ctx)) // other clusters would add to its latency
 		s := p.listed()
 		deployed, invalid := s.Deployed()
 		promised := func(c checkers.Claim) bool {

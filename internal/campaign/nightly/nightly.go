@@ -23,6 +23,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
@@ -58,7 +59,7 @@ type Config struct {
 	Overrides, DockerOverrides experiment.Overrides
 	// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
 	RecoverWithin, StartTimeout time.Duration
-	Workers                     int // simulated runs at a time; 0: one per processor
+	Workers                     int // most runs at a time; 0: by the processors and their load
 	// Progress is told now and then how much of the budget is used up, of 1, and on what;
 	// never concurrently.
 	Progress func(used float64, on string)
@@ -88,6 +89,8 @@ func (c *Config) now() time.Time {
 type night struct {
 	// realTimeBase is copied for each real-time run, so that the runs share what they learn about failovers.
 	realTimeBase experiment.Spec
+	// progressMu serializes Config.Progress, which real-time runs call from their workers.
+	progressMu sync.Mutex
 
 	cfg      Config
 	start    time.Time
@@ -275,6 +278,8 @@ func (n *night) seed(i int) uint64 {
 
 func (n *night) progress(format string, args ...any) {
 	if n.cfg.Progress != nil {
+		n.progressMu.Lock()
+		defer n.progressMu.Unlock()
 		n.cfg.Progress(float64(n.cfg.now().Sub(n.start))/float64(n.cfg.Budget), fmt.Sprintf(format, args...))
 	}
 }

@@ -45,19 +45,33 @@ type duty struct {
 	attempts int
 }
 
-// nextNeeded plans a run for one of some obligations in a world. Before that, it repeats the cells that are
-// unknown but could still hold with enoughRuns, because one undecided run in two says little.
+// nextNeeded plans a run for an undecided cell, or else for one of some obligations in a world.
 func (n *night) nextNeeded(stage *Stage, world string, unmet []ledger.Obligation) (experiment.Spec, bool) {
-	reseed := func(s experiment.Spec) experiment.Spec {
-		s.Seed = n.seed(settleSeeds + n.settled)
-		n.settled++
-		return s
+	if undecided := stage.undecidedSpecs(); len(undecided) > 0 {
+		return n.reseeded(undecided[0]), true
 	}
-	for _, c := range stage.Cells {
+	return n.serve(world, unmet)
+}
+
+// undecidedSpecs returns a spec of each cell that is unknown but could still hold with enoughRuns, because one
+// undecided run in two says little.
+func (st *Stage) undecidedSpecs() (specs []experiment.Spec) {
+	for _, c := range st.Cells {
 		if c.status() == tally.Unknown && tally.Tolerated(c.Undecided, enoughRuns) {
-			return reseed(stage.specs[c.Scope]), true
+			specs = append(specs, st.specs[c.Scope])
 		}
 	}
+	return specs
+}
+
+func (n *night) reseeded(s experiment.Spec) experiment.Spec {
+	s.Seed = n.seed(settleSeeds + n.settled)
+	n.settled++
+	return s
+}
+
+// serve plans a run for the first obligation of a world that has attempts left.
+func (n *night) serve(world string, unmet []ledger.Obligation) (experiment.Spec, bool) {
 	for _, o := range unmet {
 		d := n.duties[o]
 		if o.World != world || d == nil || d.attempts == mostAttempts {
@@ -65,7 +79,7 @@ func (n *night) nextNeeded(stage *Stage, world string, unmet []ledger.Obligation
 		}
 		d.attempts++
 		if s, ok := campaign.Narrow(*d.spec, o); ok {
-			return reseed(s), true
+			return n.reseeded(s), true
 		}
 	}
 	return experiment.Spec{}, false

@@ -33,7 +33,7 @@ type Config struct {
 	DefaultFaults string
 	// KeepGoing continues after a run that is broken or could not be carried out.
 	KeepGoing bool
-	// Jobs is the number of simulated runs at a time; 0 means one per processor.
+	// Jobs limits the runs at a time; see [campaign.PoolFor].
 	Jobs int
 	// Out is the parent of the directories of the runs that did not hold.
 	Out string

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
 	"github.com/assay-chaos/assay/internal/domain/leadership"
@@ -179,6 +180,8 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	}
 	if r.world.Simulated {
 		o.StopOn = r.spec.StopOn
+	} else {
+		o.Progress = reportingSteady(ctx, o.Progress)
 	}
 	return trial.Run(ctx, test, trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
@@ -201,6 +204,16 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		StopOnViolation: r.spec.StopOnViolation,
 		StopOn:          o.StopOn,
 	})
+}
+
+// reportingSteady wraps a progress function, which may be nil, to notify the run's pool when the load begins.
+func reportingSteady(ctx context.Context, progress func(harness.Snapshot)) func(harness.Snapshot) {
+	return func(s harness.Snapshot) {
+		workpool.Steady(ctx)
+		if progress != nil {
+			progress(s)
+		}
+	}
 }
 
 // standalone returns a command of assay that repeats the run, or nil if there is none.

@@ -1,0 +1,221 @@
+package nightly
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+)
+
+// runInRealTime runs the known failures of containers or local processes, and then the settings, as many at a
+// time as the machine allows. The first run may exceed the stage's time, so that a short nightly run has one too.
+func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
+	stage, end := n.begin(n.realTime())
+	defer end()
+	where := experiment.Where(n.realTime())
+	if left := n.left(n.searchEnd()); left < n.cfg.DockerDuration {
+		n.ledger.Gap("there was no time for a run %s: one takes more than %s, and %s were left; raise --for",
+			where, textfmt.Span(n.cfg.DockerDuration), textfmt.Span(left.Round(time.Second)))
+		return nil
+	}
+	t := realTimeRuns{night: n, stage: stage, until: until, settings: n.realTimeOrder()}
+	t.repeatKnown(ctx)
+	campaign.PoolFor(n.realTime(), n.cfg.Workers).Run(ctx, func() campaign.Job { return t.nextJob(ctx) })
+	if !t.impossible && t.turn < len(t.settings) {
+		n.ledger.Omit("new seeds %s, for lack of time: %s", where, textfmt.List(t.settings[t.turn:]))
+	}
+	return nil
+}
+
+// realTimeRuns plans the stage in containers or local processes.
+type realTimeRuns struct {
+	*night
+	stage    *Stage
+	until    time.Time
+	settings []string
+
+	turn       int // runs that the settings have had in turn
+	started    int
+	running    []experiment.Spec // in the order of their starts
+	needed     time.Duration     // by the next run
+	impossible bool              // no further run can succeed
+}
+
+func (t *realTimeRuns) fits(ctx context.Context, until time.Time) bool {
+	return ctx.Err() == nil && !t.impossible && t.needed <= t.left(until)
+}
+
+// overtime returns the deadline of the first run of each setting, and of the runs on which the verdict depends.
+// They may take the time of a hunt, and most of the time of a simulator that needs no build.
+func (t *realTimeRuns) overtime() time.Time {
+	switch {
+	case t.simulated() == "":
+		return t.searchEnd()
+	case experiment.WorldNamed(t.simulated()).Compiled:
+		return t.until
+	}
+	return t.until.Add(t.searchEnd().Sub(t.until) * 2 / 3)
+}
+
+// beginSetting enters the obligations and omissions of a setting, and returns its next run.
+func (t *realTimeRuns) beginSetting(setting string) experiment.Spec {
+	s := t.realTimeSpec(setting, t.started)
+	t.require(s)
+	campaign.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
+	return s
+}
+
+func (t *realTimeRuns) repeatKnown(ctx context.Context) {
+	for i, known := range t.realTimeKnown {
+		left := len(t.realTimeKnown) - i
+		if !t.fits(ctx, t.overtime()) {
+			t.ledger.Gap("there was no time to repeat %s %s",
+				textfmt.Plural(left, "known failure"), experiment.Where(t.realTime()))
+			return
+		}
+		if slices.Contains(t.cfg.Settings, known.spec.Setting) {
+			t.beginSetting(known.spec.Setting)
+		}
+		t.recheck(ctx, known, t.share(t.until, left+1), func(s experiment.Spec, _ bool) executed {
+			t.noteStart(s)
+			r, err := t.executeInRealTime(ctx, repetition{s, known.known})
+			return t.noteEnd(ctx, r, err)
+		})
+	}
+}
+
+func (t *realTimeRuns) nextJob(ctx context.Context) campaign.Job {
+	s, ok := t.next(ctx)
+	if !ok {
+		return nil
+	}
+	t.noteStart(s)
+	return func(running context.Context) campaign.Delivery {
+		r, err := t.executeInRealTime(running, repetition{spec: s})
+		return func() bool {
+			t.noteEnd(ctx, r, err)
+			return true
+		}
+	}
+}
+
+// next plans what the verdict needs, then the first run of each setting, then the other obligations, and then the
+// settings in turn.
+func (t *realTimeRuns) next(ctx context.Context) (experiment.Spec, bool) {
+	if !t.fits(ctx, t.overtime()) {
+		return experiment.Spec{}, false
+	}
+	if s, ok := t.nextNeeded(t.stage, t.realTime(), t.unserved(t.ledger.Blocking())); ok {
+		return s, true
+	}
+	if t.turn < len(t.settings) {
+		return t.widest(t.takeTurn()), true
+	}
+	if !t.fits(ctx, t.until) && t.simulated() != "" {
+		return experiment.Spec{}, false
+	}
+	if s, ok := t.serve(t.realTime(), t.unserved(t.ledger.Unmet())); ok {
+		return s, true
+	}
+	if !t.fits(ctx, t.until) {
+		return experiment.Spec{}, false
+	}
+	return t.takeTurn(), true
+}
+
+func (t *realTimeRuns) takeTurn() experiment.Spec {
+	setting := t.settings[t.turn%len(t.settings)]
+	t.turn++
+	return t.beginSetting(setting)
+}
+
+// widest returns the form of a run that serves the most obligations. It lacks a fault that suspends many promises.
+func (t *realTimeRuns) widest(s experiment.Spec) experiment.Spec {
+	unmet := slices.DeleteFunc(t.ledger.Unmet(), func(o ledger.Obligation) bool { return o.Scope != campaign.ScopeOf(&s) })
+	forms := append(campaign.Cover(s, campaign.Unserved(s, unmet)), s)
+	return slices.MinFunc(forms, func(a, b experiment.Spec) int {
+		return len(campaign.Unserved(a, unmet)) - len(campaign.Unserved(b, unmet))
+	})
+}
+
+// unserved removes the obligations that a run in progress may meet.
+func (t *realTimeRuns) unserved(all []ledger.Obligation) []ledger.Obligation {
+	for _, s := range t.running {
+		left := campaign.Unserved(s, all)
+		all = slices.DeleteFunc(all, func(o ledger.Obligation) bool {
+			return o.Scope == campaign.ScopeOf(&s) && !slices.Contains(left, o)
+		})
+	}
+	return all
+}
+
+// timeToAllow returns the time to allow for a run, given that of an earlier one.
+func timeToAllow(took time.Duration) time.Duration { return took*3/2 + 5*time.Second }
+
+func (t *realTimeRuns) noteStart(s experiment.Spec) {
+	t.started++
+	t.running = append(t.running, s)
+	t.needed = cmp.Or(t.needed, timeToAllow(s.Duration()*3/2)) // until a run has ended
+	d, _ := s.Deployed()                                       // executeInRealTime reports the error.
+	cluster := Scope{Setting: s.Setting, N: d.N, R: d.R, W: d.W}.cluster()
+	t.progress("%s: run %d, %s", t.stage.Name, t.started, cluster)
+}
+
+// noteEnd enters the oldest run in progress.
+func (t *realTimeRuns) noteEnd(ctx context.Context, r executed, err error) executed {
+	setting := t.running[0].Setting
+	t.running = t.running[1:]
+	t.needed = timeToAllow(r.took)
+	if err == nil {
+		err = t.enterRun(ctx, &r)
+	}
+	if err != nil {
+		t.ledger.Gap("%s was not run %s: %v", setting, experiment.Where(t.realTime()), err)
+		t.impossible, r.Stopped = true, true
+	}
+	return r
+}
+
+// enterRun counts a run, and removes its directory unless the summary refers to it.
+func (t *realTimeRuns) enterRun(ctx context.Context, r *executed) error {
+	if r.Status() == tally.Interrupted {
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // It may have been waiting for a system that is stuck.
+			t.ledger.Gap("%s had not ended when the time was up; see %s, or raise --for", r.scope.label(), r.path())
+		}
+		return nil
+	}
+	t.enter(ctx, t.stage, r)
+	t.measureRates(t.stage, r)
+	if t.summary.refersTo(r.path()) {
+		return nil
+	}
+	return os.RemoveAll(r.dir.Path())
+}
+
+// executeInRealTime executes a run that cannot be repeated, so it saves the run as it goes. An error means that
+// no further run can succeed. It may be called concurrently.
+func (n *night) executeInRealTime(ctx context.Context, run repetition) (executed, error) {
+	if err := run.spec.Validate(); err != nil {
+		return executed{}, err
+	}
+	dir, err := results.Create(n.runsDir(), run.spec.Name())
+	if err != nil {
+		return executed{}, err
+	}
+	r := n.execute(ctx, run.spec, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: n.progress}))
+	r.known, r.dir = run.known, dir
+	if errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces) {
+		return r, errors.Join(r.err, os.RemoveAll(dir.Path()))
+	}
+	return r, nil
+}
