@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/workpool"
@@ -29,6 +30,21 @@ func PoolFor(world string, jobs int) Pool {
 		jobs = cmp.Or(jobs, 1)
 	}
 	return Pool{Jobs: cmp.Or(jobs, mostClusters), Gate: workpool.ByLoad()}
+}
+
+// The default load of hunts and nightly runs in real time. Two cores sustain it on several clusters, and the bursts
+// put operations in flight when a fault begins.
+const lightRate, lightBurst = 100, 4
+
+// LightenLoad applies that load unless the user or the subject has set a rate.
+func LightenLoad(s *experiment.Spec, pinned []string) {
+	if slices.Contains(pinned, "rate") || s.Rate != experiment.WorldNamed(s.World).Campaign.Rate {
+		return
+	}
+	s.Rate = lightRate
+	if !slices.Contains(pinned, "burst") {
+		s.Burst = lightBurst
+	}
 }
 
 func remoteEngine() bool {

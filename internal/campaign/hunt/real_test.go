@@ -144,7 +144,7 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 		w, from := h.real().choose(number)
 		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
 		require.NoError(t, err)
-		require.EqualValues(t, realRate, s.Rate)
+		require.EqualValues(t, 100, s.Rate)
 		if from.drew != nil {
 			durations[from.drew.Name] = s.Duration()
 		} else {

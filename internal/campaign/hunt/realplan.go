@@ -13,10 +13,6 @@ import (
 // This file plans the runs of a hunt in docker or local. Such a hunt has time for only a few runs and
 // cannot repeat one, so it has no guided runs, and each run is planned from the results of all earlier ones.
 
-// The load in real time, unless the user or the subject sets a rate. A cluster and its clients
-// sustain it on two cores, and the bursts put operations in flight when a fault begins.
-const realRate, realBurst = 100, 4
-
 // inRealTime reports whether the nodes are real processes.
 func (q *Question) inRealTime() bool { return !experiment.Simulated(q.World) }
 

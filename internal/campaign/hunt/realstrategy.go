@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -15,12 +16,7 @@ type realStrategy struct{ plainScenarios }
 func (realStrategy) newPlanner(h *hunter) planner { return newRealPlanner(h) }
 
 func (realStrategy) defaults(base experiment.Spec, pinned []string) (experiment.Spec, []string) {
-	if !slices.Contains(pinned, "rate") && base.Rate == experiment.WorldNamed(base.World).Campaign.Rate {
-		base.Rate = realRate
-		if !slices.Contains(pinned, "burst") {
-			base.Burst = realBurst
-		}
-	}
+	campaign.LightenLoad(&base, pinned)
 	if !slices.Contains(pinned, "clients") {
 		base.Adjust(experiment.AddClients)
 	}

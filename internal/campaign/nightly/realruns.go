@@ -47,12 +47,17 @@ type realTimeRuns struct {
 	turn       int // runs that the settings have had in turn
 	started    int
 	running    []experiment.Spec // in the order of their starts
-	needed     time.Duration     // by the next run
+	expected   time.Duration     // of the next run
 	impossible bool              // no further run can succeed
 }
 
+// fits reports whether the next run should end by a time, and even a slow one before the end of the search.
 func (t *realTimeRuns) fits(ctx context.Context, until time.Time) bool {
-	return ctx.Err() == nil && !t.impossible && t.needed <= t.left(until)
+	if ctx.Err() != nil || t.impossible {
+		return false
+	}
+	slow := t.expected*3/2 + 5*time.Second
+	return t.started == 0 || (t.expected <= t.left(until) && slow <= t.left(t.searchEnd()))
 }
 
 // overtime returns the deadline of the first run of each setting, and of the runs on which the verdict depends.
@@ -119,7 +124,7 @@ func (t *realTimeRuns) next(ctx context.Context) (experiment.Spec, bool) {
 		return s, true
 	}
 	if t.turn < len(t.settings) {
-		return t.widest(t.takeTurn()), true
+		return t.strongest(t.takeTurn()), true
 	}
 	if !t.fits(ctx, t.until) && t.simulated() != "" {
 		return experiment.Spec{}, false
@@ -139,18 +144,24 @@ func (t *realTimeRuns) takeTurn() experiment.Spec {
 	return t.beginSetting(setting)
 }
 
-// widest returns the form of a run that serves the most obligations. It lacks a fault that suspends many promises.
-func (t *realTimeRuns) widest(s experiment.Spec) experiment.Spec {
-	unmet := slices.DeleteFunc(t.ledger.Unmet(), func(o ledger.Obligation) bool { return o.Scope != campaign.ScopeOf(&s) })
-	forms := append(campaign.Cover(s, campaign.Unserved(s, unmet)), s)
-	return slices.MinFunc(forms, func(a, b experiment.Spec) int {
-		return len(campaign.Unserved(a, unmet)) - len(campaign.Unserved(b, unmet))
-	})
+// strongest returns a run without the faults that suspend the first promise of its setting that lacks evidence.
+func (t *realTimeRuns) strongest(s experiment.Spec) experiment.Spec {
+	for _, claim := range s.Judged() {
+		selected := slices.DeleteFunc(t.ledger.Unmet(), func(o ledger.Obligation) bool {
+			return o.Scope != campaign.ScopeOf(&s) || o.Claim != claim
+		})
+		if narrow, ok := t.serve(s.World, selected); ok {
+			s.Nemesis = narrow.Nemesis
+			break
+		}
+	}
+	return s
 }
 
 // unserved removes the obligations that a run in progress may meet.
 func (t *realTimeRuns) unserved(all []ledger.Obligation) []ledger.Obligation {
 	for _, s := range t.running {
+		s.Promised = true // other claims are no evidence
 		left := campaign.Unserved(s, all)
 		all = slices.DeleteFunc(all, func(o ledger.Obligation) bool {
 			return o.Scope == campaign.ScopeOf(&s) && !slices.Contains(left, o)
@@ -159,14 +170,11 @@ func (t *realTimeRuns) unserved(all []ledger.Obligation) []ledger.Obligation {
 	return all
 }
 
-// timeToAllow returns the time to allow for a run, given that of an earlier one.
-func timeToAllow(took time.Duration) time.Duration { return took*3/2 + 5*time.Second }
-
 func (t *realTimeRuns) noteStart(s experiment.Spec) {
 	t.started++
 	t.running = append(t.running, s)
-	t.needed = cmp.Or(t.needed, timeToAllow(s.Duration()*3/2)) // until a run has ended
-	d, _ := s.Deployed()                                       // executeInRealTime reports the error.
+	t.expected = cmp.Or(t.expected, s.Duration()*3/2) // until a run has ended
+	d, _ := s.Deployed()                              // executeInRealTime reports the error.
 	cluster := Scope{Setting: s.Setting, N: d.N, R: d.R, W: d.W}.cluster()
 	t.progress("%s: run %d, %s", t.stage.Name, t.started, cluster)
 }
@@ -175,7 +183,7 @@ func (t *realTimeRuns) noteStart(s experiment.Spec) {
 func (t *realTimeRuns) noteEnd(ctx context.Context, r executed, err error) executed {
 	setting := t.running[0].Setting
 	t.running = t.running[1:]
-	t.needed = timeToAllow(r.took)
+	t.expected = r.took
 	if err == nil {
 		err = t.enterRun(ctx, &r)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -53,7 +54,8 @@ func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
 	s := n.cfg.withWaits(n.realTimeBase)
 	s.SetDuration(n.cfg.DockerDuration)
 	s.Setting, s.Nemesis, s.Seed = setting, n.cfg.DockerNemesis, n.seed(realTimeSeeds+i)
-	n.cfg.override(&s)
+	pinned := n.cfg.override(&s)
+	campaign.LightenLoad(&s, pinned)
 	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
 	return s
 }
