@@ -68,6 +68,8 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 		case r.Verdict == Broken && r.Isolation != nil:
 			explainByLoss(in.History, r, fresh())
 		case r.Verdict == Broken:
+		case lossesUndecided(in, r.Claim):
+			*r = notAwaited(*r)
 		case ImpliesDurability(r.Claim):
 			applyLosses(in, r, fresh())
 		case r.Claim == NoLostElements && !isCustom(r.Claim):

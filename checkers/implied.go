@@ -31,6 +31,7 @@ func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {
 			weaker = judged[i]
 		} else if c != Sequential && o.beside(c) == "" {
 			weaker = withinDeadline(c, o.checker(c))(o.understood(c, in), b)
+			weaker = withdrawIfCutShort(in, weaker)
 		}
 		if weaker.Verdict != Broken {
 			continue

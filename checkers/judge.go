@@ -113,7 +113,8 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			results = append(results, answered(in, unfinished(c, in, b, check)))
 			continue
 		}
-		results = append(results, answered(in, withdrawIfAborted(in, excuse(in, check(in, b)))))
+		r := withdrawIfAborted(in, excuse(in, check(in, b)))
+		results = append(results, answered(in, withdrawIfCutShort(in, r)))
 	}
 	for i := range results {
 		r := &results[i]

@@ -64,6 +64,8 @@ type Account struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// EndedEarly is why [Test.StopOn], [Test.Brief] or [Options.Unrecovered] ended the run, or "".
 	EndedEarly string `json:"ended_early,omitempty"`
+	// CutShort is the first wait that [Options.Failed] ended before its bound, or "". The later waits were skipped.
+	CutShort Wait `json:"cut_short,omitempty"`
 	// Aborted is set if the run ended without its final states, as by cancellation or an error.
 	Aborted *Abort `json:"aborted,omitempty"`
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
@@ -244,6 +246,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
 		Aborted: r.aborted, EndedEarly: r.stopping.reason, Overloads: r.overloads, Settle: r.test.Settle,
+		CutShort: r.failFast.cut,
 	}
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))

@@ -26,16 +26,18 @@ const firstPause = 250 * time.Millisecond
 // so that a lagging replica can catch up. Unless the replicas were inspected, so are keys on which the members differ,
 // and every key is read at least twice: a write may still disappear when a node resynchronizes.
 func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) error {
-	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.serving(), inspected: inspected}
-	if f.probes = probesOf(f.h, &r.test.Workload); len(f.probes) == 0 {
+	f := newFinalRead(r, inspected)
+	if len(f.probes) == 0 {
 		return nil
 	}
-	for range f.members {
-		f.rows = append(f.rows, f.unreadRow())
+	if r.failFast.reads == nil {
+		if err := f.untilComplete(ctx, stopped+int64(r.test.Settle)); err != nil {
+			return err
+		}
 	}
-	f.failed = make([]error, len(f.members))
-	if err := f.untilComplete(ctx, stopped+int64(r.test.Settle)); err != nil {
-		return err
+	if r.failFast.reads != nil { // later answers must not replace the evidence
+		r.result.FinalReads = r.failFast.reads
+		return nil
 	}
 	if f.searchReplicas(ctx); ctx.Err() != nil {
 		return ctx.Err()
@@ -65,6 +67,25 @@ type finalRead struct {
 	lacking   map[int32]bool // the result of missing; nil if rows may have changed since
 }
 
+func newFinalRead(r *run, inspected bool) *finalRead {
+	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.serving(), inspected: inspected}
+	f.probes = probesOf(f.h, &r.test.Workload)
+	for range f.members {
+		f.rows = append(f.rows, f.unreadRow())
+	}
+	f.failed = make([]error, len(f.members))
+	return f
+}
+
+// once reads every key at every member. It returns nil if there is no key, or if reading would change one.
+func (f *finalRead) once(ctx context.Context) [][]Replica {
+	if len(f.probes) == 0 || slices.ContainsFunc(f.probes, (*keyProbe).changes) {
+		return nil
+	}
+	f.sweep(ctx, func(int) []*keyProbe { return f.probes }, f.replace)
+	return f.rows
+}
+
 func (f *finalRead) unreadRow() []Replica {
 	return slices.Repeat([]Replica{{Elsewhere: true}}, len(f.test.Workload.Keys))
 }
@@ -83,7 +104,10 @@ func (f *finalRead) untilComplete(ctx context.Context, end int64) error {
 		if pending = f.pending(ctx, round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
 			return nil
 		}
-		if err := f.world.Sleep(ctx, max(min(pause, left), 0)); err != nil {
+		if round > 0 && left > 0 && f.failFast.ends(ctx, WaitReads, true) {
+			return ctx.Err()
+		}
+		if err := f.world.Sleep(ctx, f.failFast.pause(max(min(pause, left), 0))); err != nil {
 			return err
 		}
 		pause = min(2*pause, max(f.test.Settle/8, time.Millisecond))

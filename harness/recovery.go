@@ -65,7 +65,10 @@ func (r *run) recover(ctx context.Context) error {
 			v.retired = append(v.retired, c.Node)
 		}
 	}
-	err := r.load(ctx, v.end, r.recovered)
+	r.failFast.schedule(v.end)
+	err := r.load(ctx, v.end, func() bool {
+		return r.recovered() || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
+	})
 	for _, p := range v.probes {
 		v.unserved = v.unserved || !p.served
 	}

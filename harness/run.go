@@ -36,6 +36,10 @@ type Options struct {
 	// with such a violation, or with a node that has crashed for good, does not spend all of
 	// Test.StartTimeout on a restarted node.
 	Violated func(*history.History) bool
+	// Failed reports whether the run is certain to fail, given its history so far, final reads that may be nil, and
+	// whether a node has crashed without an excuse. It is called when a [Wait] has lasted for a fifth of the planned
+	// run, and at least 2 s. If it returns true, the run waits no longer; see [Account.CutShort].
+	Failed func(h *history.History, reads [][]Replica, crashed bool) bool
 	// Unrecovered is called after the load if some calls were never served after the faults. If it
 	// returns true, the run is aborted without reading the final states.
 	Unrecovered func(*history.History, *Account) bool
@@ -287,6 +291,7 @@ type run struct {
 	stalls   []Loss // of the harness itself
 	aborted  *Abort
 	stopping stopping
+	failFast failFast
 	warnings []string
 	secrets  redact.Secrets
 	versions []NodeVersion // by node
@@ -314,6 +319,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	}
 	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
 	r.test.Recovery, r.recovery.patience = t.shortestRecovery(), t.Recovery
+	r.failFast = failFast{run: r, due: history.Never}
 	r.bursts.factor = t.Burst
 	r.secrets = redact.New(o.Secrets)
 	r.faults.heldSince.Store(history.Never)

@@ -19,6 +19,7 @@ import (
 // Last of all, clients read back every key that was written.
 func (r *run) settle(ctx context.Context, stopped int64) error {
 	r.report(PhaseSettle)
+	r.failFast.schedule(r.now())
 	return r.world.Await(ctx, func(ctx context.Context) (err error) {
 		if r.result.Replicas, r.result.Settled, err = r.watch(ctx, stopped); err != nil {
 			return err
@@ -31,7 +32,7 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 			inspected = false
 			r.warn("the replicas are ignored, because none of their values could be parsed: check the local read")
 		}
-		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 {
+		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 && r.failFast.cut == "" {
 			r.readBack(ctx, r.result.Replicas)
 			if r.result.ReadBack, r.result.ReadBackSettled, err = r.watch(ctx, r.now()); err != nil {
 				return err
@@ -69,20 +70,22 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		} else if settled < 0 {
 			settled = time.Duration(r.now() - from)
 		}
-		if r.now() >= end || err != nil && r.othersSettled(ctx, replicas) {
+		over := r.now() >= end || (err != nil && r.othersSettled(ctx, replicas))
+		if over || r.failFast.ends(ctx, WaitReplicas, settled >= 0) {
 			if err != nil {
 				r.warn("some keys could not be read back: %v", err)
 			}
 			return last, settled, nil
 		}
+		until := min(end, r.failFast.due)
 		for waiting := true; waiting; {
-			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(end-r.now())))); err != nil {
+			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(until-r.now())))); err != nil {
 				return nil, -1, err
 			}
 			// Keep the resolution within a twentieth of Test.Settle.
 			pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))
 			r.progressNow()
-			waiting = unsettled >= 0 && r.now() < end && r.unchanged(ctx, last, unsettled) && r.now() < end
+			waiting = unsettled >= 0 && r.now() < until && r.unchanged(ctx, last, unsettled) && r.now() < until
 		}
 	}
 }

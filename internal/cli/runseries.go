@@ -45,7 +45,7 @@ func runSeries(ctx context.Context, s experiment.Spec, f runFlags) error {
 	c.Spec, c.Out = s, f.out
 	say := newTeller(ctx, os.Stderr, f.quiet || f.asJSON)
 	defer say.end()
-	c.Options = experiment.Options{Logf: say.line, Building: say.doing}
+	c.Options = experiment.Options{Logf: say.line, Building: say.doing, FailFast: !c.KeepGoing}
 	var printErr error
 	done := 0
 	progress := func(planned int) {

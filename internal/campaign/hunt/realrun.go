@@ -113,6 +113,7 @@ func (p *realPlanner) execute(
 	}
 	w, began := h.swarmOf(&o.test), time.Now()
 	options.StopOn = slices.DeleteFunc(run.Claims(), func(c checkers.Claim) bool { return !w.counts(run, c) })
+	options.FailFast = !h.KeepGoing
 	options.Progress = func(s harness.Snapshot) {
 		o.timings.Start = cmp.Or(o.timings.Start, time.Since(began))
 		if h.Run.Progress != nil {

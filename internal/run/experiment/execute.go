@@ -43,6 +43,10 @@ type Options struct {
 	InGoTest bool
 	// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 	StopOn []checkers.Claim
+	// FailFast ends the waits of a real run once a claim of StopOn is certainly broken. Without StopOn any promise
+	// counts, unless the spec names its claims. Leave it unset if the other claims still matter after a violation, as
+	// in a matrix or beside a known failure.
+	FailFast bool
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -203,6 +207,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 
 		StopOnViolation: r.spec.StopOnViolation,
 		StopOn:          o.StopOn,
+		FailFast:        r.decisiveClaims(&o),
 	})
 }
 

@@ -3,10 +3,12 @@ package experiment
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
@@ -105,4 +107,18 @@ func (r *Run) setWaits(t *harness.Test) {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 		t.FailoverWithin = s.failovers.bound(r.attempt(), s.RecoverWithin)
 	}
+}
+
+// decisiveClaims returns trial.Options.FailFast. An expected violation must not leave the promises undecided.
+func (r *Run) decisiveClaims(o *Options) []checkers.Claim {
+	switch {
+	case !o.FailFast:
+		return nil
+	case o.StopOn != nil:
+		return o.StopOn
+	case r.spec.Claims != nil:
+		return nil
+	}
+	claims := append(r.Claims(), checkers.NoCrash)
+	return slices.DeleteFunc(claims, func(c checkers.Claim) bool { return !r.deployed.Expect(c).Holds })
 }

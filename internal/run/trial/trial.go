@@ -48,6 +48,9 @@ type Options struct {
 	StopOnViolation bool
 	// StopOn is like StopOnViolation for some of the claims, as far as they can be checked during a run.
 	StopOn []checkers.Claim
+	// FailFast lists claims whose certain violation ends the waits of a real run for recovery and for the replicas.
+	// The claims that depend on those waits are then unknown.
+	FailFast []checkers.Claim
 	// Progress is called periodically while the clients run.
 	Progress func(harness.Snapshot)
 	// Sample is the interval at which the replicas are compared while the clients run; see
@@ -345,7 +348,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress,
 		Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs, Violated: t.violated(w),
-		Unrecovered: t.unrecovered(w)})
+		Unrecovered: t.unrecovered(w), Failed: t.failed(w)})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run), exposures(w)
 	}

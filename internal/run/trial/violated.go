@@ -28,6 +28,27 @@ func (t *trial) violated(w harness.World) func(*history.History) bool {
 	}
 }
 
+// failed returns harness.Options.Failed, or nil if the run must wait for all of its bounds.
+func (t *trial) failed(w harness.World) func(*history.History, [][]harness.Replica, bool) bool {
+	decisive := t.opts.FailFast
+	if w.Cooperative() || len(decisive) == 0 {
+		return nil
+	}
+	safety := checkers.ClaimsWhere(func(d checkers.Definition) bool {
+		return d.Models != nil && !d.Ending && slices.Contains(decisive, d.Claim)
+	})
+	budget := checkers.Budget{Time: 500 * time.Millisecond} // the clients may be waiting
+	return func(h *history.History, reads [][]harness.Replica, crashed bool) bool {
+		if crashed && slices.Contains(decisive, checkers.NoCrash) {
+			return true
+		}
+		// The results are those that would remain if every wait were cut short.
+		account := &harness.Account{CutShort: harness.WaitRecovery}
+		in := checkers.Input{History: h, FinalReads: reads, Account: account, Settled: -1}
+		return checkers.Overall(checkers.Check(in, safety, budget, t.opts.Judge)) == checkers.Broken
+	}
+}
+
 // unrecovered returns harness.Options.Unrecovered if a simulated run stops on the claim recovers.
 func (t *trial) unrecovered(w harness.World) func(*history.History, *harness.Account) bool {
 	if !w.Cooperative() || !slices.Contains(t.opts.StopOn, checkers.Recovers) {

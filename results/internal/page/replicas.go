@@ -77,6 +77,8 @@ func replicasOf(run *rundir.Run) *replicaTable {
 		t.Sentence = fmt.Sprintf("The replicas differ on %d of %s.", differing, textfmt.Plural(len(h.Keys), "key"))
 	case garbled > 0:
 		t.Sentence = fmt.Sprintf("The values of %s could not be parsed.", textfmt.Plural(garbled, "key"))
+	case settled < 0 && run.Account != nil && run.Account.CutShort != "":
+		t.Sentence = "The run stopped waiting for the replicas, because a claim was already broken."
 	case settled < 0:
 		t.Sentence = "The replicas did not converge within the time limit."
 	default:
