@@ -56,6 +56,7 @@ type Subject = subject.Subject
 //	Nemesis       string         // its default faults, such as "partition:leader,kill"
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
+//	NoFailover    bool           // no node replaces a faulty leader
 //	LogNever      []string       // regular expressions that no log line may match
 //	LogExpect     []string       // regular expressions that some run should log
 //	Invariants    []harness.Invariant // conditions on the replicas' states, checked during the run

@@ -118,6 +118,8 @@ type Setting struct {
 	// StartTimeout is how long a node may take from a start or restart until Ready passes. 0 means
 	// five minutes. The flag --start-timeout overrides it.
 	StartTimeout time.Duration
+	// NoFailover means that no node replaces a faulty leader, so faults on it do not wait for a successor.
+	NoFailover bool
 
 	// LogNever lists regular expressions that no line of a node's log may match. If there are any,
 	// every run checks the claim no-forbidden-log. See [harness.LogPatterns].

@@ -45,6 +45,8 @@ type Info struct {
 	Inspects bool
 	// Leads reports whether the driver is a [Leader] that works with these options.
 	Leads bool
+	// NoFailover reports that the servers never replace their leader by themselves with these options.
+	NoFailover bool
 	// Simulated reports whether the clients can run in the program world.
 	Simulated bool
 	// Secrets are the passwords and tokens among the options, which must not be saved.

@@ -104,6 +104,7 @@ func (d Driver) Describe() (driver.Info, error) {
 		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
 		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
+	info.NoFailover = d.topology() == replicas
 	if full {
 		info.Native = []string{"set", "counter", "append", "queue", "stack", "unique-ids"}
 	}

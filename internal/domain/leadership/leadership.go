@@ -64,10 +64,10 @@ func Describe(l *harness.Leadership) string {
 	case Unchanged(l) && !l.Polled:
 		return aimed + "NO LEADER CHANGE was seen from the start of one to the next, so failover may be untested."
 	case Unchanged(l):
-		remedy := "Use a longer partition, kill or pause."
+		remedy := "If the system has failover, use a longer partition, kill or pause, or set `failover: true`."
 		if l.GaveUp {
 			remedy = "If the system needs longer to fail over, raise --recover-within. " +
-				"If it has no failover, lower that flag to shorten the wait."
+				"If it has no failover, set `failover: false` (in Go, Setting.NoFailover) to skip the wait."
 		}
 		return fmt.Sprintf("THE LEADER NEVER CHANGED despite %s aimed at it, so failover was not tested. %s", faults, remedy)
 	}

@@ -14,7 +14,7 @@ import (
 // After that the load returns to its first keys, and may overwrite the evidence of a lost write. Every key costs time
 // when the replicas are compared, so the allowance is less than the longest possible extension.
 func (d *deployment) extraLoad() time.Duration {
-	if d.world.Simulated {
+	if d.world.Simulated || d.setting.NoFailover {
 		return 0
 	}
 	schedule, _ := d.drawSchedule() // Resolve reports the error

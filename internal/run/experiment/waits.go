@@ -105,6 +105,8 @@ func (r *Run) setWaits(t *harness.Test) {
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
+	}
+	if !s.fixedPhases && !r.setting.NoFailover {
 		t.FailoverWithin = s.failovers.bound(r.attempt(), s.RecoverWithin)
 	}
 }

@@ -130,6 +130,11 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		Rate: system.Rate, Duration: system.Duration, OpTimeout: system.OpTimeout,
 		Nemesis: strings.Join(system.Nemesis, ","),
 	}
+	// A node that serves no clients may be a failover manager, of which the driver knows nothing.
+	set.NoFailover = info.NoFailover && len(a.samples.Serving()) == len(a.samples)
+	if system.Failover != nil {
+		set.NoFailover = !*system.Failover
+	}
 	if !slices.Contains(info.Workloads, set.Workload) {
 		return Result{}, &Error{
 			Text: set.Workload,

@@ -112,6 +112,8 @@ type System struct {
 	MaxValueSize string `yaml:"max-value-size" json:"-"`
 	// How long after the last fault every node must serve again. The default is 1m.
 	RecoverWithin time.Duration `yaml:"recover-within"`
+	// Whether a faulty leader is replaced. The default is true, unless the driver knows otherwise.
+	Failover *bool `yaml:"failover" json:"-"`
 	// How long a node may take to become ready. The default is 5m.
 	StartTimeout time.Duration `yaml:"start-timeout"`
 }
