@@ -93,3 +93,24 @@ func TestOverloadIsNotBlamedIfNothingEverSucceeded(t *testing.T) {
 	require.Equal(t, Unknown, r.Verdict)
 	require.Regexp(t, "^no operation succeeded in the whole run", r.Reason)
 }
+
+func TestContentionDoesNotExcuseResponsiveReplicas(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*Input)
+		want   Verdict
+	}{
+		"every request served": {func(*Input) {}, Broken},
+		"failed final read":    {func(in *Input) { in.FinalReads[1][0].Unanswered = true }, Unknown},
+		"failed request":       {func(in *Input) { in.History.Ops[len(in.History.Ops)-1].Outcome = history.Fail }, Unknown},
+		"short bound":          {func(in *Input) { in.Account.Settle = 2 * time.Second }, Unknown},
+		"late timers":          {func(in *Input) { in.Account.Overloads[0].Delay = 90 * time.Second }, Unknown},
+	} {
+		in := accounted()
+		in.Account.OpTimeout, in.Account.Settle = time.Second, time.Minute
+		in.Account.Overloads = []harness.Overload{{To: 100e9, Delay: 5e9, Pressure: 100e9, Contention: 85e9}}
+		in.Replicas = [][]harness.Replica{{{Present: true, Value: 1}}, {{Present: true, Value: 2}}}
+		in.FinalReads = [][]harness.Replica{{{Present: true, Value: 1}}, {{Present: true, Value: 2}}}
+		c.change(&in)
+		require.Equal(t, c.want, Check(in, []Claim{Converges}, Budget{}, JudgeOptions{})[0].Verdict, name)
+	}
+}

@@ -37,7 +37,8 @@
 //
 //   - A node served late, and met the bound without the lost time.
 //   - A node never served or replicas never converged, and less than a quarter of the bound remains
-//     without the lost time.
+//     without the lost time. Replicas that serve every request before and after the wait lose only the
+//     timer's delay, unless less than one operation's timeout would remain.
 //   - Too many calls failed, and the violation depends on seconds with a single delay of a fifth of the
 //     operation timeout. During a fault, only timeouts qualify.
 //

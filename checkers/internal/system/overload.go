@@ -77,11 +77,42 @@ func unlessSettledUnderLoad(in verdict.Input, r verdict.Result, earlier int64) v
 		if w := in.Account.MissedWait(); w != nil && !w.Loaded && earlier == 0 {
 			from, limit = w.From, w.To-w.From
 		}
+		if _, lost := all.within(from, from+limit); responsive(in, time.Duration(limit)-lost) {
+			all = all.delaysOnly()
+		}
 		if why := all.explain(from, from+limit, limit, false); why != "" {
 			return overloaded(in.History, r, why)
 		}
 	}
 	return r
+}
+
+// responsive reports whether the nodes kept up with their requests around the wait for the replicas: they served the
+// second half of the recovery phase and every final read. left is the part of the wait that even a busy task would
+// have had. It must be enough for one request.
+func responsive(in verdict.Input, left time.Duration) bool {
+	h, timeout := in.History, in.Account.OpTimeout
+	if timeout == 0 || left < timeout || in.FinalReads == nil || view.Unread(in.FinalReads) > 0 {
+		return false
+	}
+	if slices.ContainsFunc(slices.Concat(in.FinalReads...), func(r harness.Replica) bool { return r.Unanswered }) {
+		return false
+	}
+	i := slices.IndexFunc(h.Phases, func(p history.Phase) bool { return p.Name == history.PhaseRecovery })
+	if i < 0 {
+		return true
+	}
+	middle := (h.Phases[i].Start + h.End()) / 2
+	return !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Call >= middle && !o.Served() })
+}
+
+// delaysOnly returns the overloads of a node that mostly sleeps, which loses only as much time as the harness's timer.
+func (all overloads) delaysOnly() overloads {
+	delays := slices.Clone(all)
+	for i := range delays {
+		delays[i].Contention = 0
+	}
+	return delays
 }
 
 // unlessCallsWereDelayed wraps a checker of availability. It withdraws a violation that disappears
