@@ -56,6 +56,21 @@ func (f *faults) prepare(n int) {
 // over reports whether the tasks of all episodes have finished, even if healing failed.
 func (f *faults) over() bool { return f.running.Load() == 0 }
 
+// wasIdle returns [PlannedFault.Idle] for episode i, given its start and the error of [Fault.ProveInForce]. A node
+// that serves requests without reading the skewed clock may be using another one, so a clock fault is idle only
+// if it overlapped a fault on the clients' links.
+func (f *faults) wasIdle(plan []Episode, i int, started int64, err error) bool {
+	if !errors.Is(err, ErrIdle) {
+		return false
+	}
+	for other, e := range plan {
+		if f.episodes[other].due.Load() > started && StrikesClients(e.Fault) {
+			return true
+		}
+	}
+	return !plan[i].Traits.Any(SkewsClock)
+}
+
 // startFaults starts the episodes; their time counts from begin.
 func (r *run) startFaults(ctx context.Context, begin int64) {
 	r.watchOutages(ctx, begin)
@@ -272,7 +287,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 			evidence, err = f.ProveInForce(ctx, r.world)
 			return err
 		})
-		r.faults.episodes[i].idle.Store(errors.Is(err, ErrIdle))
+		r.faults.episodes[i].idle.Store(r.faults.wasIdle(r.test.Faults, i, started, err))
 		r.rec.FaultInForce(id, r.proof(evidence, err))
 	}
 

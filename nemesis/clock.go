@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -28,6 +29,8 @@ type Clock struct {
 	// For monotonic clocks: the nodes' readings before the fault, and the time of healing.
 	before []harness.Felt
 	healed int64
+	// For wall clocks: how often each target had read its clock when the fault was first verified.
+	reads []*uint64
 }
 
 // driftWatch is how long a drift accumulates before it is measured.
@@ -148,7 +151,7 @@ func (c *Clock) Apply(ctx context.Context, w harness.World, lease time.Duration)
 			return err
 		}
 	}
-	c.began = w.Now()
+	c.began, c.reads = w.Now(), make([]*uint64, len(c.Targets))
 	err = each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
 		clock := harness.Clock{Offset: c.Offset, Drift: c.Drift, Period: c.Period, Monotonic: c.Monotonic}
 		return w.SetClock(ctx, n, clock, lease)
@@ -204,7 +207,7 @@ func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Cloc
 		return c.strobes(ctx, w, asked.Offset)
 	}
 	evidence := make([]string, len(c.Targets))
-	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+	err := c.verifyEach(ctx, w, func(ctx context.Context, i, n int) error {
 		before := w.Now()
 		got, within, err := w.ClockOffset(ctx, n)
 		if err == nil {
@@ -213,7 +216,7 @@ func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Cloc
 		if err != nil {
 			return err
 		}
-		own, err := c.own(ctx, w, n, asked, felt)
+		own, err := c.own(ctx, w, i, asked, felt)
 		evidence[i] = fmt.Sprintf("clock of n%d observed off by %s (±%s)%s",
 			n, textfmt.Span(got), textfmt.Span(within), own)
 		return err
@@ -224,13 +227,16 @@ func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Cloc
 // ownReading is how long a node may take to read its clock.
 const ownReading = time.Second
 
-// own waits until the node itself reads its clock.
-func (c *Clock) own(ctx context.Context, w harness.World, n int, asked harness.Clock, must bool) (string, error) {
-	before := w.Now()
+// own waits until target i itself reads its clock. A node may do so only for requests, which another fault may
+// block, so an earlier reading during the fault counts too. It does not in a simulated world, where the evidence is
+// part of the history that a saved plan must reproduce.
+func (c *Clock) own(ctx context.Context, w harness.World, i int, asked harness.Clock, must bool) (string, error) {
+	n, before := c.Targets[i], w.Now()
 	first, err := feltBy(ctx, w, []int{n})
 	if err != nil || first == nil {
 		return "", err // the probe went through the node's process too
 	}
+	readEarlier := c.noteReads(i, first[0].ClockReads)
 	now, wait := first, feltWatch
 	if must {
 		wait = ownReading
@@ -247,10 +253,42 @@ func (c *Clock) own(ctx context.Context, w harness.World, n int, asked harness.C
 			return "", fmt.Errorf("as the node has read it: %w", err)
 		}
 		return ", as it reads it itself", nil
+	case must && readEarlier && !w.Cooperative():
+		if err := c.fits(asked, now[0].ClockOffset, 0, c.inForce+int64(driftWatch), before); err != nil {
+			return "", fmt.Errorf("as the node has read it: %w", err)
+		}
+		return ", as it read it itself earlier in the fault", nil
 	case must:
-		return "", fmt.Errorf("has not read its clock for %s: it did not notice", textfmt.Span(wait))
+		return "", fmt.Errorf("has not read its clock for %s: %w", textfmt.Span(wait), harness.ErrIdle)
 	}
 	return "", nil
+}
+
+// noteReads records the first count of target i's readings, and reports whether a later count is higher.
+func (c *Clock) noteReads(i int, count uint64) (grown bool) {
+	if i >= len(c.reads) { // the fault was not applied
+		return false
+	}
+	if c.reads[i] == nil {
+		c.reads[i] = &count
+	}
+	return count > *c.reads[i]
+}
+
+// verifyEach verifies all targets. Its error wraps [harness.ErrIdle] only if no target failed for another reason.
+func (c *Clock) verifyEach(ctx context.Context, w harness.World, verify func(context.Context, int, int) error) error {
+	var failed atomic.Bool
+	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+		err := verify(ctx, i, n)
+		if err != nil && !errors.Is(err, harness.ErrIdle) {
+			failed.Store(true)
+		}
+		return err
+	})
+	if failed.Load() && errors.Is(err, harness.ErrIdle) {
+		return errors.New(err.Error())
+	}
+	return err
 }
 
 // fits returns an error unless a clock had the requested offset at some time between after and until. For a

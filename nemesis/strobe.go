@@ -95,7 +95,7 @@ func (s *strobeWatch) missing() error {
 	case !s.probes.flipped:
 		return fmt.Errorf("its clock does not flip: probes found it %s", s.probes)
 	case s.felt != nil && !s.own.flipped:
-		return fmt.Errorf("has not seen its clock flip, with readings %s: it did not notice", s.own)
+		return fmt.Errorf("has not seen its clock flip, with readings %s: %w", s.own, harness.ErrIdle)
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (s *strobeWatch) missing() error {
 // that they stay correct for more than a period.
 func (c *Clock) strobes(ctx context.Context, w harness.World, offset time.Duration) (string, error) {
 	evidence := make([]string, len(c.Targets))
-	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+	err := c.verifyEach(ctx, w, func(ctx context.Context, i, n int) error {
 		s := &strobeWatch{node: n, offset: offset}
 		err := s.run(ctx, w, c.Period)
 		evidence[i] = s.String()
