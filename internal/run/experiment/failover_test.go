@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject"
 )
 
 func TestSeriesStopsWaitingForAFailover(t *testing.T) {
@@ -26,7 +27,8 @@ func TestSeriesStopsWaitingForAFailover(t *testing.T) {
 func TestOnlyRunsOfOneSeriesShareFailovers(t *testing.T) {
 	runOf := func(s Spec) *Run {
 		s.RecoverWithin = time.Minute
-		return &Run{spec: s, schedule: []harness.Episode{{Fault: &nemesis.Kill{}, UntilFailover: true}}}
+		schedule := []harness.Episode{{Fault: &nemesis.Kill{}, UntilFailover: true}}
+		return &Run{deployment: &deployment{setting: &subject.Setting{}}, spec: s, schedule: schedule}
 	}
 	base := Default(nil, Local)
 	for range 2 {
@@ -49,4 +51,13 @@ func TestOnlyRunsOfOneSeriesShareFailovers(t *testing.T) {
 		runOf(s).setWaits(&test)
 		require.Equal(t, c.want, test.FailoverWithin, name)
 	}
+}
+
+func TestSettingWithoutFailoverDoesNotWait(t *testing.T) {
+	r := &Run{deployment: &deployment{setting: &subject.Setting{NoFailover: true}}}
+	r.spec.RecoverWithin = time.Minute
+	var test harness.Test
+	r.setWaits(&test)
+	require.Zero(t, test.FailoverWithin)
+	require.Equal(t, time.Minute, test.RecoverWithin)
 }
