@@ -48,7 +48,8 @@ type Option = gotest.Option
 // Nemesis chooses the faults, in the syntax of --nemesis: "partition,kill:one",
 // "kill:leader@3x,survivable", "none" or "all". The default is the setting's Nemesis, or else
 // "partition,kill,power,pause" and the subject's actions. That list and "all" omit faults that do not
-// apply to the setting, that the world cannot inject, or that need FUSE.
+// apply to the setting, or that the world cannot inject. In docker and local they have power if the nodes
+// have data directories, the setting promises durability, and the machine can mount faulty disks.
 func Nemesis(list string) Option { return gotest.Nemesis(list) }
 
 // In chooses a setting by name. The default is the first setting that shows the workload, or else

@@ -43,7 +43,7 @@ const powerTraits = killTraits | harness.LosesUnsynced | harness.OnFiles
 
 var powerKind = Kind{
 	Name:         "power",
-	Doc:          "cut power, often during a sync; unsynced data may be lost (containers: only when named)",
+	Doc:          "cut power, often during a sync; unsynced data may be lost",
 	Variants:     slices.Concat(sizes, losses, []string{rare}),
 	OnlyNamed:    append(slices.Clone(losses), rare),
 	VariantNeeds: lossNeeds(),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -25,6 +26,10 @@ func (registration) Start(ctx context.Context, c linked.RealConfig) (harness.Wor
 		return nil, err
 	}
 	return w, nil
+}
+
+func (registration) ProbeDisks(ctx context.Context) error {
+	return realworld.ProbeDisks(ctx, "docker", Config{}.openEngine)
 }
 
 func (registration) Cleanup(ctx context.Context, dry bool) (linked.Leftovers, error) {

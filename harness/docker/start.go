@@ -17,12 +17,14 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	if cfg.Local {
 		return realworld.Start(ctx, "local", cfg.shared(), namespaces.Open)
 	}
-	return realworld.Start(ctx, "docker", cfg.shared(), func(ctx context.Context) (backend.Runtime, error) {
-		e, err := connect(ctx)
-		if err != nil {
-			return nil, err
-		}
-		e.publish, e.unguarded = cfg.Publish, cfg.Unguarded
-		return e, nil
-	})
+	return realworld.Start(ctx, "docker", cfg.shared(), cfg.openEngine)
+}
+
+func (c Config) openEngine(ctx context.Context) (backend.Runtime, error) {
+	e, err := connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	e.publish, e.unguarded = c.Publish, c.Unguarded
+	return e, nil
 }

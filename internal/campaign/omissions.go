@@ -33,9 +33,13 @@ func OmitFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 	wanted, _ := s.FaultList()
 	var optional, impossible []string
 	for _, f := range wanted {
+		if slices.ContainsFunc(used, func(u nemesis.Spec) bool { return u.Kind == f.Kind }) {
+			continue
+		}
 		alone := withFaults(s, []nemesis.Spec{f})
-		switch {
-		case slices.ContainsFunc(used, func(u nemesis.Spec) bool { return u.Kind == f.Kind }):
+		switch why := experiment.CheckDefault(s, f); {
+		case why != nil:
+			l.Omit("%s: the default faults leave out %s, because %v", ScopeOf(&s), f.Kind, why)
 		case !alone.Unfit():
 			optional = append(optional, f.Kind)
 		case !f.Traits().Any(harness.Operates | harness.Upgrades): // these exist only if the subject defines them

@@ -79,6 +79,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				cfg.Base.World = experiment.Worlds(cfg.Base.Subject)[0]
 			}
 			usual(&cfg, flags)
+			cfg.Base = experiment.WithDiskProbe(c.Context(), cfg.Base)
 			if quick && !flags.Changed("runs") {
 				cfg.Runs = min(cfg.Runs, quickRuns)
 			}

@@ -35,7 +35,7 @@ not be done or decided), 3 a run could not be carried out.`
 func (p *Program) nightlyCommand() *cobra.Command {
 	cfg := nightly.Config{
 		Budget: 30 * time.Minute, Date: time.Now().UTC().Format(time.DateOnly), Dir: "results/nightly",
-		DockerNemesis: "partition,kill,pause,clock,action", DockerDuration: 30 * time.Second,
+		DockerNemesis: "all", DockerDuration: 30 * time.Second,
 	}
 	var worlds, settings string
 	var quiet, asJSON bool

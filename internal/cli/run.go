@@ -54,7 +54,7 @@ func (p *Program) runCommand() *cobra.Command {
   assay run --setting SETTING --nodes 5 --nemesis partition:ring --json`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := f.complete(&spec, c.Flags()); err != nil {
+			if err := f.complete(c.Context(), &spec, c.Flags()); err != nil {
 				return err
 			}
 			if c.Flags().Changed("runs") {
@@ -91,7 +91,7 @@ type runFlags struct {
 }
 
 // complete turns flags into a spec.
-func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
+func (f *runFlags) complete(ctx context.Context, s *experiment.Spec, flags *pflag.FlagSet) error {
 	var err error
 	if s.Subject, err = subject.Named(f.program.Subjects, *f.subject); err != nil {
 		return err
@@ -99,6 +99,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if !flags.Changed("world") {
 		s.World = experiment.Worlds(s.Subject)[0]
 	}
+	*s = experiment.WithDiskProbe(ctx, *s)
 	if !flags.Changed("duration") {
 		usual := experiment.Default(s.Subject, s.World)
 		s.SetDuration(usual.Duration())

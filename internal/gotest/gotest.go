@@ -116,6 +116,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 // prepare makes the spec that all runs share.
 func (k *test) prepare(world, workload string) error {
 	s, u := campaign.Defaults(k.subject, world)
+	s = experiment.WithDiskProbe(k.Context(), s)
 	s.InSeries = false // Porcupine checks every key
 	k.runs, k.shrink = u.Runs, u.Shrink
 	if k.opts.breaks != "" {

@@ -122,8 +122,8 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 //	type Mix struct{ Name, Nemesis string }
 type Mix = matrix.Mix
 
-// Mixes are the mixes of faults that every setting is put under in a world. Where machines can
-// lose their power, a kill by itself would show nothing more. Containers would need FUSE for it.
+// Mixes are the mixes of faults that every setting is put under in a world. In a simulator, a kill
+// would show nothing that a power loss does not. Real worlds have both, because power does not always apply.
 func Mixes(world string) []Mix { return matrix.Mixes(world) }
 
 // ParseMixes reads a list of mixes. Beside the names of Mixes a mix can be kinds of faults

@@ -78,6 +78,27 @@ func Start(ctx context.Context, name string, cfg Config, open backend.Open) (*Wo
 	if err := cfg.validate(name); err != nil {
 		return nil, err
 	}
+	w, err := newWorld(ctx, name, cfg, open)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.bringUp(ctx); err != nil {
+		if slices.ContainsFunc(w.nodes, func(n *member) bool { return n.container.Load() != nil || len(n.past) > 0 }) {
+			err = harness.FailedStart(ctx, w, err)
+		}
+		return nil, errors.Join(err, w.abandon(context.WithoutCancel(ctx)))
+	}
+	go w.losses.watch(w.closed)
+	w.unwatch = context.AfterFunc(ctx, func() {
+		if err := w.Close(context.Background()); err != nil {
+			w.cfg.Logf("%v", err)
+		}
+	})
+	return w, nil
+}
+
+// newWorld opens a runtime, and returns a world that has no resources yet.
+func newWorld(ctx context.Context, name string, cfg Config, open backend.Open) (*World, error) {
 	runtime, err := open(ctx)
 	if err != nil {
 		return nil, err
@@ -91,6 +112,7 @@ func Start(ctx context.Context, name string, cfg Config, open backend.Open) (*Wo
 		cuts:    cuts{byID: map[string]cut{}},
 		failed:  make(chan struct{}),
 		closed:  make(chan struct{}),
+		unwatch: func() bool { return false },
 		watcher: watcher{nodes: map[int]*asked{}},
 	}
 	w.daemon, _ = runtime.(backend.Daemon)
@@ -99,18 +121,6 @@ func Start(ctx context.Context, name string, cfg Config, open backend.Open) (*Wo
 	follow, unfollow := context.WithCancel(context.WithoutCancel(ctx))
 	w.unfollow = unfollow
 	go w.watch(follow)
-	if err := w.bringUp(ctx); err != nil {
-		if slices.ContainsFunc(w.nodes, func(n *member) bool { return n.container.Load() != nil || len(n.past) > 0 }) {
-			err = harness.FailedStart(ctx, w, err)
-		}
-		return nil, errors.Join(err, w.abandon(context.WithoutCancel(ctx)))
-	}
-	go w.losses.watch(w.closed)
-	w.unwatch = context.AfterFunc(ctx, func() {
-		if err := w.Close(context.Background()); err != nil {
-			w.cfg.Logf("%v", err)
-		}
-	})
 	return w, nil
 }
 

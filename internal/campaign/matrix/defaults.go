@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // DefaultMixes returns the mixes of a matrix for which the user chose none: no faults, the default
@@ -24,6 +26,18 @@ func (c *Config) DefaultMixes(fallback []Mix) []Mix {
 		}
 	}
 	return mixes
+}
+
+// named reports whether the user or the setting of a row has asked for a mix.
+func (c *Config) named(r row, m Mix) bool {
+	return slices.Contains(c.Pinned, "nemesis") || m.Nemesis == r.spec.SettingDefaults().Nemesis
+}
+
+// omits reports whether a row has no runs under the default mix of power faults. A sole mix is no default.
+func (c *Config) omits(r row, m Mix) bool {
+	power := nemesis.Spec{Kind: "power"}
+	byDefault := m.Nemesis == power.Kind && len(c.Mixes) > 1 && !c.named(r, m)
+	return byDefault && experiment.CheckDefault(r.spec, power) != nil
 }
 
 // MixOf returns the mix that has all faults of a list.

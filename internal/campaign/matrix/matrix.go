@@ -31,14 +31,14 @@ import (
 // Mix is a named mix of faults.
 type Mix struct{ Name, Nemesis string }
 
-// Mixes are the mixes of faults that every setting is put under in a world. Where machines can
-// lose their power, a kill by itself would show nothing more. Containers would need FUSE for it.
+// Mixes are the mixes of faults that every setting is put under in a world. In a simulator, a kill
+// would show nothing that a power loss does not. Real worlds have both, because power does not always apply.
 func Mixes(world string) []Mix {
-	restart := Mix{"power", "power"}
+	mixes := []Mix{{"none", ""}, {"partition", "partition"}}
 	if !experiment.Simulated(world) {
-		restart = Mix{"kill", "kill"}
+		mixes = append(mixes, MixOf("kill"))
 	}
-	return []Mix{{"none", ""}, {"partition", "partition"}, restart, {"pause", "pause"}, {"clock", "clock"}, {"all", "all"}}
+	return append(mixes, MixOf("power"), MixOf("pause"), MixOf("clock"), MixOf("all"))
 }
 
 // Config says what to compare.
@@ -171,6 +171,10 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if len(c.Mixes) == 0 {
 		return nil, errors.New("no mix of faults was given: use at least one, such as none")
 	}
+	if c.execute == nil {
+		c.Base = experiment.WithDiskProbe(ctx, c.Base)
+		c.execute = experiment.Execute
+	}
 	rows, err := c.rows()
 	if err != nil {
 		return nil, err
@@ -182,9 +186,6 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if fit := tried(cells); len(fit) == 0 {
 		s := c.spec(cells[0].row, cells[0].mix, 0)
 		return nil, s.Validate()
-	}
-	if c.execute == nil {
-		c.execute = experiment.Execute
 	}
 	if c.save == nil {
 		c.save = campaign.Save
@@ -212,7 +213,7 @@ func (c *Config) cells(rows []row) []*cell {
 
 func (c *Config) newCell(r row, m Mix) *cell {
 	cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
-	if s := c.spec(r, m, 0); !s.Unfit() {
+	if s := c.spec(r, m, 0); !s.Unfit() && !c.omits(r, m) {
 		cl.runs = make([]judged, c.Runs)
 	}
 	return cl
@@ -226,9 +227,10 @@ func tried(cells []*cell) []*cell {
 // spec returns run i of a cell.
 func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s := r.spec
-	s.Nemesis, s.Claims = m.Nemesis, c.judged(&r)
+	s.Nemesis = m.Nemesis
 	s.Seed += uint64(i)
 	s.Adjust(experiment.DropFaults | experiment.AddNodes)
+	s.Claims = c.judged(&r)
 	return s
 }
 

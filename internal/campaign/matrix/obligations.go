@@ -52,9 +52,8 @@ func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*ce
 
 func (c *Config) require(l *ledger.Ledger, cells []*cell) {
 	for _, cl := range cells {
-		named := slices.Contains(c.Pinned, "nemesis") || cl.mix.Nemesis == cl.row.spec.SettingDefaults().Nemesis
 		need := ledger.Default
-		if named && !nemesis.IsAll(cl.mix.Nemesis) {
+		if c.named(cl.row, cl.mix) && !nemesis.IsAll(cl.mix.Nemesis) {
 			need = ledger.Required
 		}
 		campaign.Require(l, cl.row.scope(), c.promises(cl), need)

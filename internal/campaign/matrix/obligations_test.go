@@ -45,11 +45,8 @@ func TestSuspendedPromiseGetsAColumn(t *testing.T) {
 	}
 }
 
-func TestDefaultMatrixAddsNoRunsAndNamesPower(t *testing.T) {
-	for world, omitted := range map[string][]string{
-		experiment.Sim:    nil,
-		experiment.Docker: {"the default faults in docker leave out power"},
-	} {
+func TestDefaultMatrixAddsNoRunsAndOmitsNothing(t *testing.T) {
+	for _, world := range []string{experiment.Sim, experiment.Docker} {
 		u := UsualIn(world, sut.Subject())
 		c := Config{Base: u.Base, Settings: sut.Subject().Names(), Nodes: u.Nodes, Mixes: Mixes(world), Runs: 1}
 		rows, err := c.rows()
@@ -57,7 +54,7 @@ func TestDefaultMatrixAddsNoRunsAndNamesPower(t *testing.T) {
 		m := &results.Matrix{Ledger: new(ledger.Ledger)}
 		c.plan(m, c.cells(rows), len(c.Mixes))
 		require.Empty(t, m.Columns, world)
-		require.Equal(t, omitted, m.Ledger.Omitted)
+		require.Empty(t, m.Ledger.Omitted)
 	}
 }
 

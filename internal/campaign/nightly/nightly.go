@@ -135,6 +135,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		return nil, err
 	}
 	n := newNight(cfg)
+	n.realTimeBase = experiment.WithDiskProbe(ctx, experiment.Default(cfg.Subject, n.realTime()))
 	if err := n.makeDir(); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,8 @@ import (
 type RealWorld interface {
 	// Start wraps node.ErrNoEngine or node.ErrNoNamespaces if this machine cannot run the world.
 	Start(context.Context, RealConfig) (harness.World, error)
+	// ProbeDisks returns an error unless this machine can give any system faulty disks.
+	ProbeDisks(context.Context) error
 }
 
 // RealConfig describes a cluster of real processes; docker.Config documents the fields.

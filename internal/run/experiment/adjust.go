@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -116,8 +115,8 @@ func (s *Spec) MakeRoom() {
 func (s *Spec) UsualClients() int { return max(defaultClients, min(s.Nodes, MaxNodes)) }
 
 // Felt returns a fault list without the faults that do not apply to the setting, or that the world
-// cannot inject. It never removes all of them. Not every container engine supports FUSE, so
-// faults that need it remain only if the list names them. An invalid list is returned unchanged.
+// cannot inject. It never removes all of them. In a real world, power and disk faults that the list does not
+// name need data directories and a promise of durability. An invalid list is returned unchanged.
 func (s *Spec) Felt(list string) string { return s.applicable(list, list) }
 
 // Usual is [Spec.Felt] for a list of defaults, in which the user has named nothing.
@@ -139,9 +138,13 @@ func (s *Spec) applicable(list, named string) string {
 	}
 	world, system := WorldNamed(s.World), set.In(subject.Deployment{Nodes: s.Nodes, OpTimeout: s.OpTimeout}).System
 	drop := func(f nemesis.Spec) bool {
-		needsFUSE := !world.Simulated && node.NeedsFaultyDisks(f.Needs())
-		return needsFUSE && !strings.Contains(named, f.Kind) || world.checkFault(system, f) != nil ||
-			f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s.Nodes, f).Check(f) != nil
+		if world.checkFault(system, f) != nil {
+			return true
+		}
+		if !strings.Contains(named, f.Kind) && CheckDefault(*s, f) != nil {
+			return true
+		}
+		return f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s.Nodes, f).Check(f) != nil
 	}
 	if !slices.ContainsFunc(faults, drop) {
 		return plan.Nemesis

@@ -123,14 +123,14 @@ func TestVariantsThatAWorldLacks(t *testing.T) {
 	require.ErrorContains(t, s.Validate(), "clock:timer-drift: it cannot be injected in containers")
 }
 
-func TestContainersLosePowerOnlyByName(t *testing.T) {
+func TestContainersLosePowerByDefault(t *testing.T) {
 	s := spec("abd", "power:all,disk", 1)
 	require.Contains(t, s.Usual("kill,power"), "power")
 	s.World = experiment.Docker
 	require.NoError(t, s.Validate())
 	require.Equal(t, "kill,power", s.Felt("kill,power"))
-	require.Equal(t, "kill", s.Usual("kill,power"))
-	require.Equal(t, "partition,kill,pause,clock", s.Felt("all"))
+	require.Equal(t, "kill,power", s.Usual("kill,power"))
+	require.Equal(t, "partition,kill,power,pause,clock", s.Felt("all"))
 }
 
 func TestParseClaims(t *testing.T) {

@@ -53,6 +53,8 @@ type Spec struct {
 	// failovers is shared by the copies of a spec from [Default] or [FromRecord]. A campaign should therefore derive
 	// its runs from one spec.
 	failovers *failoverLog
+	// probeDisks may be nil; see [WithDiskProbe].
+	probeDisks func() error
 
 	// Profile overrides Setting if it is not empty.
 	//

@@ -28,3 +28,7 @@ func (registration) Start(ctx context.Context, c linked.RealConfig) (harness.Wor
 	}
 	return w, nil
 }
+
+func (registration) ProbeDisks(ctx context.Context) error {
+	return realworld.ProbeDisks(ctx, "local", Open)
+}

@@ -1,0 +1,64 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/domain/linked"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// WithDiskProbe returns a spec whose default faults depend on whether this machine can mount faulty disks.
+// The probe runs under ctx when a default first needs it, and once for all copies of the spec. A spec without
+// a probe assumes that the machine can.
+func WithDiskProbe(ctx context.Context, s Spec) Spec {
+	world := WorldNamed(s.World)
+	if s.probeDisks == nil && !world.Simulated && world.checkLinked() == nil {
+		s.probeDisks = sync.OnceValue(func() error { return world.processes().ProbeDisks(ctx) })
+	}
+	return s
+}
+
+// CheckDefault returns why a real world has a power or disk fault only if the user names it. It returns nil if
+// the fault is among the defaults, and for all other faults and worlds.
+func CheckDefault(s Spec, f nemesis.Spec) error {
+	if Simulated(s.World) || !node.NeedsFaultyDisks(f.Needs()) {
+		return nil
+	}
+	if err := CheckDurable(s); err != nil || s.probeDisks == nil {
+		return err
+	}
+	if s.probeDisks() != nil {
+		return fmt.Errorf("no FUSE or loop device could be mounted (see the command faults --world %s)", s.World)
+	}
+	return nil
+}
+
+// CheckDurable returns an error unless real nodes are expected to keep their data in a power loss. Other
+// systems may write nothing to disk, which leaves a run with a power or disk fault undecided.
+func CheckDurable(s Spec) error {
+	s.Nemesis, s.Schedule = "power", nil
+	d, err := s.Deployed()
+	if err != nil {
+		return err
+	}
+	for n, c := range linked.Containers(d.System, s.Nodes) {
+		if c.DataDir == "" {
+			return fmt.Errorf("node %d has no data directory (the key data)", n)
+		}
+	}
+	promised := d.Expect(checkers.NoLostWrites).Holds || d.Expect(checkers.NoLostElements).Holds
+	if !promised && !slices.ContainsFunc(slices.Concat(d.Claimed, s.Claims), needsDurability) {
+		return errors.New("the setting does not promise that writes survive a power loss")
+	}
+	return nil
+}
+
+func needsDurability(c checkers.Claim) bool {
+	return c == checkers.NoLostWrites || c == checkers.NoLostElements || checkers.ImpliesDurability(c)
+}
