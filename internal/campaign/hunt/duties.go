@@ -128,6 +128,13 @@ func (h *hunter) demands() (l ledger.Ledger) {
 	if !h.Partial {
 		campaign.OmitSuspended(&l, h.swarm.calm)
 	}
+	if why := h.swarm.faults.notDurable; why != nil && h.Scenarios == "" {
+		l.Omit("the default faults leave out power and disk, because %v", why)
+	}
+	if all := h.swarm.base; nemesis.IsAll(all.Nemesis) && h.report.inRealTime() {
+		all.Nemesis = all.Felt(all.Nemesis)
+		campaign.OmitFaults(&l, all, h.swarm.base.Nemesis)
+	}
 	rare := pool{groups: [][]nemesis.Spec{h.swarm.faults.rare}}
 	left := slices.DeleteFunc(rare.names(), func(f string) bool { return slices.Contains(h.report.Pool, f) })
 	if len(left) > 0 && h.Scenarios == "" {

@@ -20,6 +20,8 @@ type pool struct {
 	named   bool             // the user has listed the faults: each entry is a group, and is used unchanged
 	// requested has the [ledger.FaultName] of each fault that the user has listed.
 	requested []string
+	// notDurable is why neither random runs nor built-in scenarios have faults on files. It is nil if they may.
+	notDurable error
 }
 
 // newPool returns the faults that the base lists or, without a list, all that the world can inject.

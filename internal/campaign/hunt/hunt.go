@@ -18,6 +18,7 @@ const MostJobs = 32
 // of the runs until then, and says so. It writes only below [Config.Out]: see [Report.Save]
 // and [Failure.Keep].
 func Run(ctx context.Context, cfg Config) (*Report, error) {
+	cfg.Base = experiment.WithDiskProbe(ctx, cfg.Base)
 	cfg.useDefaults()
 	if err := cfg.validate(); err != nil {
 		return nil, err

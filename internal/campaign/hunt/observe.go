@@ -58,8 +58,9 @@ type observation struct {
 	path         string // of its run directory, or ""
 	took         time.Duration
 	timings      Timings
-	episodes     int  // of faults that took effect and healed
-	mayLackFault bool // it did not start, possibly because the machine cannot inject its faults
+	episodes     int    // of faults that took effect and healed
+	misplaced    string // see misplacedData
+	mayLackFault bool   // it did not start, possibly because the machine cannot inject its faults
 }
 
 // exposure is a [harness.Exposure] whose time is relative to the start of the fault phase.

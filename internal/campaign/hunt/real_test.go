@@ -151,7 +151,7 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 			require.Contains(t, s.Nemesis, "survivable")
 		}
 	}
-	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-1, "only maintenance does not apply")
+	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-4, "all but maintenance and those of one node")
 	require.Equal(t, 80*time.Second, durations["split-network"])
 	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")
 }

@@ -45,6 +45,7 @@ type agenda struct {
 	later    int            // runs after those of the required scenarios
 	turn     int            // the position in the rotation
 	retries  retries
+	futile   bool // no further run can make the hunt hold
 }
 
 func (a *agenda) add(o *observation) {
@@ -64,6 +65,15 @@ func (a *agenda) duration() time.Duration {
 		d = min(d, time.Until(a.deadline)/2-a.timings.Start)
 	}
 	return d.Truncate(time.Second)
+}
+
+// stopIfFutile ends a hunt whose power faults cannot reach the data, unless it is to keep going.
+func (p *realPlanner) stopIfFutile(o *observation) {
+	if o.misplaced == "" || o.run.Untested == "" {
+		return
+	}
+	p.h.report.evidence.Gap("%s", o.misplaced)
+	p.agenda.futile = !p.h.KeepGoing
 }
 
 // randomEvery is the interval of random runs after the required scenarios.

@@ -62,7 +62,7 @@ func (p *realPlanner) start(ctx context.Context, stop func()) (campaign.Pool, er
 }
 
 func (p *realPlanner) plan(number int) attempt {
-	if !p.agenda.hasTime() {
+	if p.agenda.futile || !p.agenda.hasTime() {
 		return nil
 	}
 	w, from := p.choose(number)
@@ -88,6 +88,7 @@ func (p *realPlanner) beforeRun(number int, s experiment.Spec, from lead) experi
 }
 
 func (p *realPlanner) learn(o *observation) {
+	p.stopIfFutile(o)
 	p.agenda.add(o)
 	p.backlog.add(o)
 	p.seen.add(o)
@@ -132,6 +133,7 @@ func (p *realPlanner) execute(
 			})
 		return nil, err
 	}
+	o.misplaced = misplacedData(out.Run.Account.Disks)
 	for _, f := range out.Run.History.Faults {
 		repair := func(p harness.PlannedFault) bool { return p.AfterOutage && *p.ID == f.ID }
 		if f.Effect.OK && f.InForce.OK && f.Recovery.OK && !slices.ContainsFunc(out.Run.Account.Planned, repair) {

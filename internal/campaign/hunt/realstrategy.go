@@ -34,7 +34,7 @@ func (realStrategy) describe(_ context.Context, w *swarm, _ experiment.Options) 
 func (realStrategy) candidates(w *swarm, p parameter) []value { return p.realTime(w) }
 
 func (realStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
-	p := pool{targets: []string{""}}
+	p := pool{targets: []string{""}, notDurable: experiment.CheckDurable(w.calm)}
 	if w.led {
 		p.targets = []string{"", "", "leader"}
 	}
@@ -42,7 +42,8 @@ func (realStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
 		return !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced)
 	})
 	p.addAll(possible, func(f nemesis.Spec) bool {
-		return f.Traits().Any(harness.NotHunted) || (w.survivable && disablesMajority(f))
+		unpromised := p.notDurable != nil && f.Traits().Any(harness.OnFiles)
+		return unpromised || f.Traits().Any(harness.NotHunted) || (w.survivable && disablesMajority(f))
 	})
 	return p
 }

@@ -23,6 +23,7 @@ type scenario struct {
 	Faults     []words
 	Load       map[string]words
 	Needs      words
+	Shape      shape
 	Weight     int
 	Repeat     int
 	Failover   time.Duration
@@ -33,6 +34,7 @@ type scenario struct {
 	// opens means that a hunt starts with the scenario, and is unknown unless one of its runs counts.
 	// Such a scenario may use faults that random runs do not.
 	opens bool
+	named bool // --scenarios lists it
 	own   bool // it is the user's, so no part of it is omitted silently
 
 	rows   [][]nemesis.Spec   // Faults, parsed; the zero Spec is none
@@ -116,6 +118,7 @@ func (c *Config) scenarios() (all []scenario, err error) {
 	all = slices.DeleteFunc(all, func(s scenario) bool { return !slices.Contains(only, s.Name) })
 	for i := range all {
 		all[i].opens, all[i].Optional = true, false
+		all[i].named = true
 	}
 	return all, nil
 }

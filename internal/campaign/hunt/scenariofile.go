@@ -98,6 +98,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 		"faults":     {(*oneOrMore[words])(&s.Faults), "rows of faults; quote a value that has braces"},
 		"load":       {&s.Load, "a mapping that gives each flag once, with a value or a list of values"},
 		"needs":      {&s.Needs, "a list of flags"},
+		"shape":      {&s.Shape, "one word"},
 		"weight":     {&weight, "a whole number"},
 		"repeat":     {&repeat, "a whole number"},
 		"failover":   {&s.Failover, "a duration with a unit, such as 2s"},
@@ -191,6 +192,9 @@ func (s *scenario) parseFields(parse faultParser) error {
 		return errors.New("frozen faults cannot be repeated: remove repeat or frozen")
 	case s.Failover < 0:
 		return fmt.Errorf("failover is %v: use a positive duration", s.Failover)
+	}
+	if err := s.Shape.validate(); err != nil {
+		return err
 	}
 	s.rows = make([][]nemesis.Spec, len(s.Faults))
 	for i, row := range s.Faults {

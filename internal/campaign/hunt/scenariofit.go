@@ -42,9 +42,16 @@ const wholePhase = time.Duration(1)
 // fitScenario fits a scenario to the hunt. The error says why it does not apply.
 func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	f.scenario = s
+	if err := s.Shape.check(w.calm.Nodes); err != nil && !s.named {
+		return f, err
+	}
+	omitsFiles := w.faults.notDurable != nil && !s.own && !s.named
 	for i, row := range s.rows {
 		var entries []nemesis.Spec
 		for _, wanted := range row {
+			if omitsFiles && wanted.Traits().Any(harness.OnFiles) {
+				wanted = nemesis.Spec{}
+			}
 			if entry, ok := w.offer(wanted, s.opens); ok || i > 0 {
 				entries = append(entries, entry)
 			}

@@ -114,7 +114,13 @@ func (w *swarm) doubtedClaims() ([]checkers.Claim, error) {
 		return nil, nil
 	}
 	s := w.calm
-	s.Nemesis = s.Felt(cmp.Or(w.base.Nemesis, "all"))
+	list := cmp.Or(w.base.Nemesis, "all")
+	if nemesis.IsAll(list) && !experiment.Simulated(s.World) {
+		// A promise that excepts power must not count under a power fault that nobody has named.
+		all, _ := nemesis.Parse(list) // newPool has parsed it
+		list = nemesis.List(slices.DeleteFunc(all, func(f nemesis.Spec) bool { return f.Kind == "power" }))
+	}
+	s.Nemesis = s.Felt(list)
 	d, err := s.Deployed()
 	if err != nil {
 		return nil, err

@@ -1,0 +1,70 @@
+package hunt
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
+)
+
+func TestScenariosFollowTheShape(t *testing.T) {
+	abd, err := sut.Subject().Setting("abd")
+	require.NoError(t, err)
+	for _, c := range []struct {
+		nodes            int
+		except, required string
+	}{
+		{1, "", "unsynced-commits interrupted-commits stopped-node"},
+		{1, "power", "stopped-node"},
+		{3, "", "total-outage isolated-leader stopped-leader"},
+		{3, "power", "total-outage isolated-leader stopped-leader"},
+	} {
+		cfg := Usual(&subject.Subject{Name: "kv", Settings: []subject.Setting{{
+			Name: "only", System: abd.Default().System, Nodes: c.nodes,
+			Promises: []subject.Promise{{Claim: checkers.Linearizable, Except: c.except}, {Claim: checkers.Recovers}},
+		}}}, experiment.Local)
+		cfg.Base.Setting, cfg.Base.Workload = "only", "register"
+		h := hunterOf(t, cfg)
+		require.Equal(t, strings.Fields(c.required), h.report.required(), c)
+		require.Empty(t, h.swarm.doubted, c)
+		hasPower := false
+		for number := range 20 {
+			w, from := h.real().choose(number)
+			s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
+			require.NoError(t, err)
+			hasPower = hasPower || strings.Contains(s.Nemesis, "power")
+		}
+		require.Equal(t, c.except == "", hasPower, c)
+		omitted := strings.Join(h.report.Ledger().Omitted, "\n")
+		require.Equal(t, !hasPower, strings.Contains(omitted, "does not promise that writes survive"), omitted)
+	}
+}
+
+func TestHuntEndsIfPowerCannotReachTheData(t *testing.T) {
+	for _, use := range []harness.DiskUse{{Outside: []string{"/kv.db"}}, {Dir: "/data", Untouched: true}} {
+		h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
+			s.MaxOps = 3 // the run is undecided
+			return nil
+		})
+		h.Jobs = 1
+		execute := h.real().executeRun
+		h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+			out, err := execute(r, ctx, o)
+			out.Run.Account.Disks = []harness.DiskUse{use}
+			return out, err
+		}
+		r, _ := hunted(t, h)
+		require.Equal(t, 1, r.Total().Runs)
+		require.Equal(t, results.ExitUnknown, r.ExitStatus())
+		require.Contains(t, strings.Join(r.Doubts(), "\n"), "the key data")
+	}
+}
