@@ -56,8 +56,9 @@ func TestHuntEndsIfPowerCannotReachTheData(t *testing.T) {
 			return nil
 		})
 		h.Jobs = 1
-		execute := h.real().executeRun
-		h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+		p := h.real()
+		execute := p.executeRun
+		p.executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
 			out, err := execute(r, ctx, o)
 			out.Run.Account.Disks = []harness.DiskUse{use}
 			return out, err

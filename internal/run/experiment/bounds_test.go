@@ -130,7 +130,7 @@ func TestContainersLosePowerByDefault(t *testing.T) {
 	require.NoError(t, s.Validate())
 	require.Equal(t, "kill,power", s.Felt("kill,power"))
 	require.Equal(t, "kill,power", s.Usual("kill,power"))
-	require.Equal(t, "partition,kill,power,pause,clock", s.Felt("all"))
+	require.Equal(t, "all", s.Felt("all"))
 }
 
 func TestParseClaims(t *testing.T) {

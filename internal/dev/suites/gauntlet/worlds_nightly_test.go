@@ -3,7 +3,6 @@
 package gauntlet
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -58,8 +57,8 @@ func TestLocalPanicAtDeadline(t *testing.T) {
 	newWorkspace(t).command(s, "hunt", "--for=3m", "--recover-within=10m").requireVerdict(s.Defect)
 }
 
-// Default faults that cannot find a missing sync must say so.
-func TestLocalDefaultsNamePower(t *testing.T) {
+// Default faults include power, without which no run can find a missing sync.
+func TestLocalDefaultsHavePower(t *testing.T) {
 	for _, f := range frontEnds {
 		if !f.is("matrix", "nightly") {
 			continue
@@ -67,10 +66,12 @@ func TestLocalDefaultsNamePower(t *testing.T) {
 		row(t, f.name, func(w workspace) {
 			o := f.run(w, script{World: "local", Defect: replica.NoSync})
 			o.requireStatus(results.ExitHeld, results.ExitBroken, results.ExitUnknown)
-			if o.status != results.ExitBroken {
-				require.NotNil(w, o.report().Ledger)
-				require.Contains(w, fmt.Sprint(o.report().Ledger.Omissions()), "power")
+			require.NotNil(w, o.report().Ledger)
+			var faults []string
+			for obligation := range o.report().Ledger.Evidence {
+				faults = append(faults, obligation.Fault)
 			}
+			require.Contains(w, faults, "power")
 		})
 	}
 }
