@@ -67,6 +67,8 @@ type Options struct {
 	Secrets []string
 	// Logs, if not nil, matches the nodes' logs against patterns; see [Account.Logs].
 	Logs *LogWatch
+	// Preflight, if not nil, is called between the setup and the load.
+	Preflight Preflight
 }
 
 // Snapshot is the progress of a run.
@@ -223,6 +225,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.result.Samples = r.sampler.samples
 	r.result.Members = r.roster.changedMembers()
 	r.result.History = r.rec.History()
+	r.result.Account.DeadAnswers = deadAnswers(w, r.result.History, r.result.Account, &r.inspected)
 	r.result.Account.attributeAssertions(r.result.History.Faults)
 	if err != nil {
 		return r.result, fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), err)
@@ -299,6 +302,7 @@ type run struct {
 	sampler  sampler
 
 	invariants []*invariantWatch
+	inspected  inspectionLog
 	overloads  []Overload
 	logStarts  [][]byte // see noteLogStarts
 

@@ -47,6 +47,9 @@ func (Redis) Open(_ context.Context, w harness.World, node int) (harness.Client,
 	return dialRedis(harness.Addr(w, 0)).Open(harness.Addr(w, node))
 }
 
+// ClientsFailOver declares that writes do not go to the client's own node.
+func (Redis) ClientsFailOver() bool { return true }
+
 func (Redis) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
 	addr := harness.Addr(w, node)
 	return dialRedis(addr).Inspect(ctx, addr, keys)

@@ -24,6 +24,7 @@ var _ interface {
 	docker.ImageSet
 	docker.JobSystem
 	docker.HealthChecker
+	harness.FailoverSystem
 	harness.RoleSystem
 	harness.StateSystem
 	harness.NodeReadier
@@ -48,6 +49,9 @@ func (s *system) Open(ctx context.Context, w harness.World, node int) (harness.C
 	}
 	return s.spec.Driver.Open(ctx, t.Nodes, node)
 }
+
+// ClientsFailOver implements [harness.FailoverSystem].
+func (s *system) ClientsFailOver() bool { return s.info.Failover }
 
 // Inspect implements [harness.System].
 func (s *system) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/httpkv/internal/httponce"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/base/jsonfield"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Open returns a client of the node at addr, host:port. It performs reads, writes,
@@ -121,7 +122,7 @@ func (c *client) value(a *answer, place string) (string, error) {
 	}
 	decoded, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
-		return "", fmt.Errorf("%s: the value %q is not base64: %w", a.request, text, err)
+		return "", a.malformed("the value %q is not base64: %w", text, err)
 	}
 	return string(decoded), nil
 }
@@ -165,7 +166,7 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		case said == "false", said == "" && c.api.OmitsEmpty:
 			a.meaning = Mismatch
 		case said != "true":
-			return false, "", fmt.Errorf("%s: the answer says %q for %s: want true or false", a.request, said, c.api.Swapped)
+			return false, "", a.malformed("the answer says %q for %s: want true or false", said, c.api.Swapped)
 		}
 	}
 	switch {
@@ -226,7 +227,11 @@ func (c *client) do(r *http.Request) (*answer, error) {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
-	return &answer{request, resp.Status, resp.StatusCode, meaning, declared, body, c.api.OmitsEmpty}, nil
+	entry := replylog.From(r.Context())
+	if entry != nil {
+		entry.Status, entry.Reply = resp.Status, string(body)
+	}
+	return &answer{request, resp.Status, resp.StatusCode, meaning, declared, body, c.api.OmitsEmpty, entry}, nil
 }
 
 type answer struct {
@@ -236,6 +241,15 @@ type answer struct {
 	declared        bool // by API.Status
 	body            []byte
 	omitsEmpty      bool
+	entry           *replylog.Entry // may be nil
+}
+
+// malformed returns the error for a body that does not have the form that the API describes.
+func (a *answer) malformed(format string, args ...any) error {
+	if a.entry != nil && a.code/100 == 2 { // the body of a rejection may have any form
+		a.entry.Malformed = true
+	}
+	return fmt.Errorf("%s: %w", a.request, fmt.Errorf(format, args...))
 }
 
 // StatusError is the error for a response whose status does not mean [Done].
@@ -267,7 +281,7 @@ func (a *answer) statusError() error {
 func (a *answer) text(place string) (string, error) {
 	text, err := jsonfield.Text(a.body, place, a.omitsEmpty)
 	if err != nil {
-		return "", fmt.Errorf("%s: the answer %q has %w", a.request, a.body, err)
+		return "", a.malformed("the answer %q has %w", a.body, err)
 	}
 	return text, nil
 }

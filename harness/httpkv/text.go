@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // fill builds the request with its placeholders replaced; see Request.
@@ -47,6 +49,9 @@ func (r Request) build(ctx context.Context, c *client) (*http.Request, error) {
 		q.Header.Set("Content-Type", "application/json")
 	}
 	q.Host = cmp.Or(q.Header.Get("Host"), q.Host)
+	if entry := replylog.From(ctx); entry != nil {
+		*entry = replylog.Entry{Request: r.Method + " " + r.Path + " " + r.Body}
+	}
 	if c.api.Sending != nil {
 		c.api.Sending(ctx, r)
 	}

@@ -21,7 +21,8 @@ vars: {f: false, t: True, o: off, z: 0, two: 2, ten: 10, v: 3.10, w: 3.1, mode: 
 	for text, want := range map[string]string{
 		`{{f}} {{t}} {{o}} {{v}} {{mode}} {{print v two}}`:            "false True off 3.10 0644 3.102",
 		`{{if f}}f{{else if o}}o{{else if z}}z{{else if t}}t{{end}}`:  "t",
-		`{{if fromEnv}}env{{end}}{{if e}}e{{end}}{{if q}}q{{end}}`:    "q",
+		`{{if fromEnv}}env{{end}}{{if e}}e{{end}}{{if q}}q{{end}}.`:   ".",
+		`{{not q}} {{not "no"}} {{not "0"}} {{not "n0"}} {{q}}`:       "true true true false false",
 		`{{not f}} {{z | not}} {{and f t}} {{or f t}}`:                "true true false True",
 		`{{if (or z two)}}a{{end}}{{if and t (or f z)}}b{{end}}`:      "a",
 		`{{$x := f}}{{if $x}}a{{end}}{{with f}}b{{else}}c{{end}}`:     "c",
@@ -38,10 +39,12 @@ vars: {f: false, t: True, o: off, z: 0, two: 2, ten: 10, v: 3.10, w: 3.1, mode: 
 }
 
 func TestOptionHasAType(t *testing.T) {
-	s := Must(t, write(t, "assay.yaml", beforeCommand+"a {{if x}}b{{end}}\nvars: {x: true}\noptions: {x: doc}"))
-	system, err := s.Settings[0].Configure(subject.Configuration{Options: map[string]string{"x": "false"}})
-	require.NoError(t, err)
-	require.Equal(t, []string{"a"}, system.(docker.System).Container(0, make([]docker.Peer, 1)).Cmd)
+	for _, value := range []string{"true", `"yes"`} {
+		s := Must(t, write(t, "assay.yaml", beforeCommand+"a {{if x}}b{{end}}\nvars: {x: "+value+"}\noptions: {x: doc}"))
+		system, err := s.Settings[0].Configure(subject.Configuration{Options: map[string]string{"x": "false"}})
+		require.NoError(t, err)
+		require.Equal(t, []string{"a"}, system.(docker.System).Container(0, make([]docker.Peer, 1)).Cmd)
+	}
 }
 
 func TestMultiLineCommands(t *testing.T) {

@@ -83,7 +83,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		note(verdict.NoConcurrency, alone(in, opts))
 		note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
 		note(verdict.TooFewOperations, tooFewOps(h, opts))
-		note(verdict.IdleClients, silent(in, busy, opts.Interval), notAsked(in))
+		note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
 		note(verdict.UnobservedWrites, unseen(h, opts))
 		if len(why) > 0 {
 			if impatient := impatience(in); impatient != "" {
@@ -110,6 +110,17 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		return res
 	}
+}
+
+// deadAnswers reports the nodes whose requests must have gone to a different node.
+func deadAnswers(in verdict.Input) (why []string) {
+	if in.Account == nil {
+		return nil
+	}
+	for _, d := range in.Account.DeadAnswers {
+		why = append(why, d.String())
+	}
+	return why
 }
 
 // absent says what of the run or its world is missing altogether.

@@ -3,12 +3,14 @@ package exec
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // ask sends an optional request on a new connection to a node.
@@ -41,9 +43,19 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	} else if d.supports("setup") || !d.storesValues() {
 		return nil
 	}
-	r, err := cl.do(ctx, q)
+	var raw replylog.Entry
+	r, err := cl.do(replylog.With(ctx, &raw), q)
 	if r != nil {
 		d.pool().answered.Store(q.Op, true)
+	}
+	// The failures that a client reports while its node starts do not show that it can report a success.
+	success := q.Op + " ok"
+	if err == nil {
+		d.pool().answered.Store(success, true)
+	}
+	if raw.Malformed {
+		err = fmt.Errorf("%w: fix driver.exec.command: %w\n  request  %s", replylog.ErrClient, err, raw.Request)
+		return d.pool().permanentIfNew(success, err)
 	}
 	return d.permanentIfViolated(err)
 }

@@ -29,7 +29,7 @@ type Driver struct {
 	Command []string `yaml:"command"`
 	// Supports is the list of optional requests and abilities that the client implements. The value kv stands
 	// for get and put, and is implied unless native is set.
-	Supports []string `yaml:"supports" enum:"kv,delete,cas,txn,inspect,setup,ready,leader,version,query,read-at,progress,watch-txn,watch-future,watch-coalescing"`
+	Supports []string `yaml:"supports" enum:"kv,delete,cas,txn,inspect,setup,ready,leader,version,query,read-at,progress,watch-txn,watch-future,watch-coalescing,failover"`
 	// Native is the list of workloads whose own operations the client implements, the default first.
 	Native []string `yaml:"native" json:",omitempty" enum:"queue,stack,priority-queue,multiset,log,set,append,counter,unique-ids,watch"`
 	// Env is a set of variables to add to the client's environment.
@@ -45,7 +45,7 @@ type Driver struct {
 
 var optionalRequests = []string{
 	"kv", "delete", "cas", "txn", "inspect", "setup", "ready", "leader", "version", "query",
-	"read-at", "progress", "watch-txn", "watch-future", "watch-coalescing",
+	"read-at", "progress", "watch-txn", "watch-future", "watch-coalescing", "failover",
 }
 
 var _ interface {
@@ -63,7 +63,8 @@ func (d Driver) Describe() (driver.Info, error) {
 	return driver.Info{
 		Name: "exec, " + d.name(), Workloads: d.workloads(), Native: slices.Clone(d.Native),
 		CAS: d.supports("cas"), Deletes: d.supports("delete"), Inspects: d.supports("inspect"), Leads: d.supports("leader"),
-		Secrets: slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
+		Failover: d.supports("failover"),
+		Secrets:  slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
 	}, nil
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // exitGrace is how long a process whose input or output is closed may take to exit.
@@ -160,11 +161,14 @@ func (p *process) call(ctx context.Context, q request) (*reply, error) {
 	case <-ctx.Done():
 		return nil, p.abort(fmt.Errorf("did not answer %s within %s and was killed (%w): it must reply within timeout_ms, and flush its output",
 			q.Op, textfmt.Span(time.Since(began)), ctx.Err()))
-	case line, ok := <-p.lines:
+	case answer, ok := <-p.lines:
 		if !ok {
 			return nil, violation{q.Op, p.abort(p.whyEnded(q.Op))}
 		}
-		r, err := parseReply(line, &q)
+		r, err := parseReply(answer, &q)
+		if entry := replylog.From(ctx); entry != nil {
+			*entry = replylog.Entry{Driver: "exec", Request: string(line), Reply: string(answer), Malformed: err != nil}
+		}
 		if err != nil {
 			return nil, violation{q.Op, p.abort(err)}
 		}

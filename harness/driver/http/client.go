@@ -2,6 +2,7 @@ package http
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/internal/domain/leaderrule"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // at returns the API for requests to a node.
@@ -24,6 +26,9 @@ func (d Driver) at(node int) (httpkv.API, error) {
 	a.Exact = true
 	a.Sending = func(ctx context.Context, r httpkv.Request) {
 		harness.Sent(ctx, node, strings.TrimSpace(r.Method+" "+r.Path+" "+r.Body))
+		if entry := replylog.From(ctx); entry != nil {
+			entry.Driver = "http"
+		}
 	}
 	return a, nil
 }
@@ -69,7 +74,11 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	case !c[node].Serves:
 		return kvdriver.Listens(ctx, c[node])
 	case d.ReadyRequest == "":
-		err = a.Ready(ctx, c[node].Addr)
+		var raw replylog.Entry
+		err = a.Ready(replylog.With(ctx, &raw), c[node].Addr)
+		if raw.Malformed && json.Valid([]byte(raw.Reply)) {
+			return nil // the node serves, and the client check reports the missing field
+		}
 	default:
 		_, err = d.Query(ctx, c, node, d.ReadyRequest)
 	}

@@ -102,7 +102,8 @@ func (d Driver) Describe() (driver.Info, error) {
 	info := driver.Info{
 		Name: "redis, " + d.topology(), Port: 6379, Workloads: kvdriver.Workloads(full, full),
 		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
-		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
+		Failover: d.topology() != standalone,
+		Secrets:  slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
 	info.NoFailover = d.topology() == replicas
 	if full {

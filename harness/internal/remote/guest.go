@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/stack"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Serve executes the host's requests on a system until ops reaches EOF. It calls world once the host has sent the
@@ -170,6 +171,10 @@ func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *a
 	}
 	ctx = harness.WithOpOptions(harness.WithDataType(ctx, j.Type), j.Options)
 	var a answer
+	if j.Raw {
+		a.Raw = new(replylog.Entry)
+		ctx = replylog.With(ctx, a.Raw)
+	}
 	a.Err = failureOf(guard(&a, func() error { return f(ctx, j, &a) }))
 	g.answer(j, &a)
 }

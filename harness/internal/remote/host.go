@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Line is the transport to the client program, and the clock that both ends share.
@@ -54,12 +55,14 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, harness.Definite(err) // nothing was sent
 	}
+	entry := replylog.From(ctx)
 	if at, ok := ctx.Deadline(); ok {
 		m.Timeout = max(at.Sub(s.line.Now()), 1)
 		var cancel context.CancelFunc
 		ctx, cancel = s.line.Timeout(context.WithoutCancel(ctx), m.Timeout+grace)
 		defer cancel()
 	}
+	m.Raw = entry != nil
 	text, err := json.Marshal(m)
 	if err != nil {
 		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: %w", m.Do, err))
@@ -74,6 +77,9 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 	var a answer
 	if err := json.Unmarshal(text, &a); err != nil {
 		return nil, fmt.Errorf("the clients' program answered %q: %w", text, err)
+	}
+	if entry != nil && a.Raw != nil {
+		*entry = *a.Raw
 	}
 	if a.Panic != "" {
 		panic(a.Panic) // re-raised, so that the runner attributes it to the user's code

@@ -20,6 +20,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Device is the file by which the clients' program takes requests and answers them. A read
@@ -111,6 +112,9 @@ type request struct {
 	Type harness.DataType `json:"type,omitempty"` // of the operation; empty for a register
 
 	Options harness.OpOptions `json:"options,omitzero"`
+
+	// Raw asks for answer.Raw.
+	Raw bool `json:"raw,omitempty"`
 }
 
 // answer is the result of a request.
@@ -138,6 +142,9 @@ type answer struct {
 	IDs      *harness.LeaderIDs  `json:"ids,omitempty"`
 	// Facts are keys and values. They are bytes, because JSON changes strings that are not UTF-8.
 	Facts [][2][]byte `json:"facts,omitempty"`
+
+	// Raw is what the driver sent and received.
+	Raw *replylog.Entry `json:"raw,omitempty"`
 
 	// Control is what the world has to do before the procedure continues.
 	Control *control `json:"control,omitempty"`

@@ -105,6 +105,9 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	if out != nil {
 		r.spec.failovers.record(r.attempt(), leadership.Of(out.Run.Account))
 	}
+	if err == nil {
+		err = misdirected(out)
+	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err
 	}
@@ -170,6 +173,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 			return nil, secrets.Error(err)
 		}
 	}
+	preflight, err := r.checkClient(ctx, &test, &o)
+	if err != nil {
+		return nil, secrets.Error(err)
+	}
 	if o.Built != nil {
 		o.Built()
 	}
@@ -205,6 +212,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Secrets:  r.spec.Subject.Secrets,
 		Logs:     start.logs,
 
+		Preflight:       preflight,
 		StopOnViolation: r.spec.StopOnViolation,
 		StopOn:          o.StopOn,
 		FailFast:        r.decisiveClaims(&o),

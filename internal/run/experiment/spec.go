@@ -55,6 +55,8 @@ type Spec struct {
 	failovers *failoverLog
 	// probeDisks may be nil; see [WithDiskProbe].
 	probeDisks func() error
+	// clientChecks is shared in the same way. It is nil for a stored run, which is repeated without the check.
+	clientChecks *clientLog
 
 	// Profile overrides Setting if it is not empty.
 	//
@@ -70,6 +72,7 @@ func Default(of *subject.Subject, world string) Spec {
 		Nodes: 3, Clients: defaultClients, Rate: 500, Keys: 5, WriteOnce: defaultWriteOnce, OpTimeout: time.Second, Settle: AutoSettle,
 	}}
 	s.failovers = newFailoverLog()
+	s.clientChecks = new(clientLog)
 	s.SetDuration(WorldNamed(world).Duration)
 	return s
 }

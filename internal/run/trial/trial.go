@@ -71,6 +71,8 @@ type Options struct {
 	Secrets []string
 	// Logs, if not nil, matches the nodes' logs against patterns; see harness.LogWatch.
 	Logs *harness.LogWatch
+	// Preflight, if not nil, is called before the load.
+	Preflight harness.Preflight
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
 	//
@@ -346,7 +348,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 		return nil, err
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress,
-		Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
+		Preflight: t.opts.Preflight,
+		Sample:    t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs, Violated: t.violated(w),
 		Unrecovered: t.unrecovered(w), Failed: t.failed(w)})
 	if t.opts.Reach && run != nil {

@@ -246,6 +246,7 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, linksOut(run.Account)...)
 	}
 	lines = append(lines, emptyReads(h)...)
+	lines = append(lines, failedChange(h, BrokenResults(run))...)
 	if h.Cut != nil {
 		lines = append(lines, "The history is truncated: "+textfmt.Printable(h.Cut.Error()))
 	}

@@ -121,15 +121,23 @@ func add(x, y any) (sum int, err error) {
 	return sum, nil
 }
 
+// condition returns the value that a condition tests. Quotes make no difference there.
+func condition(v any) any {
+	if text, ok := v.(string); ok {
+		return typed(scalar(text))
+	}
+	return typed(v)
+}
+
 func isTrue(v any) bool {
-	truth, _ := template.IsTrue(typed(v))
+	truth, _ := template.IsTrue(condition(v))
 	return truth
 }
 
 // tested returns a value that package template takes for false if v is false or zero, and otherwise v.
 func tested(v any) any {
 	if !isTrue(v) {
-		return typed(v)
+		return condition(v)
 	}
 	return v
 }

@@ -1,0 +1,134 @@
+package harness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// A FailoverSystem is a [System] whose clients may use other nodes than the one that they were opened for.
+// A client that calls [history.Op.ServedBy] does not need it, unless a workload emulates its operations.
+type FailoverSystem interface {
+	ClientsFailOver() bool
+}
+
+// DeadAnswer counts the answers that were attributed to a node while it had no process. They show that requests for
+// that node go to a different one, so the run has not tested it.
+type DeadAnswer struct {
+	Node        int `json:"node"`
+	Operations  int `json:"operations,omitempty"`
+	Inspections int `json:"inspections,omitempty"`
+}
+
+// String describes the problem and its remedy.
+func (d DeadAnswer) String() string {
+	if d.Operations == 0 {
+		return fmt.Sprintf("the replica of node %d was read while the node had no process: "+
+			"inspect must read only the node that it is given", d.Node)
+	}
+	return fmt.Sprintf("node %d answered %s while it had no process: connect each client to the node that it is "+
+		"opened for, or declare failover (in driver.exec.supports, or with harness.FailoverSystem)",
+		d.Node, textfmt.Plural(d.Operations, "operation"))
+}
+
+// period is an interval on the history's clock.
+type period struct{ from, to int64 }
+
+func (p period) within(outer period) bool { return outer.from < p.from && p.to < outer.to }
+
+// inspectionLog records when replicas returned data. It is safe for concurrent use.
+type inspectionLog struct {
+	mu     sync.Mutex
+	byNode map[int][]period
+}
+
+func (l *inspectionLog) add(node int, when period, row []Replica) {
+	if !slices.ContainsFunc(row, func(r Replica) bool { return r.Present && !r.Elsewhere }) {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.byNode == nil {
+		l.byNode = map[int][]period{}
+	}
+	l.byNode[node] = append(l.byNode[node], when)
+}
+
+func (l *inspectionLog) count(node int, during []period) (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, p := range l.byNode[node] {
+		if slices.ContainsFunc(during, p.within) {
+			n++
+		}
+	}
+	return n
+}
+
+// deadAnswers returns [Account.DeadAnswers].
+func deadAnswers(w World, h *history.History, a *Account, inspections *inspectionLog) (all []DeadAnswer) {
+	if _, inMemory := w.(Observed); inMemory { // its clients need no process to read a node's state
+		return nil
+	}
+	system, declares := w.System().(FailoverSystem)
+	failsOver := declares && system.ClientsFailOver()
+	down := verifiedDowntimes(h, a)
+	for _, node := range slices.Sorted(maps.Keys(down)) {
+		d := DeadAnswer{Node: node, Inspections: inspections.count(node, down[node])}
+		if !failsOver {
+			d.Operations = servedWhileDown(h, node, down[node])
+		}
+		if d.Operations > 0 || d.Inspections > 0 {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// verifiedDowntimes returns, by node, the periods in which it certainly had no process.
+func verifiedDowntimes(h *history.History, a *Account) map[int][]period {
+	down := map[int][]period{}
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		if !a.Traits(f).Any(Kills) || !f.Effect.OK || !f.InForce.OK {
+			continue
+		}
+		for _, node := range f.Nodes {
+			down[node] = append(down[node], period{f.Effect.At, f.InForce.At})
+		}
+	}
+	return down
+}
+
+// servedWhileDown counts the operations that a node served while it was down. It returns 0 unless they include
+// a change and every kind that was attempted, because a valid client may cache reads or send changes to a primary.
+func servedWhileDown(h *history.History, node int, down []period) int {
+	const fewest = 5
+	attempted, served := map[history.F]bool{}, map[history.F]bool{}
+	count, changed := 0, false
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		server, known := o.Server()
+		if !known {
+			server = int(o.Node)
+		}
+		// An open operation may need no request, as when it takes the buffered events of a watch.
+		if server != node || o.F.Open() || !slices.ContainsFunc(down, period{o.Call, o.Call}.within) {
+			continue
+		}
+		attempted[o.F] = true
+		if o.Served() && slices.ContainsFunc(down, period{o.Call, o.Return}.within) {
+			served[o.F] = true
+			changed = changed || !o.F.ReadOnly()
+			count++
+		}
+	}
+	if count < fewest || !changed || len(served) < len(attempted) {
+		return 0
+	}
+	return count
+}

@@ -1,0 +1,145 @@
+package clientcheck
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// The values are long enough not to occur in a reply by chance.
+const (
+	written     history.Value = 73_514_001
+	replacement history.Value = 73_514_002
+	neverStored history.Value = 73_514_003
+)
+
+// An attempt performs the plan once, on a new key and a new connection.
+type attempt struct {
+	*Check
+	world  harness.World
+	nodes  []int // that serve clients
+	node   int
+	key    string
+	client harness.Client
+}
+
+// run returns an [ErrClient] for a reply of the wrong form, and another error if the node did not serve.
+func (a *attempt) run(ctx context.Context) error {
+	if err := a.open(ctx); err != nil {
+		return err
+	}
+	defer a.close(ctx)
+	r := a.invoke(ctx, history.Op{F: a.Read})
+	if r.malformed() {
+		return r.mistake(absence, "the reply for an absent key has the wrong form")
+	}
+	if r.err != nil { // the connection may be unusable
+		return r.err
+	}
+	r = a.invoke(ctx, history.Op{F: a.Change, Arg: written})
+	if r.malformed() {
+		return r.mistake(writing, "the reply to a change has the wrong form")
+	}
+	if r.err != nil {
+		return r.err
+	}
+	r = a.await(ctx, written)
+	if r.malformed() || r.overlooks(written) {
+		return r.mistake(reading, fmt.Sprintf("the value %v was read back in the wrong form", written))
+	}
+	if !r.has(written) {
+		return r.err
+	}
+	if a.Read == history.Read || a.Read == history.ReadAll {
+		if err := a.checkReplicas(ctx); err != nil {
+			return err
+		}
+	}
+	if a.CAS {
+		return a.checkCAS(ctx)
+	}
+	return nil
+}
+
+// eventually polls until done returns true, for as long as a change may take to show.
+func (a *attempt) eventually(ctx context.Context, done func() bool) {
+	end := a.world.Now() + int64(visibility)
+	for !done() && a.world.Now() < end {
+		if a.world.Sleep(ctx, poll) != nil {
+			return
+		}
+	}
+}
+
+// await reads the key until it has a value, and returns the last reply.
+func (a *attempt) await(ctx context.Context, v history.Value) (r *reply) {
+	a.eventually(ctx, func() bool {
+		r = a.invoke(ctx, history.Op{F: a.Read})
+		return r.has(v) || r.malformed() || r.err != nil
+	})
+	return r
+}
+
+// checkReplicas reads each replica. If one is readable, the form is right, and any other is the store's fault.
+func (a *attempt) checkReplicas(ctx context.Context) error {
+	var wrong *reply
+	readable := false
+	a.eventually(ctx, func() bool {
+		lagging := false
+		for _, node := range a.nodes {
+			switch r := a.inspect(ctx, node); {
+			case r.has(written):
+				readable = true
+			case r.malformed() || r.overlooks(written):
+				wrong = r
+			case r.has(history.Nil):
+				lagging = true
+			}
+		}
+		return readable || !lagging
+	})
+	if readable || wrong == nil {
+		return nil
+	}
+	return wrong.mistake(inspecting, fmt.Sprintf("the replicas returned the value %v in the wrong form", written))
+}
+
+// checkCAS performs compare-and-sets that must fail, and then one that must succeed. The client is at fault only if
+// the store acted correctly and the client reported the opposite.
+func (a *attempt) checkCAS(ctx context.Context) error {
+	for _, expected := range []history.Value{neverStored, history.Nil, written} {
+		r := a.invoke(ctx, history.Op{F: history.CAS, Arg: expected, Arg2: replacement})
+		_, mismatched := harness.Saw(r.err)
+		switch {
+		case r.malformed():
+			return r.mistake(swapping, "the reply to a compare-and-set has the wrong form")
+		case r.err == nil && expected != written:
+			if a.await(ctx, replacement).has(written) {
+				return r.mistake(swapping, "a compare-and-set that must fail changed nothing, but reported success")
+			}
+			return nil
+		case mismatched && expected == written:
+			if a.await(ctx, replacement).has(replacement) {
+				return r.mistake(swapping, "a compare-and-set changed the value, but reported a mismatch")
+			}
+		case r.err != nil && !harness.IsDefinite(r.err): // the value is uncertain from now on
+			return nil
+		}
+	}
+	return nil
+}
+
+// inspectKilled verifies that the replica of a dead node cannot be read.
+func (a *attempt) inspectKilled(ctx context.Context) error {
+	node := a.nodes[len(a.nodes)-1]
+	if err := a.world.Kill(ctx, node, time.Hour); err != nil {
+		return ctx.Err() // the node may have crashed, which the run reports
+	}
+	if r := a.inspect(ctx, node); r.has(written) || r.has(replacement) {
+		return r.mistake(inspecting, fmt.Sprintf("the replica of node %d was read while it had no process", node))
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,83 @@
+// Package clientcheck tests a client on a healthy cluster, so that its mistakes are not attributed to the store.
+//
+// The check performs one operation at a time, on keys that the workload does not use. It rejects only replies of the
+// wrong form, and only if they recur on a second key. Errors, stale values and wrong values may be the store's, so
+// they are left to the run and its checkers.
+package clientcheck
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+const (
+	// patience is the time after which no further attempt begins.
+	patience = 5 * time.Second
+	// visibility is how long an attempt waits for a change to show.
+	visibility = time.Second
+	// confirmAfter separates a wrong reply from the attempt that confirms it, because a cluster may still be starting.
+	confirmAfter = 500 * time.Millisecond
+	poll         = 100 * time.Millisecond
+)
+
+// Check is the check of one client.
+type Check struct {
+	Plan
+	// System is the store, without a workload's layer.
+	System harness.System
+	// Keys are those of the workload.
+	Keys      []string
+	OpTimeout time.Duration
+	// Disposable means that the cluster is discarded afterwards, so the check may kill a node.
+	Disposable bool
+}
+
+// Run performs the check as a task of a world. It returns an [ErrClient], the error of ctx, or nil.
+func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
+	suspected := false
+	end := w.Now() + int64(patience)
+	for i := 0; w.Now() < end; i++ {
+		key, ok := c.unusedKey(i)
+		if !ok {
+			return nil
+		}
+		// Attempts rotate over the nodes, of which only one may accept changes.
+		a := attempt{Check: c, world: w, nodes: nodes, node: nodes[i%len(nodes)], key: key}
+		err := a.run(ctx)
+		pause := poll
+		switch {
+		case err == nil && c.Disposable && c.Read == history.Read:
+			return a.inspectKilled(ctx)
+		case err == nil:
+			return ctx.Err()
+		case errors.Is(err, ErrClient) && suspected:
+			return err
+		case errors.Is(err, ErrClient):
+			suspected, pause = true, confirmAfter
+			end = w.Now() + int64(patience)
+		}
+		if err := w.Sleep(ctx, pause); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unusedKey returns the key of an attempt. It has the form of the workload's keys, which a client may parse. There is
+// none unless those are numbered, because the client may then ignore the key.
+func (c *Check) unusedKey(attempt int) (key string, ok bool) {
+	const firstNumber = 9_000_000
+	if len(c.Keys) < 2 {
+		return "", false
+	}
+	prefix := strings.TrimRight(c.Keys[0], "0123456789")
+	key = prefix + strconv.Itoa(firstNumber+attempt)
+	return key, prefix != c.Keys[0] && !slices.Contains(c.Keys, key)
+}

@@ -1,0 +1,75 @@
+package clientcheck
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
+)
+
+// ErrClient is wrapped by the error for a mistake in the client. Further runs with that client are pointless.
+var ErrClient = replylog.ErrClient
+
+// A part is a part of the client. It maps the name of a driver to the remedy, with "" for any other client.
+type part map[string]string
+
+var (
+	absence = part{
+		"http": "check driver.http.value, status.absent and omits-empty",
+		"exec": `driver.exec.command must reply with "value": null`,
+		"":     "check how the client reports an absent key",
+	}
+	reading = part{
+		"http": "set driver.http.value to the field that has the value, and check write and base64",
+		"exec": "driver.exec.command must reply with the value as it was written",
+		"":     "the client must return the value as it was written",
+	}
+	writing = part{
+		"exec": "check the reply of driver.exec.command",
+		"":     "check how the client reads the reply",
+	}
+	swapping = part{
+		"http": "set driver.http.swapped to the field that reports success, and check seen and status.mismatch",
+		"exec": `check "swapped" and "value" in the reply of driver.exec.command`,
+		"":     "check how the client reports the result of the comparison",
+	}
+	inspecting = part{
+		"http": "driver.http.local must return the node's own value in the same form as read",
+		"exec": "driver.exec.command must answer inspect with the node's own values as they were written",
+		"":     "Inspect must return the node's own values as they were written",
+	}
+)
+
+// An exchange is one call of the client.
+type exchange struct {
+	call   string // as in "read of k1 at node 0"
+	result string // what the client returned, unless err is set
+	err    error
+	raw    replylog.Entry // empty unless the driver records it
+}
+
+// longestReply bounds what is shown of a reply.
+const longestReply = 400
+
+// mistake returns the error that attributes a problem to a part of the client. Campaigns show only its first line.
+func (x *exchange) mistake(p part, problem string) error {
+	remedy, ok := p[x.raw.Driver]
+	if !ok {
+		remedy = p[""]
+	}
+	result := x.result
+	if x.err != nil {
+		result = x.err.Error()
+	}
+	var details strings.Builder
+	for _, row := range [][2]string{
+		{"operation", x.call}, {"request", x.raw.Request},
+		{"reply", x.raw.Status + " " + x.raw.Reply}, {"result", result},
+	} {
+		if text := strings.TrimSpace(row[1]); text != "" {
+			fmt.Fprintf(&details, "\n  %-9s  %s", row[0], textfmt.Printable(textfmt.Clip(text, longestReply)))
+		}
+	}
+	return fmt.Errorf("%w: %s: %s%s", ErrClient, problem, remedy, &details)
+}

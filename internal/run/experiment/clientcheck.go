@@ -1,0 +1,138 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/domain/linked"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results/rundir"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// clientUse identifies the runs that share one client check.
+type clientUse struct {
+	subject                 *subject.Subject
+	world, setting, release string
+	plan                    clientcheck.Plan
+}
+
+// clientLog has the results of a campaign's client checks. It is safe for concurrent use.
+type clientLog struct{ results sync.Map }
+
+func (l *clientLog) of(use clientUse) *clientResult {
+	result, _ := l.results.LoadOrStore(use, new(clientResult))
+	return result.(*clientResult)
+}
+
+type clientResult struct {
+	mu      sync.Mutex
+	done    bool
+	mistake error
+}
+
+// once calls check unless it has been completed before, and returns the client's mistake, if any. It ignores other
+// errors, which the run itself encounters and reports.
+func (c *clientResult) once(ctx context.Context, check func() error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.done {
+		return c.mistake
+	}
+	err := check()
+	if ctx.Err() != nil {
+		return nil
+	}
+	c.done = true
+	if errors.Is(err, clientcheck.ErrClient) {
+		c.mistake = err
+	}
+	return c.mistake
+}
+
+// known returns the mistake that an earlier check has found, or nil.
+func (c *clientResult) known() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.mistake
+}
+
+// clientPlan returns the operations to check, if the workload has any that can be checked safely.
+func (r *Run) clientPlan() (plan clientcheck.Plan, ok bool) {
+	w, err := r.makeWorkload()
+	if err != nil || r.workload.NeedsWatch {
+		return plan, false
+	}
+	if r.workload.NeedsTxn {
+		return clientcheck.TxnPlan(w.Generator, r.spec.Clients)
+	}
+	if layered := w.Over(nil) != nil; layered {
+		return clientcheck.LayeredPlan(r.emulation() == rundir.EmulatedWithCAS), true
+	}
+	return clientcheck.NativePlan(r.workload.Kinds, w.Type)
+}
+
+// checkClient checks the client once per campaign. A real run does so on its own cluster, with the returned function.
+// Programs are checked at once in a separate world, because any request would change the history of a seed.
+func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (harness.Preflight, error) {
+	s := &r.spec
+	if s.clientChecks == nil || r.world.StateMachines || o.Calls != nil {
+		return nil, nil
+	}
+	plan, ok := r.clientPlan()
+	if !ok {
+		return nil, nil
+	}
+	result := s.clientChecks.of(clientUse{s.Subject, s.World, s.Setting, s.Release, plan})
+	check := &clientcheck.Check{Plan: plan, System: r.deployed.System, Keys: test.Workload.Keys, OpTimeout: s.OpTimeout}
+	if r.world.Compiled {
+		check.System, check.Disposable = linked.Program.Clients(check.System), true
+		return nil, result.once(ctx, func() error { return r.checkSeparately(ctx, check, o) })
+	}
+	return func(ctx context.Context, w harness.World, nodes []int) error {
+		return result.once(ctx, func() error { return check.Run(ctx, w, nodes) })
+	}, result.known()
+}
+
+// checkSeparately starts the run's programs without faults, and performs only the check.
+func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, o *Options) error {
+	healthy := *r
+	healthy.schedule = nil
+	test, err := healthy.harnessTest()
+	if err != nil {
+		return err
+	}
+	start := startOptions{Options: Options{Clients: o.Clients}}
+	if o.Cover != nil { // selects the programs that are already built
+		start.Cover = new(instrument.Cover)
+	}
+	_, err = trial.Run(ctx, test, trial.Options{
+		Start: func(ctx context.Context) (harness.World, error) { return r.world.start(&healthy, ctx, start) },
+		Preflight: func(ctx context.Context, w harness.World, nodes []int) error {
+			if err := check.Run(ctx, w, nodes); err != nil {
+				return err
+			}
+			return errors.New("the run ends after the client check")
+		},
+	})
+	if start, ok := errors.AsType[*harness.StartError](err); ok { // its logs are not those of the caller's run
+		return start.Err
+	}
+	return err
+}
+
+// misdirected returns an error if dead nodes answered in a run without a violation. An unknown verdict would not be
+// enough, because a campaign would accept the runs in which no such node was killed.
+func misdirected(out *trial.Outcome) error {
+	answers := out.Run.Account.DeadAnswers
+	if len(answers) == 0 || out.Verdict == checkers.Broken {
+		return nil
+	}
+	return fmt.Errorf("%w: %v", clientcheck.ErrClient, answers[0])
+}
