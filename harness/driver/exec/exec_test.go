@@ -175,6 +175,14 @@ func TestClientThatCannotWorkIsAPermanentError(t *testing.T) {
 	assert.ErrorIs(t, err, errors.ErrUnsupported)
 }
 
+func TestMissingValueIsPermanentAfterReportedFailures(t *testing.T) {
+	d, _ := fake(t, script{})
+	d.pool().answered.Store("get", true)
+	err := d.Ready(t.Context(), cluster, 0)
+	assert.ErrorIs(t, err, errors.ErrUnsupported)
+	assert.ErrorContains(t, err, "driver.exec.command")
+}
+
 func TestNodeThatIsDownIsNotAPermanentError(t *testing.T) {
 	d, _ := fake(t, script{"open": `"status": "fail", "error": "connection refused"`})
 	err := d.Ready(t.Context(), cluster, 0)

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -41,7 +42,7 @@ type observation struct {
 	injected      []string          // the faults that it had, as in Question.Pool
 	cover         *instrument.Cover // nil once the report has it
 	firstVerified bool              // the first entry of its list took effect
-	unbuilt       error             // why its programs could not be built, or its world is missing
+	unbuilt       error             // why its programs, its world or its client are unusable
 	unstarted     bool              // see ScenarioRuns
 	leaders       Leaders
 	failure       *Failure
@@ -96,6 +97,9 @@ func (h *hunter) observeWith(
 	o.run.Series = h.report.series()
 	o.failure = o.newFailure(err)
 	if out == nil {
+		if errors.Is(err, clientcheck.ErrClient) {
+			o.unbuilt = err
+		}
 		return o, nil
 	}
 	o.measure(run, out)

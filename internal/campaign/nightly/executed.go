@@ -2,6 +2,7 @@ package nightly
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -69,6 +71,10 @@ func (n *night) enter(ctx context.Context, stage *Stage, r *executed) {
 
 // count adds a run to the ledger and to its cell. It returns the failure of which it is the first run, or nil.
 func (n *night) count(stage *Stage, r *executed) *Failure {
+	if errors.Is(r.err, clientcheck.ErrClient) && r.Status() != tally.Broken {
+		n.abort(r.err)
+		return nil
+	}
 	if r.Status() == tally.Interrupted {
 		return nil
 	}

@@ -89,6 +89,11 @@ func (c *Config) now() time.Time {
 type night struct {
 	// realTimeBase is copied for each real-time run, so that the runs share what they learn about failovers.
 	realTimeBase experiment.Spec
+	// simulatedBase is copied for each simulated run, so that the client is checked once.
+	simulatedBase experiment.Spec
+	simulatedOnce sync.Once
+	// abort ends the stages with an error.
+	abort context.CancelCauseFunc
 	// progressMu serializes Config.Progress, which real-time runs call from their workers.
 	progressMu sync.Mutex
 
@@ -156,7 +161,13 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		}
 	}
 	n.checkpoint()
-	err = n.runStages(ctx, slices.Concat(known, cases))
+	stages, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	n.abort = abort
+	err = n.runStages(stages, slices.Concat(known, cases))
+	if ctx.Err() == nil {
+		err = cmp.Or(context.Cause(stages), err)
+	}
 	n.shrinkFailures(ctx)
 	err = errors.Join(err, n.saveErr)
 	if err != nil {
@@ -261,8 +272,10 @@ func (n *night) realTime() string {
 
 // base returns the spec from which the simulated runs derive.
 func (n *night) base() experiment.Spec {
-	s, _ := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
-	return n.cfg.withWaits(s)
+	n.simulatedOnce.Do(func() {
+		n.simulatedBase, _ = campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
+	})
+	return n.cfg.withWaits(n.simulatedBase)
 }
 
 // withWaits returns a spec with the time bounds of the configuration.

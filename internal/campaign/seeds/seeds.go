@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/leadership"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -114,7 +115,7 @@ func Refused(dir *results.Dir, out *trial.Outcome, err error) bool {
 		return false
 	}
 	logs, _ := os.ReadDir(filepath.Join(dir.Path(), "logs")) // it is missing if no node started
-	return len(logs) == 0 || errors.Is(err, errors.ErrUnsupported)
+	return len(logs) == 0 || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, clientcheck.ErrClient)
 }
 
 // summarize returns what the report shows of a run.

@@ -28,11 +28,7 @@ func LayeredPlan(cas bool) Plan {
 // TxnPlan returns the plan for a generator of transactions. A client may support only registers or only lists, so
 // the plan follows the first transaction.
 func TxnPlan(g gen.Generator, clients int) (p Plan, ok bool) {
-	idle := gen.NewSet(clients)
-	for worker := range clients {
-		idle.Add(worker)
-	}
-	op, _, _ := g.Next(gen.Context{Idle: idle, Workers: clients})
+	op, _, _ := g.Next(gen.Context{Idle: gen.FullSet(clients), Workers: clients})
 	txn, _ := op.Input.(history.Txn)
 	switch {
 	case len(txn) == 0:

@@ -121,9 +121,6 @@ func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, o *
 			return errors.New("the run ends after the client check")
 		},
 	})
-	if start, ok := errors.AsType[*harness.StartError](err); ok { // its logs are not those of the caller's run
-		return start.Err
-	}
 	return err
 }
 

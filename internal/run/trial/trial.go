@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -355,7 +356,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run), exposures(w)
 	}
-	if run == nil && !errors.Is(err, harness.ErrStandstill) && !errors.Is(err, errors.ErrUnsupported) {
+	rejected := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, clientcheck.ErrClient)
+	if run == nil && !errors.Is(err, harness.ErrStandstill) && !rejected {
 		return nil, harness.FailedStart(t.ctx, w, err)
 	}
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w, run) }))

@@ -1,0 +1,55 @@
+package harness
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+type declaringWorld struct {
+	World
+	system declaringSystem
+}
+
+func (w declaringWorld) System() System { return w.system }
+
+type declaringSystem struct {
+	System
+	failover bool
+}
+
+func (s declaringSystem) ClientsFailOver() bool { return s.failover }
+
+func TestDeadAnswers(t *testing.T) {
+	var inspections inspectionLog
+	kill := history.Fault{Kind: "kill", Nodes: []int{1},
+		Effect: history.Proof{OK: true, At: 10}, InForce: history.Proof{OK: true, At: 20}}
+	find := func(failover bool, change func(read, write *history.Op)) []DeadAnswer {
+		read := history.Op{F: history.Read, Node: 1, Call: 11, Return: 12, Outcome: history.OK}
+		write := read
+		write.F = history.Write
+		change(&read, &write)
+		h := &history.History{Faults: []history.Fault{kill}}
+		for range 5 {
+			h.Ops = append(h.Ops, read, write)
+		}
+		return deadAnswers(declaringWorld{system: declaringSystem{failover: failover}}, h, nil, &inspections)
+	}
+	served := func(_, _ *history.Op) {}
+	require.Equal(t, []DeadAnswer{{Node: 1, Operations: 10}}, find(false, served))
+	require.Empty(t, find(true, served), "declared failover")
+	require.Empty(t, find(false, func(_, w *history.Op) { w.ServedBy(0) }), "reported server")
+	require.Empty(t, find(false, func(_, w *history.Op) { w.Outcome = history.Fail }), "cached reads")
+	require.Empty(t, find(false, func(r, _ *history.Op) { r.Outcome = history.Fail }), "writes go to a primary")
+	require.Empty(t, find(false, func(r, w *history.Op) { r.Return, w.Return = 21, 21 }), "served after the restart")
+
+	inspections.add(1, period{9, 12}, []Replica{{Present: true}})
+	inspections.add(1, period{11, 12}, []Replica{{Elsewhere: true}})
+	inspections.add(1, period{11, 12}, []Replica{{Present: true}})
+	require.Equal(t, []DeadAnswer{{Node: 1, Inspections: 1}}, find(true, served))
+
+	kill.InForce.OK = false
+	require.Empty(t, find(false, served), "unverified kill")
+}
