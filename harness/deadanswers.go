@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -40,10 +41,31 @@ type period struct{ from, to int64 }
 
 func (p period) within(outer period) bool { return outer.from < p.from && p.to < outer.to }
 
-// inspectionLog records when replicas returned data. It is safe for concurrent use.
+// inspectionLog records when the replicas of killed nodes returned data. It is safe for concurrent use.
 type inspectionLog struct {
 	mu     sync.Mutex
 	byNode map[int][]period
+}
+
+// probe starts to read the first keys from nodes that were just killed. It leaves a simulated run alone, whose history
+// would change.
+func (l *inspectionLog) probe(ctx context.Context, r *run, killed []int) {
+	const mostKeys = 8
+	if r.world.Cooperative() {
+		return
+	}
+	keys := r.test.Workload.Keys
+	keys = keys[:min(len(keys), mostKeys)]
+	for _, node := range Serving(r.roster.roles, killed) {
+		r.world.Go(ctx, func(ctx context.Context) {
+			ctx, cancel := r.world.Timeout(ctx, sampleTimeout)
+			defer cancel()
+			began := r.now()
+			if row, err := r.inspectNode(ctx, node, keys); err == nil {
+				l.add(node, period{began, r.now()}, row)
+			}
+		})
+	}
 }
 
 func (l *inspectionLog) add(node int, when period, row []Replica) {

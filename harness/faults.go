@@ -272,6 +272,9 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 			}
 		}
 		if err == nil {
+			if e.Traits.Any(Kills) {
+				r.inspected.probe(ctx, r, f.Nodes())
+			}
 			r.hold(ctx, i, f, appliedAt, end, longest)
 		} else {
 			_ = r.sleepUntil(ctx, end) // if the run is stopping, the fault is healed early

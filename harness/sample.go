@@ -142,7 +142,6 @@ func (r *run) readConcurrently(ctx context.Context, keys []string) reading {
 		row, err := r.inspectNode(ctx, nodes[i], keys)
 		if err == nil && ctx.Err() == nil && len(row) == len(keys) {
 			replicas[i] = row
-			r.inspected.add(nodes[i], period{began, r.now()}, row)
 			time.AfterFunc(time.Duration(firstResponse()-began)+sampleSkew, cancel)
 		}
 		return err

@@ -53,7 +53,7 @@ func (a *attempt) run(ctx context.Context) error {
 	if !r.has(written) {
 		return r.err
 	}
-	if a.Read == history.Read || a.Read == history.ReadAll {
+	if a.inspects() {
 		if err := a.checkReplicas(ctx); err != nil {
 			return err
 		}

@@ -53,7 +53,7 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 		err := a.run(ctx)
 		pause := poll
 		switch {
-		case err == nil && c.Disposable && c.Read == history.Read:
+		case err == nil && c.Disposable && c.inspects():
 			return a.inspectKilled(ctx)
 		case err == nil:
 			return ctx.Err()

@@ -20,6 +20,9 @@ type Plan struct {
 	Txn bool
 }
 
+// inspects reports whether a replica shows the values that a read returns.
+func (p *Plan) inspects() bool { return p.Read == history.Read || p.Read == history.ReadAll }
+
 // LayeredPlan returns the plan for a workload that is built on get, put and possibly compare-and-set.
 func LayeredPlan(cas bool) Plan {
 	return Plan{Change: history.Write, Read: history.Read, CAS: cas, Layered: true}
