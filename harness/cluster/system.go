@@ -51,7 +51,7 @@ func (s *system) Open(ctx context.Context, w harness.World, node int) (harness.C
 }
 
 // ClientsFailOver implements [harness.FailoverSystem].
-func (s *system) ClientsFailOver() bool { return s.info.Failover }
+func (s *system) ClientsFailOver() bool { return s.info.ClientsFailOver }
 
 // Inspect implements [harness.System].
 func (s *system) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {

@@ -47,8 +47,8 @@ type Info struct {
 	Leads bool
 	// NoFailover reports that the servers never replace their leader by themselves with these options.
 	NoFailover bool
-	// Failover reports whether a client may use other nodes than its own; see [harness.FailoverSystem].
-	Failover bool
+	// ClientsFailOver reports whether a client may use other nodes than its own; see [harness.FailoverSystem].
+	ClientsFailOver bool
 	// Simulated reports whether the clients can run in the program world.
 	Simulated bool
 	// Secrets are the passwords and tokens among the options, which must not be saved.

@@ -62,9 +62,9 @@ func (d Driver) Describe() (driver.Info, error) {
 	}
 	return driver.Info{
 		Name: "exec, " + d.name(), Workloads: d.workloads(), Native: slices.Clone(d.Native),
-		CAS: d.supports("cas"), Deletes: d.supports("delete"), Inspects: d.supports("inspect"), Leads: d.supports("leader"),
-		Failover: d.supports("failover"),
-		Secrets:  slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
+		ClientsFailOver: d.supports("failover"), CAS: d.supports("cas"), Deletes: d.supports("delete"),
+		Inspects: d.supports("inspect"), Leads: d.supports("leader"),
+		Secrets: slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
 	}, nil
 }
 

@@ -102,10 +102,10 @@ func (d Driver) Describe() (driver.Info, error) {
 	info := driver.Info{
 		Name: "redis, " + d.topology(), Port: 6379, Workloads: kvdriver.Workloads(full, full),
 		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
-		Failover: d.topology() != standalone,
-		Secrets:  slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
+		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
 	info.NoFailover = d.topology() == replicas
+	info.ClientsFailOver = d.topology() != standalone
 	if full {
 		info.Native = []string{"set", "counter", "append", "queue", "stack", "unique-ids"}
 	}

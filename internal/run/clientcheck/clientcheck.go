@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 )
 
 const (

@@ -57,6 +57,9 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	s.failovers = newFailoverLog()
+	if t.World != Program {
+		s.clientChecks = new(clientLog)
+	}
 	if t.Subject == "" && t.Schedule != nil {
 		s.Nemesis = firstReleaseNemesis(s.Nemesis)
 	}

@@ -55,7 +55,7 @@ type Spec struct {
 	failovers *failoverLog
 	// probeDisks may be nil; see [WithDiskProbe].
 	probeDisks func() error
-	// clientChecks is shared in the same way. It is nil for a stored run, which is repeated without the check.
+	// clientChecks is shared like failovers. It is nil for a stored run of programs, which must always replay.
 	clientChecks *clientLog
 
 	// Profile overrides Setting if it is not empty.

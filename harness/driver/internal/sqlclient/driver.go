@@ -63,7 +63,7 @@ func (d *Driver) Describe() (driver.Info, error) {
 	return driver.Info{
 		Name: name, Port: d.dialect.Port,
 		Workloads: slices.Clone(supported), Native: slices.Clone(native),
-		CAS: true, Deletes: true, Inspects: true, Leads: o.Writes == primary, Failover: o.Writes == primary,
+		CAS: true, Deletes: true, Inspects: true, Leads: o.Writes == primary, ClientsFailOver: o.Writes == primary,
 		Names:   []string{o.User, o.Database},
 		Secrets: slices.DeleteFunc([]string{o.Password, o.Params["sslpassword"]}, func(s string) bool { return s == "" }),
 	}, nil
