@@ -62,7 +62,13 @@ func (r *crashRecorder) pass(n *node, s *site, now int64) {
 	at := time.Duration(now - r.origin)
 	moment, operation, _ := strings.Cut(s.name, "-")
 	onDisk := moment == "before" || moment == "after" && !strings.HasPrefix(s.name, string(harness.AfterSend))
-	if !onDisk || at <= r.From || at > r.To || !n.started {
+	if !onDisk || at <= 0 || at > r.To || !n.started {
+		return
+	}
+	if r.Intact != nil && r.Intact[n.id] == nil && moment == "before" {
+		r.Intact[n.id] = &crashpoint.State{Crash: crashpoint.Crash{Node: n.id}, At: at, Disk: r.save(n, now)}
+	}
+	if at <= r.From {
 		return
 	}
 	name := operation + " " + callerOf(n)

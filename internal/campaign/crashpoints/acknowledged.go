@@ -11,14 +11,13 @@ import (
 type writes struct {
 	keys  []string
 	byKey [][]history.Op
-	calls []int64 // of all operations, ascending
 }
 
 // writesOf returns nil unless the history is of plain registers.
 func writesOf(h *history.History) *writes {
 	w := &writes{keys: h.Keys, byKey: make([][]history.Op, len(h.Keys))}
 	for _, op := range h.Ops {
-		switch w.calls = append(w.calls, op.Call); op.F {
+		switch op.F {
 		case history.Read:
 		case history.Write, history.CAS, history.Delete:
 			if op.Outcome != history.Fail {
@@ -31,9 +30,19 @@ func writesOf(h *history.History) *writes {
 	return w
 }
 
+// calls has the times at which the operations of a history began, ascending.
+type calls []int64
+
+func callsOf(h *history.History) (c calls) {
+	for _, op := range h.Ops {
+		c = append(c, op.Call)
+	}
+	return c
+}
+
 // invokedBy returns how many operations had begun by a time.
-func (w *writes) invokedBy(t time.Duration) int {
-	n, _ := slices.BinarySearch(w.calls, int64(t)+1)
+func (c calls) invokedBy(t time.Duration) int {
+	n, _ := slices.BinarySearch(c, int64(t)+1)
 	return n
 }
 

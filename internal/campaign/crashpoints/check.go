@@ -59,7 +59,41 @@ func (s *step) closeBench(ctx context.Context) {
 }
 
 // check starts the node of a state, and queues the states of its recovery.
-func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
+func (s *step) check(ctx context.Context, c *candidate) (result, error) {
+	recovery := &crashpoint.Recording{Groups: &s.groups, Context: c.source.Context + " recovery", To: recoveryWindow}
+	if c.first == nil && !c.Damaged {
+		recovery.Faults = c.source.Faults
+		recovery.Corrupt = false
+	}
+	r, err := s.onBench(ctx, c, func(ctx context.Context, n *node) error { return s.examine(ctx, n, c, recovery) })
+	if err == nil && ctx.Err() == nil && r.suspicion == nil && !r.refused {
+		s.enqueue(c.source, recovery, c.State)
+	}
+	return r, err
+}
+
+// failsIntact reports whether the node of a suspect state fails alone in the same way on an intact disk.
+func (s *step) failsIntact(ctx context.Context, c *candidate, why *suspicion) (bool, error) {
+	from := c.source
+	if from.intact[c.Node] == nil || why.later || why.Claim == checkers.NoLostWrites {
+		return false, nil
+	}
+	if symptom, known := from.baseline[c.Node]; known {
+		return symptom == why.suspected, nil
+	}
+	r, err := s.onBench(ctx, &candidate{State: from.intact[c.Node], source: from}, examineIntact)
+	var symptom suspected
+	if r.suspicion != nil {
+		symptom = r.suspicion.suspected
+	}
+	from.baseline[c.Node] = symptom
+	return symptom == why.suspected, err
+}
+
+// onBench restores a state, and classifies the error of a test of its node.
+func (s *step) onBench(
+	ctx context.Context, c *candidate, examine func(context.Context, *node) error,
+) (r result, err error) {
 	if s.bench == nil || s.bench.source != c.source {
 		s.closeBench(ctx)
 		b, test, err := c.source.run.Bench(ctx, s.Options)
@@ -70,14 +104,12 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 		s.spent++
 	}
 	n := &node{bench: s.bench, id: c.Node}
-	recovery := &crashpoint.Recording{Groups: &s.groups, Context: c.source.Context + " recovery", To: recoveryWindow}
-	if c.first == nil && !c.Damaged {
-		recovery.Faults = c.source.Faults
-		recovery.Corrupt = false
-	}
 	err = n.world.Await(ctx, func(ctx context.Context) error {
 		defer n.disconnect()
-		return s.examine(ctx, n, c, recovery)
+		if err := n.Restore(ctx, c.State); err != nil {
+			return err
+		}
+		return examine(ctx, n)
 	})
 	if s.spent += n.starts; ctx.Err() != nil {
 		return r, nil
@@ -86,7 +118,6 @@ func (s *step) check(ctx context.Context, c *candidate) (r result, err error) {
 	switch {
 	case err == nil:
 		r.served = n.verified > 0
-		s.enqueue(c.source, recovery, c.State)
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
 	case exit != nil:
@@ -114,9 +145,6 @@ const (
 
 // examine returns a [*suspicion] or an [*exited] if the node fails.
 func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *crashpoint.Recording) error {
-	if err := n.Restore(ctx, c.State); err != nil {
-		return err
-	}
 	n.Record(recovery)
 	defer n.Record(nil)
 	if err := n.start(ctx); err != nil {
@@ -142,9 +170,23 @@ func (s *step) examine(ctx context.Context, n *node, c *candidate, recovery *cra
 	return n.followUp(ctx, expected)
 }
 
+// examineIntact is examine for a state without data to verify.
+func examineIntact(ctx context.Context, n *node) error {
+	if err := n.start(ctx); err != nil {
+		return err
+	}
+	if n.source.Spec.Nodes > 1 {
+		return n.idle(ctx, loneTime)
+	}
+	if err := n.awaitReady(ctx); err != nil || n.source.writes == nil {
+		return cmp.Or(err, n.idle(ctx, time.Second))
+	}
+	return n.invoke(ctx, n.test.Workload.Keys[0], &history.Op{F: history.Read})
+}
+
 // checksData reports whether the node must return what it had acknowledged, after some faults.
 func (s *source) checksData(entries []string) bool {
-	return s.writes != nil && s.KeepsData(strings.Join(entries, ","))
+	return s.writes != nil && s.Promises(entries, checkers.NoLostWrites, checkers.Linearizable)
 }
 
 // followUp writes new keys, cuts the power, and reads all keys again. A recovery may leave files that only the
@@ -214,6 +256,9 @@ func (n *node) idle(ctx context.Context, d time.Duration) error {
 
 // retry calls try until it succeeds, the process ends, or a time has passed.
 func (n *node) retry(ctx context.Context, what string, within time.Duration, try func(context.Context) error) error {
+	if n.source.impatient {
+		within = min(within, recoveryWindow)
+	}
 	end := n.world.Now() + int64(within)
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
 		limited, cancel := n.world.Timeout(ctx, max(n.test.OpTimeout, pause))

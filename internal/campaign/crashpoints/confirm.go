@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	// maxAttempts bounds the states with one failure that are tried in whole runs.
-	maxAttempts = 4
+	// maxAttempts bounds the states with one failure that are tried in whole runs, and thoroughAttempts does so
+	// for a thorough explorer.
+	maxAttempts, thoroughAttempts = 2, 4
 	// confirmed is the count of attempts once one has succeeded.
 	confirmed = -1
 	downtime  = 100 * time.Millisecond
@@ -23,28 +24,88 @@ const (
 	laterLoss = "power:" + string(harness.LoseUnsynced)
 )
 
-// confirm reports whether a whole run fails with the crash of a suspect state, or has done so for its failure.
-func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) (bool, error) {
-	if n := s.attempts[why.suspected]; n == confirmed || n == maxAttempts {
-		return n == confirmed, nil
+// investigate decides a suspect state. The first state with a failure gets a run even if the node fails on an
+// intact disk too, because a bug may prevent every restart.
+func (s *step) investigate(ctx context.Context, c *candidate, why *suspicion) error {
+	isNew := s.attempts[why.suspected] == 0
+	if isNew {
+		if err := s.confirm(ctx, c, why); err != nil {
+			return err
+		}
+	}
+	if s.attempts[why.suspected] == confirmed {
+		s.covered.Failed++
+		return nil
+	}
+	excused, err := s.failsIntact(ctx, c, why)
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	if why.Claim == checkers.Recovers && (excused || s.exhausted(why)) {
+		c.source.impatient = true
+	}
+	if excused {
+		s.excuse(c, why)
+		return nil
+	}
+	if !isNew {
+		if err := s.confirm(ctx, c, why); err != nil {
+			return err
+		}
+	}
+	s.countSuspect(ctx, c, why)
+	return nil
+}
+
+// excuse leaves a state unchecked until a whole run decides it.
+func (s *step) excuse(c *candidate, why *suspicion) {
+	c.excused = true
+	s.covered.Add(&Coverage{Excused: 1, Excuse: why.what})
+	if s.Thorough {
+		s.rejoining = append(s.rejoining, c)
+	}
+}
+
+// countSuspect counts a state as failed or unconfirmed. It stays unchecked if its run was interrupted.
+func (s *step) countSuspect(ctx context.Context, c *candidate, why *suspicion) {
+	switch {
+	case s.attempts[why.suspected] == confirmed:
+		s.covered.Failed++
+	case ctx.Err() == nil:
+		s.covered.Add(&Coverage{Unconfirmed: 1, Suspect: fmt.Sprintf("after %s, %s", describe(c), why.what)})
+	}
+}
+
+// exhausted reports whether a failure has had all its attempts in vain.
+func (e *Explorer) exhausted(why *suspicion) bool {
+	if e.Thorough {
+		return e.attempts[why.suspected] == thoroughAttempts
+	}
+	return e.attempts[why.suspected] == maxAttempts
+}
+
+// confirm tries the crash of a suspect state in a whole run, unless its failure is confirmed or exhausted.
+func (s *step) confirm(ctx context.Context, c *candidate, why *suspicion) error {
+	if s.attempts[why.suspected] == confirmed || s.exhausted(why) {
+		return nil
 	}
 	s.attempts[why.suspected]++
 	spec, err := c.source.repeat(c, why)
 	if err != nil {
-		return false, fmt.Errorf("planning a run with the crash point %s: %w", describe(c), err)
+		return fmt.Errorf("planning a run with the crash point %s: %w", describe(c), err)
 	}
 	if s.execute(ctx, spec, nil); !s.failed && why.later {
 		// The whole load may have repaired the files, as a compaction does. Leave few writes, as on the bench.
 		if spec, err = c.source.repeat(c, why); err != nil {
-			return false, err
+			return err
 		}
-		spec.MaxOps = c.source.writes.invokedBy(c.origin().At) + 2*newWrites
+		spec.MaxOps = c.source.calls.invokedBy(c.origin().At) + 2*newWrites
 		s.execute(ctx, spec, nil)
 	}
 	if s.failed {
 		s.attempts[why.suspected] = confirmed
 	}
-	return s.failed, nil
+	return nil
 }
 
 // repeat returns a run that equals the source run up to the crash of a state.
@@ -63,7 +124,7 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 		schedule = append(schedule, harness.Episode{At: min(at+afterCrash, spec.During-downtime), For: downtime,
 			Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: []int{c.Node}}, Loss: harness.LoseUnsynced}})
 	} else if why.Claim == checkers.NoLostWrites { // later writes would replace what is lost
-		spec.MaxOps = s.writes.invokedBy(origin.At)
+		spec.MaxOps = max(s.calls.invokedBy(origin.At), 1)
 	}
 	earlier, err := nemesis.Parse(spec.Nemesis)
 	if err != nil {

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
 // Coverage counts the states that were found and checked.
@@ -13,11 +15,21 @@ type Coverage struct {
 	// Sites are sorted. Each has an operation, a class of files, the calling function and a hash of the stack.
 	Sites  []string `json:"sites"`
 	States int      `json:"states"`
-	// Recovered states were checked without a suspicion. On Served of them the node returned all that it had
-	// acknowledged; on the others it only had to start. InRecovery of them arose from a second crash.
+	// Recovered states were checked without a suspicion. On Served of them a single node returned all that it had
+	// acknowledged, and on Rejoined a whole run read all nodes; on the others the node only had to start.
+	// InRecovery of them arose from a second crash.
 	Recovered  int `json:"recovered"`
 	Served     int `json:"served"`
+	Rejoined   int `json:"rejoined,omitempty"`
 	InRecovery int `json:"in_recovery"`
+	// Upheld counts the Rejoined states by the claims that their runs checked.
+	Upheld map[checkers.Claim]int `json:"upheld,omitempty"`
+	// Undecided states had such a run in vain.
+	Undecided      int    `json:"undecided,omitempty"`
+	FirstUndecided string `json:"first_undecided,omitempty"`
+	// On Excused states the node failed alone as it does on an intact disk. Excuse is the first such failure.
+	Excused int    `json:"excused,omitempty"`
+	Excuse  string `json:"excuse,omitempty"`
 	// Refused states were damaged, and the node exited cleanly.
 	Refused int `json:"refused,omitempty"`
 	// Failed states have a symptom that a run has confirmed. Unconfirmed states have a different one, and Suspect
@@ -36,6 +48,17 @@ func (c *Coverage) Add(later *Coverage) {
 	c.Recovered += later.Recovered
 	c.Served += later.Served
 	c.InRecovery += later.InRecovery
+	c.Rejoined += later.Rejoined
+	if c.Upheld == nil && later.Upheld != nil {
+		c.Upheld = map[checkers.Claim]int{}
+	}
+	for claim, n := range later.Upheld {
+		c.Upheld[claim] += n
+	}
+	c.Undecided += later.Undecided
+	c.FirstUndecided = cmp.Or(c.FirstUndecided, later.FirstUndecided)
+	c.Excused += later.Excused
+	c.Excuse = cmp.Or(c.Excuse, later.Excuse)
 	c.Refused += later.Refused
 	c.Failed += later.Failed
 	c.Unconfirmed += later.Unconfirmed
@@ -82,15 +105,37 @@ func (c *Coverage) Text() (sentences []string) {
 		states += fmt.Sprintf("; %s failed", textfmt.Count(c.Failed))
 	}
 	sentences = append(sentences, "Crash points: "+states+".")
-	if started := c.Recovered - c.Served; started > 0 {
+	if c.Rejoined > 0 {
+		sentences = append(sentences, fmt.Sprintf(
+			"On %s of them the node rejoined its cluster, which kept its writes on %s and converged on %s.",
+			textfmt.Count(c.Rejoined), textfmt.Count(c.Upheld[checkers.NoLostWrites]),
+			textfmt.Count(c.Upheld[checkers.Converges])))
+	}
+	if started := c.Recovered - c.Served - c.Rejoined; started > 0 {
 		sentences = append(sentences,
 			fmt.Sprintf("On %s of them the node only had to start: its data was not read.", textfmt.Count(started)))
+	}
+	if c.Undecided > 0 {
+		sentences = append(sentences, fmt.Sprintf("A whole run left %s undecided; the first: %s.",
+			textfmt.Plural(c.Undecided, "state"), c.FirstUndecided))
+	}
+	if c.Excused > 0 {
+		sentences = append(sentences, fmt.Sprintf(
+			"Only a whole run can check %s, because a lone node fails on an intact disk too: %s.",
+			textfmt.Plural(c.Excused, "state"), c.Excuse))
 	}
 	return sentences
 }
 
 // Gaps returns sentences, without a full stop, on the states whose recovery is unknown.
-func (c *Coverage) Gaps() []string { return append(c.Omissions(), c.Suspicions()...) }
+func (c *Coverage) Gaps() []string {
+	sentences := append(c.Omissions(), c.Suspicions()...)
+	if runs := c.Undecided + c.Rejoined; !tally.Tolerated(c.Undecided, runs) {
+		sentences = append(sentences, fmt.Sprintf("whole runs decided only %s of %s",
+			textfmt.Count(c.Rejoined), textfmt.Plural(runs, "crash state")))
+	}
+	return sentences
+}
 
 // Omissions returns those of the gaps that a longer hunt would close.
 func (c *Coverage) Omissions() (sentences []string) {
@@ -107,7 +152,7 @@ func (c *Coverage) Omissions() (sentences []string) {
 	return sentences
 }
 
-// Suspicions returns the other gaps: a node failed on its own, but in no whole run.
+// Suspicions returns the gaps in which a node failed, but broke no claim in a whole run.
 func (c *Coverage) Suspicions() (sentences []string) {
 	if c.Unconfirmed > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s suspect, but no whole run confirmed that; the first: %s",

@@ -7,7 +7,10 @@
 //     and return what it had acknowledged (acknowledged.go). The sites of its recovery yield further states.
 //     After an unfamiliar recovery it gets more writes and another power loss.
 //  3. A state that fails is only a suspect. An ordinary run repeats the source run up to the same crash
-//     (confirm.go), and only its claims decide.
+//     (confirm.go), and only its claims decide. If that run passes, and the node fails alone in the same way on an
+//     intact disk, the symptom says nothing about the state.
+//  4. A thorough explorer also gives such a run to each state that a lone node cannot decide (rejoin.go). The node
+//     rejoins its peers, which must converge and keep what they had acknowledged.
 //
 // States from before the load are not recorded; the fault timing "boot" covers the first start.
 //
@@ -23,6 +26,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -37,15 +41,16 @@ type Source struct {
 	Context string
 	// Late omits the first half of the fault phase, so that the disks have more data.
 	Late bool
-	// KeepsData reports whether the subject must keep acknowledged writes if the run has further entries in its
-	// fault list.
-	KeepsData func(entries string) bool
+	// Promises reports whether one of some claims counts if the run has further entries in its fault list.
+	Promises func(entries []string, claims ...checkers.Claim) bool
 }
 
 // An Explorer works through the crash points of some sources. Its results depend only on its fields and on the
 // budgets of its steps. It is not safe for concurrent use.
 type Explorer struct {
 	Sources []Source
+	// Thorough spends a run on each state that a lone node cannot decide, and more runs on each kind of suspect.
+	Thorough bool
 	// Options are those of the runs.
 	Options experiment.Options
 	// Run executes an ordinary run with a recording, which may be nil. It reports whether the run is a failure
@@ -55,6 +60,7 @@ type Explorer struct {
 	begun      int // sources
 	queue      []*candidate
 	postponed  []*candidate // until all sources have run
+	rejoining  []*candidate // they need a whole run, and wait until all sources have run
 	groups     crashpoint.Groups
 	recoveries map[string]int    // how often each kind of recovery was followed by writes
 	attempts   map[suspected]int // to confirm each failure; confirmed if one has succeeded
@@ -67,13 +73,20 @@ type source struct {
 	writes *writes // nil: the data cannot be checked
 	hashes map[uint64]bool
 	kinds  map[string]bool // of its states; see candidate.kind
+	calls  calls
+
+	intact   map[int]*crashpoint.State // by node
+	baseline map[int]suspected         // how a node fails alone on its intact state; zero if it does not
+	// impatient means that its nodes stall on the bench for a reason that no further run will confirm.
+	impatient bool
 }
 
 // A candidate is a state to check.
 type candidate struct {
 	*crashpoint.State
-	source *source
-	first  *crashpoint.State // from which the node was recovering; nil: it was in the source run
+	source  *source
+	first   *crashpoint.State // from which the node was recovering; nil: it was in the source run
+	excused bool              // the node failed alone, as it does on an intact disk
 }
 
 // origin returns the state in the source run.
@@ -101,7 +114,7 @@ func (c *candidate) entries() []string {
 
 // Done reports whether all states of all sources have been checked.
 func (e *Explorer) Done() bool {
-	return e.begun == len(e.Sources) && len(e.queue)+len(e.postponed) == 0
+	return e.begun == len(e.Sources) && len(e.queue)+len(e.postponed)+len(e.rejoining) == 0
 }
 
 // runCost is the cost of an ordinary run for each of its nodes, in starts of a node.
@@ -122,6 +135,8 @@ func (e *Explorer) Step(ctx context.Context, budget int) (_ *Coverage, spent int
 			err = s.checkNext(ctx)
 		case e.begun < len(e.Sources):
 			err = s.record(ctx)
+		case len(e.rejoining) > 0:
+			err = s.rejoinNext(ctx)
 		default:
 			e.queue, e.postponed = e.postponed, nil
 		}
@@ -146,10 +161,11 @@ const afterCrash = 1500 * time.Millisecond
 
 // record executes the next source, and queues its states.
 func (s *step) record(ctx context.Context) error {
-	from := &source{Source: s.Sources[s.begun], hashes: map[uint64]bool{}, kinds: map[string]bool{}}
+	from := &source{Source: s.Sources[s.begun], hashes: map[uint64]bool{}, kinds: map[string]bool{},
+		intact: map[int]*crashpoint.State{}, baseline: map[int]suspected{}}
 	s.begun++
 	spec := from.Spec
-	r := &crashpoint.Recording{Faults: from.Faults, Groups: &s.groups, Context: from.Context,
+	r := &crashpoint.Recording{Faults: from.Faults, Groups: &s.groups, Context: from.Context, Intact: from.intact,
 		From: spec.Before, To: spec.Before + spec.During - min(afterCrash, spec.During/2)}
 	if from.Late {
 		r.From = (r.From + r.To) / 2
@@ -168,6 +184,7 @@ func (s *step) record(ctx context.Context) error {
 	if s.covered.Unexplored--; out == nil || out.Run.History == nil {
 		return nil
 	}
+	from.calls = callsOf(out.Run.History)
 	if spec.Nodes == 1 {
 		from.writes = writesOf(out.Run.History)
 	}
@@ -188,7 +205,7 @@ func (s *step) enqueue(from *source, r *crashpoint.Recording, first *crashpoint.
 		slices.SortStableFunc(r.States, func(a, b *crashpoint.State) int { return harm(b) - harm(a) })
 	}
 	for _, state := range r.States {
-		key, c := state.Hash+uint64(state.Node), &candidate{state, from, first}
+		key, c := state.Hash+uint64(state.Node), &candidate{State: state, source: from, first: first}
 		switch {
 		case from.hashes[key]:
 			continue
@@ -211,17 +228,14 @@ func (s *step) checkNext(ctx context.Context) error {
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	if result.suspicion == nil {
-		s.covered.count(result, c.first != nil)
-		return nil
-	}
-	switch confirmed, err := s.confirm(ctx, c, result.suspicion); {
-	case err != nil || !confirmed && ctx.Err() != nil:
-		return err
-	case confirmed:
-		s.covered.Failed++
+	inCluster := c.source.Spec.Nodes > 1
+	switch {
+	case result.suspicion != nil:
+		return s.investigate(ctx, c, result.suspicion)
+	case s.Thorough && inCluster && !result.refused && c.source.Promises(c.entries(), finalClaims...):
+		s.rejoining = append(s.rejoining, c)
 	default:
-		s.covered.Add(&Coverage{Unconfirmed: 1, Suspect: fmt.Sprintf("after %s, %s", describe(c), result.suspicion.what)})
+		s.covered.count(result, c.first != nil)
 	}
 	return nil
 }

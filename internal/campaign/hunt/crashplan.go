@@ -59,20 +59,29 @@ func (p *crashPlanner) finish() {
 	}
 	r.Blocks[len(r.Blocks)-1].addCrashPoints(&p.covered)
 	for o, d := range p.h.duties {
-		if !slices.ContainsFunc(d.faults, leavesCrashStates) || !p.h.crashPointsCheck(o.Claim, d) {
-			continue
+		checked := o.Claim == checkers.Converges || p.h.crashPointsCheck(o.Claim, d)
+		if checked && slices.ContainsFunc(d.faults, leavesCrashStates) {
+			r.currentLedger().Credit(o, p.evidence(o.Claim))
 		}
-		e := ledger.Evidence{Held: p.covered.Recovered + p.covered.Refused}
-		if concernsData(o.Claim) {
-			e.Held, e.Undecided = p.covered.Served+p.covered.Refused, p.covered.Recovered-p.covered.Served
-		}
-		if e.Undecided > 0 {
-			e.Held = p.covered.Served
-			e.FirstUndecided.Reason = "crash points read only the registers of a single node, " +
-				"for linearizable or no-lost-write"
-		}
-		r.currentLedger().Credit(o, e)
 	}
+}
+
+// evidence returns what the checked states show about a claim.
+func (p *crashPlanner) evidence(claim checkers.Claim) ledger.Evidence {
+	c := &p.covered
+	if claim == checkers.Converges {
+		return ledger.Evidence{Held: c.Upheld[claim]}
+	}
+	read := c.Served
+	if claim == checkers.NoLostWrites || p.h.mainCrashSwarm().registerRank() > 0 {
+		read += c.Upheld[checkers.NoLostWrites]
+	}
+	if !concernsData(claim) || read == c.Recovered {
+		return ledger.Evidence{Held: c.Recovered + c.Refused}
+	}
+	e := ledger.Evidence{Held: read, Undecided: c.Recovered - read}
+	e.FirstUndecided.Reason = "crash points read data only for no-lost-write, and from a single node only registers"
+	return e
 }
 
 func leavesCrashStates(f nemesis.Spec) bool {
@@ -83,10 +92,13 @@ func leavesCrashStates(f nemesis.Spec) bool {
 // data of their main workload.
 func (h *hunter) crashPointsCheck(c checkers.Claim, d duty) bool {
 	if concernsData(c) {
-		main := slices.MaxFunc(h.swarms, func(a, b *swarm) int { return a.registerRank() - b.registerRank() })
-		return slices.Contains(d.swarms, main)
+		return slices.Contains(d.swarms, h.mainCrashSwarm())
 	}
 	return c == checkers.NoCrash || c == checkers.Recovers
+}
+
+func (h *hunter) mainCrashSwarm() *swarm {
+	return slices.MaxFunc(h.swarms, func(a, b *swarm) int { return a.registerRank() - b.registerRank() })
 }
 
 func concernsData(c checkers.Claim) bool {

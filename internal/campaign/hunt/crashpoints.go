@@ -52,23 +52,26 @@ type crashSteps struct {
 	explorer crashpoints.Explorer
 	previous chan struct{} // closed when the latest planned step has ended; nil before the first
 	credit   int
-	ran      func(*observation) // receives each run of the present step
+	ran      func(*observation) // receives each source run and each failure of the present step
 }
 
 // newCrashSteps returns nil if the hunt tests no crash points.
 func (h *hunter) newCrashSteps(block int) *crashSteps {
-	if named, _ := h.namesCrashPoints(); !h.swarm.storesFiles || (h.Scenarios != "" && !named) {
+	named, _ := h.namesCrashPoints()
+	if !h.swarm.storesFiles || (h.Scenarios != "" && !named) {
 		return nil
 	}
 	s := &crashSteps{h: h}
-	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Options: h.Run,
+	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Thorough: named, Options: h.Run,
 		Run: func(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) (*trial.Outcome, bool) {
 			options, test := h.Run, Record(spec)
 			options.CrashPoints = r
 			o, out := h.observeWith(ctx, h.economize(h.swarmOf(&test), spec), options)
 			h.excuseSingleNode(o)
 			o.from.drew = &fittedScenario{scenario: &scenario{Name: crashPointsName}}
-			s.ran(o)
+			if r != nil || o.failure != nil { // the coverage counts the others, as states
+				s.ran(o)
+			}
 			return out, o.failure != nil
 		}}
 	s.explorer.Options.Cover = new(instrument.Cover) // the same compiled programs as the runs

@@ -82,8 +82,8 @@ func (w *swarm) crashSource(rng *rand.Rand, from crashSource, smallLimits bool) 
 	s = run.Spec()
 	s.Schedule = run.Schedule()
 	source := crashpoints.Source{Spec: s, Faults: w.crashFaults(s)}
-	source.KeepsData = func(entries string) bool {
-		return w.countsUnder(s, entries, checkers.NoLostWrites, checkers.Linearizable)
+	source.Promises = func(entries []string, claims ...checkers.Claim) bool {
+		return w.countsUnder(s, strings.Join(entries, ","), claims...)
 	}
 	return source, source.Faults.Kill || source.Faults.Losses != nil || source.Faults.Corrupt
 }

@@ -59,6 +59,8 @@ type Recording struct {
 
 	// States are distinct. Of equal ones only the latest is kept, because most was acknowledged by then.
 	States []*State
+	// Intact, unless it is nil, receives each node's disk just before its first change after the time 0.
+	Intact map[int]*State
 	// Sites has each operation on a class of files that a distinct call stack has performed.
 	Sites map[string]bool
 	// Skipped counts the states that did not fit into memory.

@@ -1,4 +1,5 @@
-// Journal is a key-value server with a checksummed log, which it compacts. Its argument plants a bug.
+// Journal is a key-value server with a checksummed log, which it compacts. Its first argument plants a bug.
+// For further arguments, see replica.go.
 package main
 
 import (
@@ -104,17 +105,29 @@ func put(key, value string) {
 	}
 }
 
+// answer serves "KEY" and "KEY VALUE".
+func answer(words []string) (string, error) {
+	if len(words) == 2 {
+		put(words[0], words[1])
+	}
+	return values[words[0]], nil
+}
+
 func main() {
 	replay()
+	serve := answer
+	if len(os.Args) > 2 {
+		serve = replicate(os.Args[2], os.Args[3])
+	}
 	listener := must(net.Listen("tcp", ":80"))
 	for {
 		conn := must(listener.Accept())
 		line, err := bufio.NewReader(conn).ReadString('\n')
-		if words := strings.Fields(line); err == nil {
-			if len(words) == 2 {
-				put(words[0], words[1])
-			}
-			fmt.Fprintln(conn, values[words[0]])
+		if err == nil {
+			line, err = serve(strings.Fields(line))
+		}
+		if err == nil {
+			fmt.Fprintln(conn, line)
 		}
 		conn.Close()
 	}
