@@ -84,6 +84,9 @@ func (p *realPlanner) beforeRun(number int, s experiment.Spec, from lead) experi
 	if logf := p.h.Run.Logf; logf != nil {
 		logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
 	}
+	if p.h.Base.Settle == experiment.AutoSettle && !slices.ContainsFunc(s.Answered(), needsFinalState) {
+		s.Settle = briefSettle
+	}
 	return s
 }
 

@@ -3,7 +3,9 @@ package hunt
 import (
 	"errors"
 	"fmt"
+	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 )
 
@@ -31,6 +33,16 @@ func (s shape) check(nodes int) error {
 		return errors.New("it needs several nodes")
 	}
 	return nil
+}
+
+// briefSettle bounds the wait for the replicas in a real run whose claims do not depend on it. A store that may lose
+// data would otherwise spend most of each run waiting for that data.
+const briefSettle = 2 * time.Second
+
+// needsFinalState reports whether a claim may depend on the data that the nodes have at the end of a run.
+func needsFinalState(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	return d.Replicas || (d.Ending && c != checkers.Recovers) || c == checkers.Invariants
 }
 
 // misplacedData returns why no power fault can reach the data of a run's nodes, or "" if one may.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -47,6 +48,20 @@ func TestScenariosFollowTheShape(t *testing.T) {
 		omitted := strings.Join(h.report.Ledger().Omitted, "\n")
 		require.Equal(t, !hasPower, strings.Contains(omitted, "does not promise that writes survive"), omitted)
 	}
+}
+
+func TestOnlyClaimsAboutTheFinalStateGetTheFullWait(t *testing.T) {
+	h := localHunter(t, "abd", nil)
+	settle := func(c checkers.Claim) time.Duration {
+		s := h.Base
+		s.Claims = []checkers.Claim{c}
+		return h.real().beforeRun(0, s, lead{}).Settle
+	}
+	require.Equal(t, briefSettle, settle(checkers.Recovers))
+	require.Equal(t, experiment.AutoSettle, settle(checkers.NoLostWrites))
+	require.Equal(t, experiment.AutoSettle, settle(checkers.Converges))
+	h.Base.Settle = time.Hour
+	require.Equal(t, time.Hour, settle(checkers.Recovers), "the user has chosen it")
 }
 
 func TestHuntEndsIfPowerCannotReachTheData(t *testing.T) {
