@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -21,6 +22,9 @@ type Cluster struct {
 	// FitFailover fits the default lengths of faults to the time that a system with a leader takes to fail over; see
 	// "Failovers" in the package documentation. It is meant for worlds that run in real time.
 	FitFailover bool
+	// BasePhase is the length of a fault phase beyond which entries without a timing get more episodes, and not
+	// only longer ones. With 0 they get about three in a phase of any length.
+	BasePhase time.Duration
 }
 
 // ClusterOf describes a system. It has no roles at a size that the system rejects; see [harness.RolesOf].

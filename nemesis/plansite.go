@@ -26,10 +26,10 @@ func (p *planned) awaits(q *planned) bool { return p.armed && q.kind.open && !q.
 
 // windows divides the fault phase into the episodes of a crash at a site. They have no gaps, because
 // the site may be passed at any time.
-func (t Timing) windows(rng *rand.Rand, phase time.Duration) (all []slot) {
+func (t Timing) windows(rng *rand.Rand, phase, scale time.Duration) (all []slot) {
 	length := t.period(phase)
 	if length == 0 {
-		length = phase / max(1, min(time.Duration(2+rng.IntN(3)), phase/time.Second))
+		length = scale / max(1, min(time.Duration(2+rng.IntN(3)), scale/time.Second))
 	}
 	for i := range phase / length {
 		all = append(all, slot{at: i * length, length: length})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -316,15 +317,26 @@ func (p *planned) change() harness.Change {
 // smaller gap.
 const settle = time.Second
 
+// scale returns the time in which an entry without a timing has about three episodes. Beyond the base phase, their
+// number and their length both grow with the square root of the phase. Membership changes stay few, because each
+// may need a spare node.
+func (l *plan) scale(s Spec) time.Duration {
+	base := l.cluster.BasePhase
+	if base <= 0 || l.length <= base || s.Reconfigures() {
+		return l.length
+	}
+	return time.Duration(math.Sqrt(float64(base) * float64(l.length)))
+}
+
 // timeline draws the times of an entry's episodes.
 func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 	s := l.specs[spec]
-	slots := s.When.slots(rng, l.length, l.margin)
+	slots := s.When.slots(rng, l.length, l.scale(s), l.margin)
 	if builtin(s.Kind) == upgrades {
 		slots = slices.Values(l.upgradeSlots(s.When, rng))
 	}
 	if s.crashesAtSite() && !s.When.fixed() && s.When.After == "" {
-		slots = slices.Values(s.When.windows(rng, l.length))
+		slots = slices.Values(s.When.windows(rng, l.length, l.scale(s)))
 	}
 	for when := range slots {
 		p := l.blank(spec, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())))

@@ -182,9 +182,9 @@ type slot struct {
 	margin     time.Duration // the required gap to an interfering episode
 }
 
-// slots draws the times of the episodes. Random times yield a few episodes that are at least margin apart,
-// and the first always fits into the phase.
-func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot] {
+// slots draws the times of the episodes. Random episodes are at least margin apart. The first is a share of
+// the whole phase, so that a long run outlasts long timers, and the others are shares of scale.
+func (t Timing) slots(rng *rand.Rand, phase, scale, margin time.Duration) iter.Seq[slot] {
 	part := func(of time.Duration, lo, hi float64) time.Duration {
 		return time.Duration((lo + (hi-lo)*rng.Float64()) * float64(of))
 	}
@@ -203,12 +203,11 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 		return slices.Values(all)
 	}
 	return func(yield func(slot) bool) {
-		for at := part(phase, 0, 0.15); ; at += margin + part(phase, 0, 0.15) {
-			length := part(phase, 0.12, 0.3)
-			if at+length > phase || !yield(slot{at, length, margin}) {
-				return
-			}
-			at += length
+		at := part(scale, 0, 0.15)
+		length := part(phase, 0.12, 0.3)
+		for at+length <= phase && yield(slot{at, length, margin}) {
+			at += length + margin + part(scale, 0, 0.15)
+			length = part(scale, 0.12, 0.3)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
@@ -40,6 +41,7 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	cluster := d.world.clusterFor(d.deployed.System, s.Nodes, faults...)
 	if !s.Freeze {
 		cluster.FitFailover = !d.world.Simulated
+		cluster.BasePhase = d.basePhase()
 		return cluster.Schedule(possible, s.Seed, faults, s.During)
 	}
 	episodes, err := cluster.Schedule(possible, s.Seed, faults, s.During/2)
@@ -47,6 +49,17 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 		return nil, fmt.Errorf("with --freeze, faults start in the first half of the fault phase: %w", err)
 	}
 	return nemesis.Freeze(episodes, s.During), nil
+}
+
+// baseDuration is the longest default length of a run in any world.
+const baseDuration = 30 * time.Second
+
+// basePhase returns the fault phase beyond which a run gets more faults. A setting with a longer default duration
+// needs faults of the corresponding length.
+func (d *deployment) basePhase() time.Duration {
+	var base Spec
+	base.SetDuration(max(baseDuration, d.setting.Duration))
+	return base.During
 }
 
 // CopySchedule returns the episodes with new faults, because a fault has state while it is injected.
