@@ -30,7 +30,9 @@ type CASRegisterOptions struct {
 // another one failed. So it often succeeds, and fails where clients get into
 // each other's way. While nothing was seen of a key it is a write. Where there are
 // deletes, it also expects a key to be absent that was last seen so.
-func CASRegister(o CASRegisterOptions) harness.Workload {
+func CASRegister(o CASRegisterOptions) harness.Workload { return newCASRegister(o, nil) }
+
+func newCASRegister(o CASRegisterOptions, cold *coldKeys) harness.Workload {
 	o.RegisterOptions.setDefaults()
 	if o.CASFraction == 0 {
 		share := 0.6
@@ -40,10 +42,11 @@ func CASRegister(o CASRegisterOptions) harness.Workload {
 		o.CASFraction = share * (1 - o.ReadFraction - o.DeleteFraction)
 	}
 	o.CASFraction = min(max(o.CASFraction, 0), 1-o.ReadFraction-o.DeleteFraction)
+	plain := register{o: &o.RegisterOptions, cold: cold}
 	return harness.Workload{
 		Name:      "cas-register",
 		Keys:      o.WriteOnce.names("c", o.Keys),
-		Generator: gen.Rate(o.Rate, &casRegister{register: register{o: &o.RegisterOptions}, cas: o.CASFraction, speculate: o.Speculate}),
+		Generator: gen.Rate(o.Rate, &casRegister{register: plain, cas: o.CASFraction, speculate: o.Speculate}),
 	}
 }
 
@@ -85,6 +88,11 @@ func (g *casRegister) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 
 // Update implements [gen.Generator].
 func (g *casRegister) Update(_ gen.Context, d gen.Completion) gen.Generator {
+	if plain := g.after(d); plain != &g.register {
+		updated := *g
+		updated.register = *plain
+		g = &updated
+	}
 	s := sighting{key: d.Key, known: true}
 	switch {
 	case g.o.writtenOnce(d.Key):

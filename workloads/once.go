@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/harness/gen"
 )
 
-// WriteOnce sends a share of the writes to keys of their own, which no other operation uses.
+// WriteOnce sends a share of the writes to keys of their own, which no other write uses.
 // No later write can cover up that such a write was lost, or that one replica skipped or
 // misapplied it. The zero value is none.
 //

@@ -39,12 +39,14 @@ type RegisterOptions struct {
 // Register reads and writes independent registers. Every value written is
 // unique in the run: the values are 1, 2, 3, … in the order of invocation, so
 // that a read tells which write it saw.
-func Register(o RegisterOptions) harness.Workload {
+func Register(o RegisterOptions) harness.Workload { return newRegister(o, nil) }
+
+func newRegister(o RegisterOptions, cold *coldKeys) harness.Workload {
 	o.setDefaults()
 	return harness.Workload{
 		Name:      "register",
 		Keys:      o.WriteOnce.names("r", o.Keys),
-		Generator: gen.Rate(o.Rate, &register{o: &o}),
+		Generator: gen.Rate(o.Rate, &register{o: &o, cold: cold}),
 	}
 }
 
@@ -72,6 +74,7 @@ type register struct {
 	invoked int
 	written history.Value // the last value
 	once    int           // write-once keys used so far
+	cold    *coldKeys     // nil in an even load
 }
 
 // Next implements [gen.Generator].
@@ -84,9 +87,19 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	next := *g
 	next.invoked++
 	op := gen.Op{Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time, Key: g.key(&r)}
-	switch x := r.Float64(); {
-	case g.o.Reread.covers(c.Time):
+	if g.o.Reread.covers(c.Time) {
 		op.F, op.Key = history.Read, int32(g.o.Reread.Key%(g.o.Keys+g.o.WriteOnce.Keys))
+		return op, gen.Ready, &next
+	}
+	x := r.Float64()
+	if g.cold != nil {
+		if key, cold, ok := g.cold.nextReadBack(op.Worker, c.Workers); ok {
+			op.F, op.Key, next.cold = history.Read, key, cold
+			return op, gen.Ready, &next
+		}
+		op.Key = g.cold.key(g.o, g.invoked/g.o.OpsPerKey, x >= g.o.ReadFraction, &r)
+	}
+	switch {
 	case x < g.o.ReadFraction:
 		op.F = history.Read
 	case x < g.o.ReadFraction+g.o.DeleteFraction:
@@ -95,6 +108,9 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 		next.written++
 		once := c.Rand(streamOnce)
 		op.F, op.Arg, op.Key = history.Write, next.written, next.target(op.Key, &once)
+	}
+	if g.cold != nil && op.F != history.Read {
+		next.cold = g.cold.beginWrite(op.Key)
 	}
 	return op, gen.Ready, &next
 }
@@ -113,4 +129,14 @@ func (g *register) key(r *gen.Rand) int32 {
 }
 
 // Update implements [gen.Generator].
-func (g *register) Update(gen.Context, gen.Completion) gen.Generator { return g }
+func (g *register) Update(_ gen.Context, d gen.Completion) gen.Generator { return g.after(d) }
+
+// after returns the generator after a completion, which is g itself if nothing changes.
+func (g *register) after(d gen.Completion) *register {
+	if g.cold == nil || d.F == history.Read {
+		return g
+	}
+	next := *g
+	next.cold = g.cold.endWrite(d)
+	return &next
+}

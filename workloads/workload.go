@@ -60,6 +60,10 @@ type Options struct {
 	// Healed is when the last fault is planned to end, since the start of the run; queues
 	// and logs are drained from then on. 0: never.
 	Healed time.Duration
+	// ColdKeys keeps one of the keys in use hot. The others are cold: they get fewer writes, and only one at a
+	// time. After an unusually slow write to any key, the next operation of the other clients reads that key.
+	// The workloads register and cas-register support it.
+	ColdKeys bool
 }
 
 // Use is how a workload makes its operations of those of the store. What a store
@@ -191,11 +195,12 @@ var builtin = durable([]Workload{
 	{Name: "register", Doc: "reads and writes of registers", Tunable: true,
 		// The model has all of the register's operations.
 		Kinds: []history.F{history.Read, history.Write}, Judge: model(checkers.ModelCASRegister),
-		Make: func(o Options) Layered { return Layered{Workload: Register(o.RegisterOptions)} }},
+		Make: func(o Options) Layered { return Layered{Workload: newRegister(o.RegisterOptions, o.coldKeys())} }},
 	{Name: "cas-register", Doc: "reads, writes and compare-and-set on registers", Tunable: true, NeedsCAS: true,
 		Kinds: []history.F{history.Read, history.Write, history.CAS}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered {
-			return Layered{Workload: CASRegister(CASRegisterOptions{RegisterOptions: o.RegisterOptions, Speculate: o.Speculate})}
+			options := CASRegisterOptions{RegisterOptions: o.RegisterOptions, Speculate: o.Speculate}
+			return Layered{Workload: newCASRegister(options, o.coldKeys())}
 		}},
 	{Name: "set", Doc: "adds to sets, and reads of whole sets",
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelSet),

@@ -95,7 +95,7 @@ func defaultCluster(of *subject.Subject, setting string) nemesis.Cluster {
 // tuningFlags are the flags of run for the load and the simulator.
 var tuningFlags = []string{"burst", "max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",
 	"large-values", "freeze", "quiet-checks", "plain-delays", "tail-delay", "faster", "backlog", "preempt", "settle",
-	"stop-on-violation", "stop-on", "brief"}
+	"stop-on-violation", "stop-on", "brief", "cold-keys"}
 
 func (p *Program) tuningHelp() string {
 	s := experiment.Default(p.Subjects[0], p.world())

@@ -90,6 +90,9 @@ type Plan struct {
 	// WriteOnce is the share of the writes that go to keys of their own; 0: none, as in the plans of
 	// older versions. See workloads.WriteOnce.
 	WriteOnce float64 `json:"write_once,omitempty"`
+	// ColdKeys keeps one of the keys in use hot, and lets reads observe the writes to the others. The plans of
+	// older versions use all keys evenly. See workloads.Options.
+	ColdKeys bool `json:"cold_keys,omitempty"`
 	// Speculate makes compare-and-sets expect values that are not acknowledged yet; see
 	// workloads.CASRegisterOptions.
 	Speculate bool `json:"speculate,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
@@ -79,6 +80,9 @@ func Usual(of *subject.Subject, world string) Config {
 
 // useDefaults applies and pins the setting's defaults, as if they were flags.
 func (c *Config) useDefaults() {
+	if !slices.Contains(c.Pinned, "cold-keys") {
+		c.Base.ColdKeys = false // a hunt varies the keys and the workload itself
+	}
 	defaults := c.Base.SettingDefaults()
 	if c.Base.Nemesis != "" {
 		defaults.Nemesis = ""

@@ -44,9 +44,15 @@ func (s *Spec) SettingDefaults() Overrides {
 	return o
 }
 
-// UseDefaults applies [Spec.SettingDefaults] as [Overrides.Apply] does. The user has chosen the
-// values of the pinned flags.
-func (s *Spec) UseDefaults(pinned ...string) []string { return s.SettingDefaults().Apply(s, pinned...) }
+// UseDefaults applies [Spec.SettingDefaults] as [Overrides.Apply] does, and gives the default load
+// cold keys. The user has chosen the values of the pinned flags.
+func (s *Spec) UseDefaults(pinned ...string) []string {
+	pinned = s.SettingDefaults().Apply(s, pinned...)
+	if !slices.Contains(pinned, "cold-keys") && !slices.Contains(pinned, "keys") {
+		s.ColdKeys = s.ColdKeys || s.defaultColdKeys()
+	}
+	return pinned
+}
 
 // DefaultedFlags names the flags for which the setting has its own default. A command that repeats
 // a run includes them, so that it does not depend on those defaults.

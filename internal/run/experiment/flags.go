@@ -44,6 +44,9 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
 	number(f, &s.WriteOnce, "write-once", 0, 0.5, "",
 		"share of the writes that go to keys which are written once and then left alone")
+	f.BoolVar(&s.ColdKeys, "cold-keys", s.ColdKeys,
+		"keep one register hot, write the others less often, and read back slow writes "+
+			"(default: on clusters outside sim, unless keys, rate or skew are changed)")
 	f.StringVar(&s.Reread, "reread", s.Reread,
 		"`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
 	f.BoolVar(&s.Speculate, "speculate", s.Speculate,
@@ -113,6 +116,7 @@ func (s *Spec) Command() []string {
 	implied.Nodes = usual.Nodes
 	usual.Nodes = implied.DefaultNodes()
 	here.Workload, usual.Clients = s.nonDefaultWorkload(), s.UsualClients()
+	usual.ColdKeys = s.defaultColdKeys()
 	always := append(s.DefaultedFlags(), "world", "setting", "seed")
 	if here.Nemesis == "" && slices.Contains(always, "nemesis") {
 		here.Nemesis = "none"
@@ -128,6 +132,8 @@ func (s *Spec) Command() []string {
 	flags.VisitAll(func(f *pflag.Flag) {
 		switch value := f.Value.String(); {
 		case !slices.Contains(always, f.Name) && value == defaults.Lookup(f.Name).Value.String():
+		case f.Value.Type() == "bool" && value == "false":
+			words = append(words, "--"+f.Name+"=false")
 		case f.Value.Type() == "bool":
 			words = append(words, "--"+f.Name)
 		default:

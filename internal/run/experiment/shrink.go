@@ -260,6 +260,7 @@ var simplifications = []func(*Spec) bool{
 	func(s *Spec) bool { return reset(&s.Deletes) },
 	func(s *Spec) bool { return reset(&s.Skew) },
 	func(s *Spec) bool { return reset(&s.WriteOnce) },
+	func(s *Spec) bool { return reset(&s.ColdKeys) },
 	func(s *Spec) bool { return reset(&s.Reread) },
 	func(s *Spec) bool { return reset(&s.Speculate) },
 	func(s *Spec) bool { return reset(&s.MoveEvery) },

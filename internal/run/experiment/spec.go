@@ -64,12 +64,17 @@ type Spec struct {
 	Profile string
 }
 
-const defaultClients = 6
+const (
+	defaultClients = 6
+	defaultKeys    = 5
+	defaultRate    = 500
+)
 
 // Default returns the spec of a single run with default values. The caller must choose a Setting.
 func Default(of *subject.Subject, world string) Spec {
 	s := Spec{Subject: of, World: world, Plan: results.Plan{
-		Nodes: 3, Clients: defaultClients, Rate: 500, Keys: 5, WriteOnce: defaultWriteOnce, OpTimeout: time.Second, Settle: AutoSettle,
+		Nodes: 3, Clients: defaultClients, Rate: defaultRate, Keys: defaultKeys, WriteOnce: defaultWriteOnce,
+		OpTimeout: time.Second, Settle: AutoSettle,
 	}}
 	s.failovers = newFailoverLog()
 	s.clientChecks = new(clientLog)

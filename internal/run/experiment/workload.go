@@ -35,6 +35,7 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate,
 			ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: extended.writeOnce(w)},
 		Speculate: s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
+		ColdKeys: s.ColdKeys,
 	})
 	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {
 		made.Type = typeOfModel(w)
@@ -106,6 +107,19 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 	return workloads.WriteOnceFor(share, writes)
 }
 
+// hasColdKeys reports whether a workload supports [workloads.Options.ColdKeys].
+func hasColdKeys(w *workloads.Workload) bool { return w.Name == "register" || w.Name == "cas-register" }
+
+// defaultColdKeys reports whether the spec is the default load on a cluster of servers, whose runs are too costly to
+// meet a stale read by chance. A load that a user, a setting or a campaign has chosen uses its keys evenly.
+func (s *Spec) defaultColdKeys() bool {
+	if WorldNamed(s.World).StateMachines || s.Keys != defaultKeys || s.Rate != defaultRate || s.Skew > 0 {
+		return false
+	}
+	w, err := s.workloadNamed(s.Workload)
+	return err == nil && hasColdKeys(&w) && s.DefaultNodes() > 1
+}
+
 // KeyNumber returns the number of a key for use in Reread, or -1 if the run has no such key.
 func (s *Spec) KeyNumber(name string) int {
 	d, err := s.deploy()
@@ -144,6 +158,8 @@ func (d *deployment) checkLoad() error {
 	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
 		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, "+
 			"or use the workload register", w.Name)
+	case s.ColdKeys && !hasColdKeys(w):
+		return fmt.Errorf("workload %s has no cold keys: omit --cold-keys, or use the workload register", w.Name)
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
 		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, "+
 			"or use the workload cas-register", w.Name)
