@@ -122,7 +122,8 @@ type Impairing interface {
 func StrikesClients(f Fault) bool {
 	switch f := f.(type) {
 	case Partitioning:
-		return slices.ContainsFunc(f.Partition().Links, Link.OfClients)
+		partition := f.Partition()
+		return partition != nil && slices.ContainsFunc(partition.Links, Link.OfClients)
 	case Impairing:
 		return slices.ContainsFunc(f.Impaired(), Link.OfClients)
 	}
