@@ -161,7 +161,8 @@ func (k *test) runSeed(ctx context.Context, s experiment.Spec) (r seeds.Result) 
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		r.Dir = k.directory(&s)
 	}
-	r.Outcome, r.Err = k.execute(ctx, s, experiment.Options{Dir: r.Dir, Replay: k.command(&s)})
+	o := experiment.Options{Dir: r.Dir, Replay: k.command(&s), FailFast: k.opts.breaks == ""}
+	r.Outcome, r.Err = k.execute(ctx, s, o)
 	return r
 }
 

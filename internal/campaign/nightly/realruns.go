@@ -31,7 +31,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	t := realTimeRuns{night: n, stage: stage, until: until, settings: n.realTimeOrder()}
 	t.repeatKnown(ctx)
 	campaign.PoolFor(n.realTime(), n.cfg.Workers).Run(ctx, func() campaign.Job { return t.nextJob(ctx) })
-	if !t.impossible && t.turn < len(t.settings) {
+	if !t.impossible && !errors.Is(ctx.Err(), context.Canceled) && t.turn < len(t.settings) {
 		n.ledger.Omit("new seeds %s, for lack of time: %s", where, textfmt.List(t.settings[t.turn:]))
 	}
 	return nil

@@ -20,10 +20,12 @@ func TestOnlyTheDefaultLoadHasColdKeys(t *testing.T) {
 	require.True(t, s.ColdKeys)
 	require.NotContains(t, s.Command(), "--cold-keys")
 	s.Rate = 100
+	require.NotContains(t, s.Command(), "--cold-keys", "a slow database has them too")
+	s.World = experiment.Program
 	require.Contains(t, s.Command(), "--cold-keys")
 
 	for flag, value := range map[string]string{
-		"keys": "5", "rate": "100", "skew": "0.5", "nodes": "1", "workload": "set", "world": "sim",
+		"keys": "5", "skew": "0.5", "nodes": "1", "workload": "set", "world": "sim",
 		"cold-keys": "false",
 	} {
 		s := base

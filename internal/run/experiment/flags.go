@@ -46,7 +46,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 		"share of the writes that go to keys which are written once and then left alone")
 	f.BoolVar(&s.ColdKeys, "cold-keys", s.ColdKeys,
 		"keep one register hot, write the others less often, and read back slow writes "+
-			"(default: on clusters outside sim, unless keys, rate or skew are changed)")
+			"(default: on clusters outside sim, unless keys, skew or a simulated rate are changed)")
 	f.StringVar(&s.Reread, "reread", s.Reread,
 		"`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
 	f.BoolVar(&s.Speculate, "speculate", s.Speculate,

@@ -111,9 +111,13 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 func hasColdKeys(w *workloads.Workload) bool { return w.Name == "register" || w.Name == "cas-register" }
 
 // defaultColdKeys reports whether the spec is the default load on a cluster of servers, whose runs are too costly to
-// meet a stale read by chance. A load that a user, a setting or a campaign has chosen uses its keys evenly.
+// meet a stale read by chance. A load whose keys a user or a campaign has chosen uses them evenly.
 func (s *Spec) defaultColdKeys() bool {
-	if WorldNamed(s.World).StateMachines || s.Keys != defaultKeys || s.Rate != defaultRate || s.Skew > 0 {
+	world := WorldNamed(s.World)
+	if world.StateMachines || s.Keys != defaultKeys || s.Skew > 0 {
+		return false
+	}
+	if world.Simulated && s.Rate != defaultRate { // the commands that earlier hunts printed keep their histories
 		return false
 	}
 	w, err := s.workloadNamed(s.Workload)
