@@ -291,7 +291,10 @@ func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *t
 		out, r.err = c.execute(ctx, s, o)
 	}
 	deployed, _ := s.Deployed() // an invalid spec has no results to count
-	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool { return deployed.Expect(c).Holds })
+	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
+		excused := slices.Contains(cl.row.compared, c) && out.Result(c).Verdict == checkers.Unknown
+		return deployed.Expect(c).Holds && !excused
+	})
 	r.verdict.Series = ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name}
 	r.verdict.Number, r.verdict.Name = i, cl.name(c, i)
 	r.done = r.verdict.Status() != tally.Interrupted

@@ -17,6 +17,7 @@ func (r *row) scope() ledger.Scope { return ledger.Scope{World: r.spec.World, Se
 // promises returns the spec of a cell, in which only the promised claims count.
 func (c *Config) promises(cl *cell) experiment.Spec {
 	s := c.spec(cl.row, cl.mix, 0)
+	s.Claims = append(c.stated(&cl.row.spec), checkers.NoCrash)
 	s.Promised = true
 	return s
 }
@@ -121,6 +122,7 @@ func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 // noteGap enters a cell without a promise that shows a defect of the test.
 func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
 	switch {
+	case slices.Contains(cl.row.compared, checkers.Claim(claim)):
 	case e.State() == results.Silent:
 		l.Gap("%s: %s is no longer broken under %s", cl.row.scope(), claim, cl.mix.Name)
 	case e.Tried() && e.Failed == 0 && e.Observed() == checkers.Unknown && e.Expected != results.Holds:

@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,8 @@ type row struct {
 	sizes  Quorums
 	detail string
 	spec   experiment.Spec
+	// compared are the claims that are checked only for comparison. They may stay undecided.
+	compared []checkers.Claim
 }
 
 // rows returns a row for each setting, cluster size and workload, and with Grid for each R and W. It omits a
@@ -42,11 +45,7 @@ func (c *Config) rows() ([]row, error) {
 					s.N = c.Grid
 				}
 				s.Adjust(experiment.AddNodes)
-				if len(s.Claimed()) == 0 { // without promises, only requested claims can be checked
-					if s.Claims = c.judged(&row{spec: s}); len(s.Claims) == 0 && len(c.Settings) > 1 {
-						continue
-					}
-				}
+				s.Claims = []checkers.Claim{checkers.Recovers} // a row without promises is valid too
 				if err := s.Validate(); err != nil {
 					if len(works) > 1 && s.Unfit() {
 						continue
@@ -58,6 +57,7 @@ func (c *Config) rows() ([]row, error) {
 					return nil, err
 				}
 				for i := range grown {
+					grown[i].spec.Claims = c.Base.Claims
 					if len(works) > 1 {
 						grown[i].qualify(work, work)
 					}
@@ -66,7 +66,16 @@ func (c *Config) rows() ([]row, error) {
 			}
 		}
 	}
+	if c.Claims == nil && len(rows) > 0 && len(c.claims(rows)) == 0 {
+		return nil, errors.New("no setting claims anything: choose claims with --claims")
+	}
+	c.addComparisons(rows)
 	rows = slices.DeleteFunc(rows, func(r row) bool { return len(c.judged(&r)) == 0 })
+	for i := range rows {
+		if r := &rows[i]; len(r.spec.Claimed()) == 0 {
+			r.spec.Claims = c.judged(r)
+		}
+	}
 	rows = distinct(rows)
 	if len(rows) == 0 && len(c.Claims) > 0 {
 		return nil, fmt.Errorf("none of the claims %s can be checked on the workloads %s, or no setting supports those workloads", checkers.ListClaims(c.Claims), strings.Join(works, ", "))
@@ -96,25 +105,6 @@ func distinct(rows []row) []row {
 		}
 	}
 	return out
-}
-
-// judged returns the claims to check for a row.
-func (c *Config) judged(r *row) []checkers.Claim {
-	if c.Claims == nil {
-		return checkers.SortClaims(append(r.spec.Judged(), r.spec.Watched()...))
-	}
-	asked := slices.DeleteFunc(slices.Clone(c.Claims), func(x checkers.Claim) bool {
-		d, _ := checkers.Define(x) // a user's claim may have replaced the built-in one
-		return !r.spec.CanJudge(x) || d.Always != "" && (x == checkers.NoForbiddenLog || x == checkers.Invariants)
-	})
-	return checkers.SortClaims(append(asked, r.spec.Watched()...))
-}
-
-// claims returns the claims of all rows, in table order.
-func (c *Config) claims(rows []row) []checkers.Claim {
-	return slices.DeleteFunc(checkers.Claims(), func(x checkers.Claim) bool {
-		return !slices.ContainsFunc(rows, func(r row) bool { return slices.Contains(c.judged(&r), x) })
-	})
 }
 
 // grown returns the row of a spec, or the rows of its quorums or its grid.

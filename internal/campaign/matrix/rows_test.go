@@ -63,14 +63,14 @@ func TestFaultThatASettingCannotFeel(t *testing.T) {
 	require.ErrorContains(t, err, "setting abd-nofsync never syncs")
 }
 
-// A setting that promises nothing has a row where claims are named, and stops no other one.
+// A setting that promises nothing has a row beside others, or if claims are named.
 func TestSettingThatPromisesNothing(t *testing.T) {
 	store := sut.New(sut.Profiles()[0])
 	about := &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "fast", System: store, Promises: []subject.Promise{}}, {Name: "safe", System: store}}}
 	c := Config{Base: Base(about), Settings: about.Names()}
 	rows, err := c.rows()
 	require.NoError(t, err)
-	require.Len(t, rows, 1)
+	require.Len(t, rows, 2)
 	c.Claims = []checkers.Claim{checkers.Linearizable}
 	rows, err = c.rows()
 	require.NoError(t, err)
