@@ -46,6 +46,7 @@ func Nemesis(string) Option          { return Option{} }
 func ScenarioFile(string) Option     { return Option{} }
 func In(string) Option               { return Option{} }
 func Nodes(int) Option               { return Option{} }
+func Zones(string) Option            { return Option{} }
 func Worlds(...string) Option        { return Option{} }
 func Breaks(checkers.Claim) Option   { return Option{} }
 func Checker(checkers.Engine) Option { return Option{} }

@@ -59,6 +59,10 @@ func In(setting string) Option { return gotest.In(setting) }
 // Nodes sets the size of the cluster. The default is the setting's Nodes, or else three.
 func Nodes(n int) Option { return gotest.Nodes(n) }
 
+// Zones places the nodes and clients in zones, in the syntax of --zones: "east,west,rtt=40ms". The
+// default is the setting's Zones. See docs/reference/worlds.md.
+func Zones(list string) Option { return gotest.Zones(list) }
+
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
 // known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
 // not name still fails the test.

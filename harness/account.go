@@ -24,6 +24,8 @@ type Account struct {
 	Clients int   `json:"clients"`
 	// Roles are those of a [RoleSystem].
 	Roles []Role `json:"roles,omitempty"`
+	// Zones is nil for a run without [Test.Zones].
+	Zones *ZoneRecord `json:"zones,omitempty"`
 	// OpTimeout is how long a client waits for an operation, or 0 if unknown.
 	OpTimeout time.Duration `json:"op_timeout_ns,omitempty"`
 	// RecoverWithin is the limit up to which the recovery phase was extended, or 0 if it was not.

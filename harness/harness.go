@@ -168,6 +168,9 @@ type Test struct {
 	Large LargeValues
 	// Modes lists the values of each client mode that is drawn per operation; see [OpOptions].
 	Modes map[string][]string
+	// Zones, if not empty, place every node, including the spares. Their delays apply from before the setup
+	// until the world is closed. The world must be a [ZoneWorld].
+	Zones Zones
 }
 
 // Episode is a scheduled fault.

@@ -158,9 +158,19 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 		return nil, fmt.Errorf("test %q cannot run: a simulated world keeps only the end of a log, "+
 			"so its Config.Logs must be the same as Options.Logs", t.Name)
 	}
+	zones, err := setZoneDelays(ctx, w, t.Zones)
+	if err != nil {
+		return nil, fmt.Errorf("test %q cannot run: %w", t.Name, err)
+	}
 	o.setDefaults(&t)
 	r := newRun(t, w, o, roles)
-	whole := func() (*Result, error) { return r.whole(ctx) }
+	whole := func() (*Result, error) {
+		result, err := r.whole(ctx)
+		if zones != nil && result != nil {
+			result.Account.Zones = zones.measure(ctx, o.FaultTimeout)
+		}
+		return result, err
+	}
 	if w.Cooperative() {
 		return r.watched(whole)
 	}

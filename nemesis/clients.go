@@ -134,7 +134,7 @@ func (p *Partition) watchClients(
 				sum += count(t)
 			}
 		}
-		_, arrived, wrong = p.own(now, earlier, since, cut)
+		_, arrived, wrong = p.own(ctx, w, now, earlier, since, cut)
 		earlier = now
 		return sum > 0, nil
 	})

@@ -16,6 +16,8 @@ type Cluster struct {
 	System harness.System // nil: a system without optional interfaces
 	Nodes  int
 	Roles  []harness.Role
+	// Zones place the initial nodes. They depend on the run, so [ClusterOf] does not set them.
+	Zones harness.Zones
 	// Upgradable are the nodes that have the variant [harness.Upgraded]. That depends on the world, so
 	// [ClusterOf] does not set it.
 	Upgradable []int
@@ -70,7 +72,7 @@ func (c Cluster) role(name string) []int {
 }
 
 // Canonical returns a fault list in the form that [Parse] accepts without knowing the system. The
-// name of a role becomes role=NAME and that of a state becomes state=NAME, unless the kind has a
+// name of a zone, or else of a role or state, becomes zone=NAME, role=NAME or state=NAME, unless the kind has a
 // variant or option of that name. If the system has [Cluster.Routine] actions, "all" gains the entry
 // "action". The synonyms crash and skew become kill and clock. A list that needs no change is returned
 // as it is.
@@ -121,7 +123,7 @@ func (c Cluster) canonicalEntry(entry string) (string, error) {
 
 // canonicalWord resolves one word of an entry, given those before it.
 func (c Cluster) canonicalWord(k *Kind, word string, before []string) (string, error) {
-	roles, states := c.RoleNames(), c.States()
+	zones, roles, states := c.Zones.Names(), c.RoleNames(), c.States()
 	var actions []string
 	if k.open && !slices.ContainsFunc(before, k.isName) {
 		actions = c.ActionNames()
@@ -133,6 +135,8 @@ func (c Cluster) canonicalWord(k *Kind, word string, before []string) (string, e
 		return rolePrefix + word, nil
 	case k.accepts(word), slices.Contains(actions, word):
 		return word, nil
+	case slices.Contains(zones, word):
+		return zonePrefix + word, nil
 	case slices.Contains(roles, word):
 		return rolePrefix + word, nil
 	case slices.Contains(states, word), word == harness.Follower:
@@ -141,10 +145,10 @@ func (c Cluster) canonicalWord(k *Kind, word string, before []string) (string, e
 		return "", c.errNoActions()
 	case actions != nil && textfmt.Nearest(word, slices.Concat(roles, states, targets)) == "":
 		return "", textfmt.Unknown("action", word, actions)
-	case roles == nil && states == nil && !k.open:
+	case zones == nil && roles == nil && states == nil && !k.open:
 		return word, nil
 	}
-	known := slices.Concat(actions, k.Variants, roles, states, allOf(targets, k.accepts))
+	known := slices.Concat(actions, k.Variants, zones, roles, states, allOf(targets, k.accepts))
 	if len(before) > 0 && textfmt.Nearest(word, known) == "" && !k.open && strings.ContainsAny(word, "0123456789=") {
 		return word, nil // a malformed amount, which Parse explains better
 	}
@@ -173,8 +177,11 @@ func (c Cluster) errNoActions() error {
 		c.name())
 }
 
-// CheckNames returns an error if an entry names a role, a state or an action that the system lacks.
+// CheckNames returns an error if an entry names a zone, a role, a state or an action that the cluster lacks.
 func (c Cluster) CheckNames(s Spec) error {
+	if zone, ok := zoneTarget.In(s.draw()); ok && !slices.Contains(c.Zones.Names(), zone) {
+		return c.unknown("zone", zone, c.Zones.Names())
+	}
 	if role, ok := roleTarget.In(s.draw()); ok && !slices.Contains(c.RoleNames(), role) {
 		return c.unknown("role", role, c.RoleNames())
 	}
@@ -230,7 +237,8 @@ func (c Cluster) checkTarget(s Spec) error {
 	d := s.draw()
 	role, hasRole := roleTarget.In(d)
 	state, _ := stateTarget.In(d)
-	node, hasNode := nodeTarget.In(d)
+	zone, hasZone := zoneTarget.In(d)
+	named := c.named(d, c.Zones)
 	switch {
 	case s.NeedsLeader() && c.System != nil && !c.led():
 		return harness.CheckLed(c.System)
@@ -238,10 +246,11 @@ func (c Cluster) checkTarget(s Spec) error {
 		return fmt.Errorf("no node of a cluster of %d has the role %s", c.Nodes, role)
 	case state == harness.Follower && c.Nodes == 1:
 		return errors.New("a cluster of one node has no follower")
-	case hasNode && node >= c.Nodes:
-		return fmt.Errorf("there is no node n%d: the last one is n%d", node, c.Nodes-1)
-	case s.StrikesClients() && (hasRole && harness.RoleOf(c.Roles, c.role(role)[0]).NoClients ||
-		hasNode && harness.RoleOf(c.Roles, node).NoClients):
+	case hasZone && len(named) == 0:
+		return fmt.Errorf("the zone %s has no such node in a cluster of %d", zone, c.Nodes)
+	case named != nil && slices.Max(named) >= c.Nodes:
+		return fmt.Errorf("there is no node n%d: the last one is n%d", slices.Max(named), c.Nodes-1)
+	case named != nil && s.StrikesClients() && len(harness.Serving(c.Roles, named)) == 0:
 		return errors.New("its target serves no clients")
 	}
 	return nil
@@ -271,9 +280,12 @@ func (c Cluster) Validate() error {
 	return nil
 }
 
-// Help returns help text that lists the roles, states and actions. It is empty if there are none.
+// Help returns help text that lists the zones, roles, states and actions. It is empty if there are none.
 func (c Cluster) Help() string {
 	var b strings.Builder
+	if c.Zones != nil {
+		fmt.Fprintf(&b, "  zones:   %s\n", strings.Join(c.Zones.Names(), ", "))
+	}
 	var roles []string
 	for _, r := range c.Roles {
 		roles = append(roles, fmt.Sprintf("%s (%s)", r.Name, nodeList(r.Nodes)))

@@ -66,7 +66,7 @@
 // # Schedules
 //
 // Each entry of a list has its own timeline, so different kinds overlap. Faults that would
-// invalidate each other's evidence never do: two network faults; two of kill, power, pause and
+// invalidate each other's evidence never do: most network faults; two of kill, power, pause and
 // clock on one node; or two faults of one disk. disk:eio and disk:full need a running process and
 // may end it, so they count as both process and disk faults. A node that is joining or leaving gets
 // no other fault. Faults on client links never overlap a membership change or another fault that
@@ -106,9 +106,14 @@
 // queries the nodes again.
 //
 // A state is resolved in the same way, and reserves the nodes that may be in it. The seed chooses
-// among several nodes in the state. A node or a role is resolved when the schedule is drawn.
+// among several nodes in the state. Nodes, a zone or a role are resolved when the schedule is drawn.
 //
-// [Parse] does not know the system, so it accepts roles and states only as role=NAME and state=NAME.
+// Without a size, a zone or a list of nodes selects all of its nodes; an action runs on one of them. A link
+// fault on all nodes of a zone, list or role impairs exactly the links to and from the other nodes. If a list
+// fits in no other way, partitions may overlap a link fault that names its nodes. Some impaired link must then
+// stay uncut for a while, and a partition does not require traffic on an impaired link.
+//
+// [Parse] does not know the system, so it accepts names only as zone=NAME, role=NAME and state=NAME.
 // [Cluster] rewrites their bare names, checks all names, and schedules the lists that use them.
 //
 // The target same selects the nodes of the episode that it follows by after=, or else those of the
@@ -122,7 +127,7 @@
 // If no node reaches a state within the recovery bound (at least 10 s), the fault is unverified.
 // Without a target, disk faults and faults on client links avoid the nodes that serve no clients. Once
 // a node has rejected its damaged files, later faults omit it or move to a live node of its role,
-// unless their target is a node or same; a fault that destroys data is skipped instead.
+// unless their target is nodes, a zone or same; a fault that destroys data is skipped instead.
 //
 // # Failovers
 //

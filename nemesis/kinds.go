@@ -191,7 +191,8 @@ func Help() string {
 			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}
-	fmt.Fprintf(&b, "\n* Used only when named explicitly.\nTARGET is %s, a node (n0), a role or a state.\n",
+	fmt.Fprintf(&b, "\n* Used only when named explicitly.\nTARGET is %s, nodes (n0 or n0:n2),\n"+
+		"a zone, a role or a state.\n",
 		strings.Join(targets, "|"))
 	return b.String()
 }
@@ -315,11 +316,14 @@ func (d Draw) sizeOrAim() string {
 	if i := slices.IndexFunc(targets, d.Has); i >= 0 {
 		return targets[i]
 	}
+	if d.namesGroup() {
+		return "all"
+	}
 	return ""
 }
 
 // Targets draws free nodes, in ascending order, for the entry's target: one, minority, majority,
-// all, leader, same, a node, a role or a state. If the entry names no target, one of the given
+// all, leader, same, nodes, a zone, a role or a state. If the entry names no target, one of the given
 // variants is drawn. Targets returns nil if too few nodes are free.
 func (d Draw) Targets(variants ...string) []int {
 	if d.chosen != nil {

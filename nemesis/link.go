@@ -135,7 +135,7 @@ func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment
 func (l *Link) await(
 	ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration,
 ) (t tally, err error) {
-	err = watch(ctx, w, patience+want.Delay+want.Jitter, func() (bool, error) {
+	err = watch(ctx, w, patience+zoneDelay(w)+want.Delay+want.Jitter, func() (bool, error) {
 		t = tally{whose: whose(l)}
 		for _, k := range l.Links {
 			c, err := w.Carried(ctx, k)

@@ -110,6 +110,8 @@ func drawBadLinks(d Draw) (links []harness.Link) {
 			links = append(links, harness.Link{From: harness.Clients, To: n})
 		}
 		return links
+	case d.wholeGroup() && len(d.chosen) < len(d.Members):
+		return linksBetween(d.chosen, allBut(d.Members, d.chosen))
 	case d.Target() != "":
 		return drawAround(d, d.Targets())
 	}

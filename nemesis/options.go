@@ -261,7 +261,7 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 		if err := options[i].check(word); err != nil {
 			return fmt.Errorf("fault %s: %w", s, err)
 		}
-		if said[i] != "" {
+		if said[i] != "" && !nodeTarget.matches(word) {
 			return fmt.Errorf("fault %s has both %s and %s: use two entries", s, said[i], word)
 		}
 		said[i] = word

@@ -35,6 +35,7 @@ type Partition struct {
 	// The system's traffic on all links when they were cut and when they were restored, or nil if the world
 	// cannot count it.
 	cut, restored []harness.Traffic
+	applied       int64 // when the links were cut
 }
 
 var nodeShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
@@ -45,6 +46,7 @@ var partitionKind = Kind{
 	Variants:     append(slices.Clone(nodeShapes), ofClients),
 	OnlyNamed:    []string{ofClients},
 	Options:      []Option{Target.For("", ofClients), OneOf(leader, same).For(nodeShapes...)},
+	conflicts:    partitionConflicts,
 	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
 	untold:       nodeShapes, // a shape may be replaced by another
 	Needs:        harness.CanCut,
@@ -65,6 +67,9 @@ func drawPartition(d Draw) harness.Fault {
 	}
 	if d.Variant == "" && d.Target() != "" || d.Variant == shapeMajority && d.placed() { // a majority of the role
 		return isolate(d)
+	}
+	if d.Variant == shapeOneWay && d.wholeGroup() {
+		return cutOutgoing(d)
 	}
 	shape := d.Variant
 	if shape == "" {
@@ -159,11 +164,7 @@ func NewPartition(id, shape string, order []int) *Partition {
 
 // split cuts everything between two sides.
 func (p *Partition) split(a, b []int) {
-	for _, x := range a {
-		for _, y := range b {
-			p.Links = append(p.Links, harness.Link{From: x, To: y}, harness.Link{From: y, To: x})
-		}
-	}
+	p.Links = append(p.Links, linksBetween(a, b)...)
 	p.Text = nodeList(sorted(a)) + " | " + nodeList(sorted(b))
 }
 
@@ -200,6 +201,7 @@ func (p *Partition) Partition() *history.Partition {
 
 // Apply implements harness.Fault.
 func (p *Partition) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+	p.applied = w.Now()
 	err := w.Cut(ctx, p.ID, p.Links, lease)
 	if err == nil {
 		p.cut, err = p.traffic(ctx, w)
@@ -246,7 +248,7 @@ func (p *Partition) inForce(ctx context.Context, w harness.World) (evidence stri
 	if err != nil {
 		return "", 0, err
 	}
-	stopped, arrived, err := p.own(now, earlier, p.cut, p.Links)
+	stopped, arrived, err := p.own(ctx, w, now, earlier, p.cut, p.Links)
 	evidence, err = proved(err, fmt.Sprintf("%s; of the system's own messages %d were stopped there, "+
 		"and %d arrived elsewhere", evidence, stopped, arrived))
 	return evidence, stopped, err
@@ -276,7 +278,7 @@ func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, e
 		if err != nil {
 			return false, err
 		}
-		_, _, wrong = p.own(now, earlier, p.restored, nil)
+		_, _, wrong = p.own(ctx, w, now, earlier, p.restored, nil)
 		earlier = now
 		return !slices.ContainsFunc(delta(now, p.restored), func(t harness.Traffic) bool {
 			return t.Delivered == 0
@@ -328,9 +330,10 @@ const convincing = 10
 // deliver something, unless all their messages were sent after the sample earlier. It returns the numbers of
 // messages sent on cut links and delivered on open ones.
 func (p *Partition) own(
-	now, earlier, since []harness.Traffic, cut []harness.Link,
+	ctx context.Context, w harness.World, now, earlier, since []harness.Traffic, cut []harness.Link,
 ) (stopped, arrived uint64, err error) {
 	late, got := delta(earlier, since), delta(now, since)
+	due := w.Now() + int64(zoneDelay(w))
 	var wrong []string
 	for i, l := range p.all() {
 		switch cut := slices.Contains(cut, l); {
@@ -338,7 +341,7 @@ func (p *Partition) own(
 			wrong = append(wrong, fmt.Sprintf("%d arrived on %s, which is cut", got[i].Delivered, l))
 		case cut:
 			stopped += got[i].Sent
-		case got[i].Delivered == 0 && late[i].Sent >= convincing:
+		case got[i].Delivered == 0 && late[i].Sent >= convincing && !p.silenceExplained(ctx, w, l, now[i].Delivered, due):
 			wrong = append(wrong, fmt.Sprintf("none of %d arrived on %s, which is not cut", late[i].Sent, l))
 		default:
 			arrived += got[i].Delivered

@@ -21,6 +21,7 @@ type plan struct {
 	limit    Limit
 	longest  time.Duration   // of the episodes whose times the seed decides
 	possible func(Spec) bool // see ScheduleOf
+	stacks   bool            // partitions may overlap link faults; see [plan.mayStack]
 }
 
 // changes places the membership changes in chronological order, because each depends on the earlier ones.
@@ -157,14 +158,15 @@ func (l *plan) mute(p planned) bool {
 	return l.idle(p, least)
 }
 
-// used returns how long a link is certain to be in use during an episode: the nodes in takes are running, and
-// both ends are members. A leaving node may be gone as soon as its change begins.
+// used returns how long a link is certain to be in use during an episode: the nodes in takes are running, it is not
+// cut, and both ends are members. A leaving node may be gone as soon as its change begins.
 func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	from, to := p.at, p.at+p.length
 	var stopped time.Duration
 	for i := range l.out {
 		q := &l.out[i]
-		if q.kind.Stops && slices.ContainsFunc(takes, q.mayStrike) {
+		stops := q.kind.Stops && slices.ContainsFunc(takes, q.mayStrike)
+		if stops || (l.mayStack(q, p) && q.mayCut(k)) {
 			stopped += max(0, min(p.at+p.length, q.end())-max(p.at, q.at))
 		}
 		for _, end := range []int{k.From, k.To} {
@@ -240,7 +242,7 @@ func (l *plan) busy(p *planned, node int) bool {
 		if strikes && slices.Contains(c.Remove, node) && q.at < p.at+p.length+l.margin {
 			return true // the node is leaving or has left
 		}
-		if !l.near(p, q) || p.awaits(q) || q.awaits(p) {
+		if !l.near(p, q) || p.awaits(q) || q.awaits(p) || l.mayStack(p, q) || l.mayStack(q, p) {
 			continue
 		}
 		switch _, procedure := q.fault.(harness.Procedure); {

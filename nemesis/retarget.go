@@ -21,7 +21,8 @@ func retargeterFor(e harness.Episode, pinned bool) harness.Retargeter {
 // pinned reports whether an entry asks for particular nodes.
 func (s Spec) pinned() bool {
 	_, named := nodeTarget.In(s.draw())
-	return named || s.Has(same)
+	_, zone := zoneTarget.In(s.draw())
+	return named || zone || s.Has(same)
 }
 
 // Avoid implements [harness.Retargeter]. A fault that has live targets keeps only those, so that no

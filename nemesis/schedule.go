@@ -80,20 +80,27 @@ func (c Cluster) schedulePhase(
 	possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration,
 ) ([]harness.Episode, error) {
 	strict := slices.ContainsFunc(specs, Spec.constrained)
-	draw := func(draft int, complete bool) (*plan, error) {
+	draw := func(draft int, complete, stacks bool) (*plan, error) {
 		l := newPlan(possible, specs, c.Nodes, length, draft)
-		l.cluster = c
+		l.cluster, l.stacks = c, stacks
 		l.fill(l.timelines(seed, draft))
 		return l, cmp.Or(l.leftOut(complete), l.fallsShort())
 	}
 	if strict || slices.ContainsFunc(specs, func(s Spec) bool { return s.outsideAll() || s.hidden(specs) }) {
 		for draft := range drafts + 1 {
-			if l, err := draw(draft, true); err == nil {
+			if l, err := draw(draft, true, false); err == nil {
 				return l.episodes()
 			}
 		}
 	}
-	l, err := draw(0, strict)
+	if slices.ContainsFunc(specs, Spec.underliesPartitions) {
+		for draft := range drafts + 1 {
+			if l, err := draw(draft, true, true); err == nil {
+				return l.episodes()
+			}
+		}
+	}
+	l, err := draw(0, strict, false)
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ var targets = append(slices.Clone(sizes), leader, same)
 
 var (
 	// Target is the option that selects a fault's nodes. [Draw.Targets] applies it. A kind that has it, or
-	// OneTarget, also accepts a node (n0), role=NAME and state=NAME.
+	// OneTarget, also accepts nodes (n0 or n0:n2), zone=NAME, role=NAME and state=NAME.
 	Target = OneOf(targets...)
 	// OneTarget replaces Target for a fault that affects only one node. [Draw.Pick] applies it.
 	OneTarget = OneOf("one", leader, same)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/domain/zonelist"
 )
 
 // checkDefaults returns an error if the flag of one of the setting's defaults would reject its value.
@@ -17,6 +18,9 @@ func (set *Setting) checkDefaults() error {
 		return fmt.Errorf("duration is %v: use 1ms to %s", set.Duration, rangecheck.Text(rangecheck.Longest))
 	case outside(set.OpTimeout, time.Hour):
 		return fmt.Errorf("op-timeout is %v: use 1ms to 1h", set.OpTimeout)
+	}
+	if _, err := zonelist.Parse(set.Zones); err != nil {
+		return fmt.Errorf("zones: %w", err)
 	}
 	if err := set.checkFaults(set.Nemesis); err != nil {
 		return fmt.Errorf("nemesis: %w", err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/domain/zonelist"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -14,7 +15,14 @@ func (set *Setting) Cluster(nodes int) nemesis.Cluster {
 	if set.Deploy != nil {
 		system = set.Deploy(Deployment{Nodes: nodes, OpTimeout: time.Second}).System
 	}
-	return nemesis.ClusterOf(system, nodes)
+	c := nemesis.ClusterOf(system, nodes)
+	list, _ := zonelist.Parse(set.Zones) // Validate reports the error
+	zones, err := list.Place(nodes, c.Roles)
+	if err != nil { // the names are valid at every size
+		zones = list.Unplaced()
+	}
+	c.Zones = zones
+	return c
 }
 
 // vocabularySizes is the largest cluster in which the name of a role is looked up.

@@ -110,6 +110,8 @@ type Setting struct {
 	Rate                float64
 	Duration, OpTimeout time.Duration
 	Nemesis             string
+	// Zones is the default of --zones in the same way, such as "east,west,rtt=40ms".
+	Zones string
 
 	// RecoverWithin is how long after the last fault every node has to serve again: the bound of
 	// the claim "recovers", and at least the time that replicas have to converge. 0 means one

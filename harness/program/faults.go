@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/distance"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
@@ -66,6 +67,14 @@ func (w network) SetLink(l harness.Link, i harness.Impairment) {
 	from, to := w.ends(l)
 	w.cluster.SetLink(from, to, i)
 }
+
+func (w network) setDistance(l harness.Link, d *distance.Link) {
+	from, to := w.ends(l)
+	w.cluster.SetDistance(from, to, d)
+}
+
+// WideArea implements [harness.ZoneWorld].
+func (w *World) WideArea() harness.WideArea { return w.wideArea }
 
 // sigterm is the number of SIGTERM on the simulated host.
 const sigterm = 15

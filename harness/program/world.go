@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
+	"github.com/assay-chaos/assay/harness/internal/distance"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
@@ -39,6 +40,7 @@ type World struct {
 	clients          *machine.Machine
 	remote           *remote.System
 	life             *lifecycle.Cluster
+	wideArea         *distance.Network
 	tracer           *tracer // nil without Config.Trace
 	meters           *meters // nil: no code is counted
 	sites            siteTable
@@ -94,6 +96,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.cluster = machine.New(on)
 	w.life = lifecycle.New("program", cfg.Seed, &w.loop, network{w})
 	w.controls = w.life
+	w.wideArea = distance.NewNetwork(len(w.nodes), network{w}.setDistance)
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, life: w.life.Add(n)}

@@ -35,19 +35,23 @@ func (l *link) passes() bool {
 }
 
 func (w *World) sendRequest(m *machine, id uint64, req any) {
-	l, at := w.fromClients(m), w.Now()+w.clientDelay.Draw(m.toRand.Uint64())
+	l := w.fromClients(m)
+	at := w.Now() + l.distance.Delay() + w.clientDelay.Draw(m.toRand.Uint64())
 	l.traffic.Sent++
 	bad := l.bad
 	if bad == nil {
+		l.distance.Record(w.Now(), at)
 		w.requestAt(at, m, id, req)
 		return
 	}
 	fate := bad.Send(w.Now(), messageBytes)
+	fate.Distance = l.distance.Delay()
 	if fate.Lost {
 		bad.Lose()
 		w.retransmit(id, func() { w.sendRequest(m, id, req) })
 		return
 	}
+	l.distance.Record(w.Now(), at+fate.Late)
 	w.loop.At(at+fate.Late, func() {
 		if l.cuts == 0 {
 			bad.Arrive(fate, w.Now())
@@ -62,8 +66,11 @@ func (w *World) requestAt(at int64, m *machine, id uint64, req any) {
 }
 
 func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
-	w.toClients(m).traffic.Sent++
-	it, _ := w.loop.Push(w.Now()+w.clientDelay.Draw(m.fromRand.Uint64()), kindAnswer)
+	l := w.toClients(m)
+	at := w.Now() + l.distance.Delay() + w.clientDelay.Draw(m.fromRand.Uint64())
+	l.traffic.Sent++
+	l.distance.Record(w.Now(), at)
+	it, _ := w.loop.Push(at, kindAnswer)
 	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, resp, how
 }
 

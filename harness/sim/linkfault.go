@@ -42,12 +42,14 @@ func (w *World) sendImpaired(at int64, inOrder bool, from, to int, id uint64, ms
 	l := &w.links[w.linkIndex(from, to)]
 	bad := l.bad
 	fate := bad.Send(w.Now(), messageBytes)
+	fate.Distance = l.distance.Delay()
 	if fate.Lost {
 		bad.Lose()
 		w.dropped(&w.stats.Lost, "lost", from, to, id, msg)
 		return
 	}
 	deliver := func(at int64, count func()) {
+		l.distance.Record(w.Now(), at)
 		w.loop.At(at, func() {
 			if l.cuts == 0 {
 				count()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/distance"
 	"github.com/assay-chaos/assay/harness/internal/impair"
 	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/random"
@@ -24,7 +25,8 @@ type link struct {
 
 	traffic harness.Traffic
 
-	bad *impair.Link // nil: it was never set
+	bad      *impair.Link   // nil: it was never set
+	distance *distance.Link // nil: its ends are in one zone
 }
 
 func (w *World) linkIndex(from, to int) int { return from*len(w.machines) + to }
@@ -36,13 +38,13 @@ func (w *World) send(from, to int, msg any) {
 	net := &w.cfg.Net
 	index := w.linkIndex(from, to)
 	l := &w.links[index]
-	at := w.Now() + l.delay.Draw(l.rand.Uint64())
+	at := w.Now() + l.distance.Delay() + l.delay.Draw(l.rand.Uint64())
 	lost := net.Loss > 0 && random.Chance(&l.rand, net.Loss)
 	twin := int64(-1)
 	if net.Duplicate > 0 {
 		d := l.delay.Draw(l.rand.Uint64())
 		if random.Chance(&l.rand, net.Duplicate) {
-			twin = w.Now() + d
+			twin = w.Now() + l.distance.Delay() + d
 		}
 	}
 	free := net.Reorder > 0 && random.Chance(&l.rand, net.Reorder)
@@ -63,12 +65,15 @@ func (w *World) send(from, to int, msg any) {
 		return
 	}
 	if inOrder := net.InOrder && !free; l.bad == nil {
-		w.arrive(l.queue(at, inOrder), from, to, id, msg)
+		at = l.queue(at, inOrder)
+		l.distance.Record(w.Now(), at)
+		w.arrive(at, from, to, id, msg)
 	} else {
 		w.sendImpaired(at, inOrder, from, to, id, msg)
 	}
 	if twin >= 0 {
 		w.stats.Duplicated++
+		l.distance.Record(w.Now(), twin)
 		w.arrive(twin, from, to, id, msg)
 	}
 }
@@ -94,10 +99,15 @@ func (w *World) dropped(count *uint64, why string, from, to int, id uint64, msg 
 	}
 }
 
+// WideArea implements [harness.ZoneWorld].
+func (w *World) WideArea() harness.WideArea { return w.wideArea }
+
 // network implements [lifecycle.Network].
 type network struct{ *World }
 
 func (w network) Traffic(l harness.Link) harness.Traffic { return w.links[w.indexOf(l)].traffic }
+
+func (w network) setDistance(l harness.Link, d *distance.Link) { w.links[w.indexOf(l)].distance = d }
 
 func (w network) Cut(id string, links []harness.Link) {
 	for _, l := range links {

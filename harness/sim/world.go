@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/distance"
 	"github.com/assay-chaos/assay/harness/internal/firstboot"
 	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
@@ -33,6 +34,7 @@ type World struct {
 	loop        virtual.Loop
 	machines    []machine
 	links       []link // by indexOf
+	wideArea    *distance.Network
 	life        *lifecycle.Cluster
 	syncDelay   *latency.Sampler
 	clientDelay *latency.Sampler
@@ -100,6 +102,7 @@ func startWorld(cfg Config, plan firstboot.Plan) (_ *World, err error) {
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
 	w.life = lifecycle.New("sim", seed, &w.loop, network{w})
 	w.controls, w.life.Plan = w.life, plan
+	w.wideArea = distance.NewNetwork(places, network{w}.setDistance)
 	for from := range places {
 		for to := range places {
 			w.links[w.linkIndex(from, to)] = link{delay: samplerOf(cfg.Net.Latency)}

@@ -104,6 +104,7 @@ var flagTable = map[string]struct {
 			"seed":       {usage: "seed of the first run; the others count up from it"},
 			"nemesis":    {usage: "faults to choose from (default: the setting's, or a selection for the world)"},
 			"claims":     {usage: "claims to check (default: those promised or claimed)"},
+			"zones":      {usage: experiment.ZonesUsage},
 			"log-never":  {usage: "a pattern that no log line may match; can be repeated"},
 			"log-expect": {usage: "a log pattern whose runs are counted; can be repeated"},
 			"recover-within": {

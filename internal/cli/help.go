@@ -183,12 +183,27 @@ func (p *Program) settingHelp() string {
 	})
 }
 
+const zonesTopic = `
+In every world, --zones places the nodes in zones with a delay between them,
+as in --zones east,west,rtt=40ms. The entries are:
+  east            a zone with the role east, or else a share of the other nodes
+  east=n0:n1      a zone with these nodes or roles, or with none
+  rtt=40ms        the round-trip time between any two zones, 1ms to 1s
+  east:west=80ms  the round-trip time between these two
+  clients=east    the zone of all clients (default: that of each one's node)
+
+Listed nodes that a cluster lacks are ignored. A replacement stays in its zone,
+and a new node joins the smallest. --zones none removes a setting's zones.
+--op-timeout defaults to at least 25 round trips, and --duration to 200; in sim,
+the default --rate falls in proportion.
+`
+
 func (p *Program) worldHelp() string {
 	return p.perSubject("Worlds for --world; the first is the default:", func(b *strings.Builder, s *subject.Subject) {
 		for _, world := range experiment.Worlds(s) {
 			fmt.Fprintf(b, "  %-7s  %s\n", world, experiment.AboutWorld(world))
 		}
-	})
+	}) + zonesTopic
 }
 
 func (p *Program) workloadHelp() string {

@@ -105,7 +105,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				cfg.Settings = cfg.Base.Subject.Names()
 			}
 			cfg.Command = commandLine(c, cfg.Base.Subject)
-			if cfg.Mixes, err = matrix.ParseMixesOf(cfg.Base.Subject, mixes); err != nil {
+			if cfg.Mixes, err = matrix.ParseMixesIn(cfg.Base.Subject, cfg.Base.Zones, mixes); err != nil {
 				return err
 			}
 			if !flags.Changed("nemesis") {
@@ -224,7 +224,8 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 const quickRuns = 5
 
 // ofRuns lists the flags of run that a matrix applies to all of its runs.
-var ofRuns = append([]string{"n", "clients", "rate", "op-timeout", "keys", "checker"}, experiment.WaitFlags()...)
+var ofRuns = append([]string{"n", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
+	experiment.WaitFlags()...)
 
 // usual sets the world's defaults for the flags that were not given. In containers, costs are measured only on
 // request.

@@ -105,6 +105,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
 	f.StringVar(&settings, "setting", "", "`list` of settings (default: all); see help settings")
 	f.StringVar(&cfg.Overrides.Nemesis, "nemesis", "", "faults in every world")
+	f.StringVar(&cfg.Overrides.Zones, "zones", "", experiment.ZonesUsage)
 	f.Float64Var(&cfg.Overrides.Rate, "rate", 0, "operations per second in total")
 	f.DurationVar(&cfg.Overrides.Duration, "duration", 0, "length of a run in every world")
 	f.DurationVar(&cfg.Overrides.OpTimeout, "op-timeout", 0, "how long a client waits for an operation")

@@ -30,6 +30,7 @@ type options struct {
 	breaks           checkers.Claim
 	worlds           []string
 	scenarioFile     string
+	zones            string
 	checker          checkers.Engine
 }
 
@@ -40,6 +41,9 @@ func Nodes(n int) Option                 { return func(o *options) { o.nodes = n
 func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = claim } }
 func Worlds(names ...string) Option      { return func(o *options) { o.worlds = names } }
 func ScenarioFile(path string) Option    { return func(o *options) { o.scenarioFile = path } }
+
+// Zones is documented in the module's root package.
+func Zones(list string) Option { return func(o *options) { o.zones = list } }
 
 // Checker is documented in the module's root package.
 func Checker(engine checkers.Engine) Option { return func(o *options) { o.checker = engine } }
@@ -172,7 +176,9 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 // overrides returns what the options and flags put in place of the setting's defaults.
 func (k *test) overrides() experiment.Overrides {
 	f := k.flags
-	return experiment.Overrides{Rate: f.rate, Duration: f.duration, OpTimeout: f.opTimeout, Nemesis: k.opts.nemesis}
+	return experiment.Overrides{
+		Rate: f.rate, Duration: f.duration, OpTimeout: f.opTimeout, Nemesis: k.opts.nemesis, Zones: k.opts.zones,
+	}
 }
 
 // with adds the options that all runs share.

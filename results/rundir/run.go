@@ -100,6 +100,8 @@ type Plan struct {
 	LargeValues int `json:"large_values,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
 	MoveEvery int `json:"move_every,omitempty"`
+	// Zones places the nodes and clients in zones, as on the command line; "": there are none.
+	Zones string `json:"zones,omitempty"`
 	// With is a list of the subject's variations and options, as on the command line.
 	With string `json:"with,omitempty"`
 	// Release is the version of the system under test; "": the subject's default.

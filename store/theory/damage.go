@@ -19,7 +19,8 @@ func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
 		if t.Any(harness.Corrupts | harness.Zeroes) {
 			rots++
 			f.Bitflip = true
-			f.RotSpreads = rots > 1 || slices.ContainsFunc([]string{"minority", "majority", "all", "same"}, s.Has)
+			f.RotSpreads = rots > 1 || s.TargetsGroup() ||
+				slices.ContainsFunc([]string{"minority", "majority", "all", "same"}, s.Has)
 		}
 		switch {
 		case t.Any(harness.Truncates):

@@ -130,6 +130,9 @@ func absent(in verdict.Input) []string {
 		if a := in.Account; a.EndedEarly != "" {
 			why = append(why, "the run ended early, because "+a.EndedEarly)
 		}
+		if err := in.Account.Zones.Verify(); err != nil {
+			why = append(why, "the delay between zones was not verified: "+err.Error())
+		}
 		for _, l := range in.Account.Losses {
 			why = append(why, fmt.Sprintf("part of the test environment failed at %s, so its behaviour is uncertain: %s", view.Clock(l.At), l.What))
 		}

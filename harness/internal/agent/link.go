@@ -11,7 +11,17 @@ import (
 const (
 	OpImpair  = "impair"  // ImpairArgs → nil
 	OpCarried = "carried" // netip.Addr → harness.Carried
+
+	OpDelayRoutes = "delay-routes" // []Route → nil; at most once
+	OpTransits    = "transits"     // nil → []harness.Transit, one for each of those routes
 )
+
+// A Route is a link between two zones.
+type Route struct {
+	From  netip.Addr    `json:"from"`
+	To    netip.Addr    `json:"to"`
+	Delay time.Duration `json:"delay_ns"`
+}
 
 // ImpairArgs changes what is wrong with a link, until the lease is over.
 type ImpairArgs struct {

@@ -7,8 +7,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net/netip"
-	"slices"
-	"sort"
 	"sync"
 	"time"
 
@@ -24,15 +22,14 @@ import (
 // its socket: TCP would send next to nothing more until it is released.
 type links struct {
 	network netip.Prefix
-	began   time.Time
 
-	mu      sync.Mutex
-	queue   queue
-	netem   *netem // nil: the kernel lacks something for it
-	from    map[netip.Addr]*link
-	pending []delivery  // by time. With a timer for each they would lose their order.
-	alarm   *time.Timer // for the first of them
-	err     error       // the first failure to handle a packet, which invalidates all counts
+	mu    sync.Mutex
+	queue queue
+	netem *netem // nil: the kernel lacks something for it
+	from  map[netip.Addr]*link
+	zones *zoneStage // nil: no link is between zones
+	*deliveries
+	err error // the first failure to handle a packet, which invalidates all counts
 }
 
 // link is one link from one change of its impairment to the next.
@@ -52,23 +49,15 @@ const (
 	byNetem = "netem"
 )
 
-// delivery is a packet or a copy that is late.
-type delivery struct {
-	at int64
-	do func() error
-}
-
 func newLinks(network string) (player, error) {
 	prefix, err := parseNetwork(network)
 	if err != nil {
 		return nil, err
 	}
-	s := &links{network: prefix, began: time.Now(), from: map[netip.Addr]*link{}}
-	s.alarm = time.AfterFunc(time.Hour, func() { s.locked(s.deliverDue) })
+	s := &links{network: prefix, from: map[netip.Addr]*link{}}
+	s.deliveries = newDeliveries(s.locked)
 	return s, nil
 }
-
-func (s *links) now() int64 { return int64(time.Since(s.began)) }
 
 // locked runs background work under the lock. A later request reports its error.
 func (s *links) locked(work func() error) {
@@ -106,6 +95,18 @@ func (s *links) handle(_ context.Context, op string, raw json.RawMessage) (any, 
 			return nil, err
 		}
 		return s.carried(from)
+	case OpDelayRoutes:
+		routes, err := args[[]Route](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		s.zones, err = openZoneStage(s.network, routes)
+		return nil, err
+	case OpTransits:
+		if s.zones == nil {
+			return nil, errors.New("no route is delayed")
+		}
+		return s.zones.transits()
 	}
 	return nil, unknownOp(op)
 }
@@ -200,11 +201,7 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 
 // take applies the link's impairment to a queued packet.
 func (s *links) take(p held) error {
-	sender := p.source()
-	if !s.network.Contains(sender) {
-		sender = ClientsAddr(s.network)
-	}
-	l, came := s.from[sender], s.now()
+	l, came := s.from[endOf(s.network, p.source())], s.now()
 	if l == nil {
 		return p.accept()
 	}
@@ -236,24 +233,12 @@ func (s *links) take(p held) error {
 	return arrive()
 }
 
-func (s *links) deliverAt(at int64, do func() error) {
-	i := sort.Search(len(s.pending), func(i int) bool { return s.pending[i].at > at })
-	s.pending = slices.Insert(s.pending, i, delivery{at, do})
-	if i == 0 {
-		s.alarm.Reset(time.Duration(at - s.now()))
+// endOf returns the address that stands for one end of a packet's link.
+func endOf(network netip.Prefix, addr netip.Addr) netip.Addr {
+	if network.Contains(addr) {
+		return addr
 	}
-}
-
-func (s *links) deliverDue() (err error) {
-	for now := s.now(); len(s.pending) > 0; s.pending = s.pending[1:] {
-		next := s.pending[0]
-		if next.at > now {
-			s.alarm.Reset(time.Duration(next.at - s.now()))
-			break
-		}
-		err = cmp.Or(err, next.do())
-	}
-	return err
+	return ClientsAddr(network)
 }
 
 func (s *links) done() <-chan struct{} { return nil }

@@ -69,8 +69,8 @@ const (
 // open sets the queue up, with no sender diverted to it. Each packet is handed to take,
 // which has to accept, drop or replace it sooner or later.
 func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (err error) {
-	if q.raw, err = unix.Socket(unix.AF_INET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW); err != nil {
-		return fmt.Errorf("open a raw socket: %w (this needs CAP_NET_RAW)", err)
+	if q.raw, err = openRawSocket(); err != nil {
+		return err
 	}
 	if err := cmp.Or(listen(queueTCP, nfqueue.NfQaCfgFlagGSO, take, fail), listen(queueRest, 0, take, fail)); err != nil {
 		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
@@ -109,6 +109,9 @@ func listen(number uint16, flags uint32, take func(held), fail func(error)) erro
 		})
 }
 
+// loopback is the index of that interface, over which injected packets come.
+var loopback = binary.NativeEndian.AppendUint32(nil, 1)
+
 func (q *queue) build(network netip.Prefix) (err error) {
 	if q.rules, err = nftables.New(nftables.AsLasting()); err != nil {
 		return err
@@ -118,10 +121,8 @@ func (q *queue) build(network netip.Prefix) (err error) {
 	if err := q.rules.AddSet(q.bad, nil); err != nil {
 		return err
 	}
-	const loopback = 1 // the index of that interface, over which copies come
-	lo := binary.NativeEndian.AppendUint32(nil, loopback)
-	copies := slices.Concat(metaIs(expr.MetaKeyIIF, lo...), skip)
-	originals := slices.Concat(compareMeta(expr.MetaKeyIIF, expr.CmpOpNeq, lo), skip)
+	copies := slices.Concat(metaIs(expr.MetaKeyIIF, loopback...), skip)
+	originals := slices.Concat(compareMeta(expr.MetaKeyIIF, expr.CmpOpNeq, loopback), skip)
 	taken := slices.Concat(
 		[]rule{copies, skipDelayed},
 		onLinks(network, slices.Concat(inSet(q.bad), isTCP, enqueue(queueTCP))),
@@ -187,8 +188,18 @@ func (h held) drop() error { return h.in.SetVerdict(h.id, nfqueue.NfDrop) }
 func (q *queue) replace(h held, p packet) error { return errors.Join(h.drop(), q.inject(p)) }
 
 // inject sends a packet as it is, to this node or to another.
-func (q *queue) inject(p packet) error {
-	if err := unix.Sendto(q.raw, p, 0, &unix.SockaddrInet4{Addr: p.destination().As4()}); err != nil {
+func (q *queue) inject(p packet) error { return sendRaw(q.raw, p) }
+
+func openRawSocket() (int, error) {
+	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW)
+	if err != nil {
+		return 0, fmt.Errorf("open a raw socket: %w (this needs CAP_NET_RAW)", err)
+	}
+	return socket, nil
+}
+
+func sendRaw(socket int, p packet) error {
+	if err := unix.Sendto(socket, p, 0, &unix.SockaddrInet4{Addr: p.destination().As4()}); err != nil {
 		return fmt.Errorf("send a packet to %s: %w", p.destination(), err)
 	}
 	return nil

@@ -51,6 +51,8 @@ type Message struct {
 	Bytes int
 	Late  int64 // how much longer it takes
 	Lost  bool
+	// Distance is the part of its transit time that is due to zones. It does not make the message late.
+	Distance int64
 }
 
 const (
@@ -97,6 +99,7 @@ func (l *Link) Arrive(m Message, now int64) {
 	l.Arrived++
 	l.Bytes += uint64(m.Bytes)
 	l.Transit += took
+	took -= time.Duration(m.Distance)
 	queues := l.Rate > 0 || l.Effect == harness.LinkHold
 	if l.Delay > 0 && took >= l.Delay || queues && m.Late >= noticeable && int64(took) >= m.Late {
 		l.Late++

@@ -52,6 +52,7 @@ type World struct {
 	countErr error      // why packets cannot be counted
 	cuts     cuts
 	links    linkAgents
+	wideArea wideArea
 
 	clockAgents atomic.Int64 // numbers them
 	clockTrial  clockTrial
@@ -116,6 +117,7 @@ func newWorld(ctx context.Context, name string, cfg Config, open backend.Open) (
 		watcher: watcher{nodes: map[int]*asked{}},
 	}
 	w.daemon, _ = runtime.(backend.Daemon)
+	w.wideArea = wideArea{receiver: w.receiver, address: w.endAddr}
 	w.rtoMax = w.traits.RTOMax
 	w.losses.now, w.losses.closed = w.Now, &w.closing
 	follow, unfollow := context.WithCancel(context.WithoutCancel(ctx))

@@ -88,6 +88,7 @@ func (c *Config) useDefaults() {
 		defaults.Nemesis = ""
 	}
 	c.Pinned = defaults.Apply(&c.Base, c.Pinned...)
+	c.Base.FitZones(c.Pinned...)
 }
 
 func (s *Search) bounds(shard Shard) error {

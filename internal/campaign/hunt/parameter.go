@@ -103,8 +103,8 @@ func machineDurations(w *swarm) []time.Duration {
 	return []time.Duration{d, d, d, 2 * d}
 }
 
-func serverDurations(*swarm) []time.Duration {
-	const d = serverDuration
+func serverDurations(w *swarm) []time.Duration {
+	d := max(serverDuration, w.base.LeastDuration())
 	return []time.Duration{d, d, d, d, d, 2 * d}
 }
 

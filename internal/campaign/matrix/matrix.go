@@ -480,10 +480,16 @@ func UsualIn(world string, of *subject.Subject) Usual {
 func ParseMixes(list string) ([]Mix, error) { return ParseMixesOf(nil, list) }
 
 // ParseMixesOf is [ParseMixes] with the names of a subject's roles and states. The subject may be nil.
-func ParseMixesOf(of *subject.Subject, list string) ([]Mix, error) {
-	spec := experiment.Spec{Subject: of}
+func ParseMixesOf(of *subject.Subject, list string) ([]Mix, error) { return ParseMixesIn(of, "", list) }
+
+// ParseMixesIn is [ParseMixesOf] with the names of the zones in a value of --zones.
+func ParseMixesIn(of *subject.Subject, zones, list string) ([]Mix, error) {
+	spec := experiment.Spec{Subject: of, Plan: results.Plan{Zones: zones}}
 	if of != nil {
 		spec.Setting = of.For("")
+	}
+	if _, err := spec.FaultList(); err != nil { // the zones are invalid
+		return nil, err
 	}
 	all := Mixes(experiment.Sim)
 	var out []Mix

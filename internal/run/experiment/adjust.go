@@ -144,7 +144,7 @@ func (s *Spec) applicable(list, named string) string {
 		if !strings.Contains(named, f.Kind) && CheckDefault(*s, f) != nil {
 			return true
 		}
-		return f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s.Nodes, f).Check(f) != nil
+		return f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s, f).Check(f) != nil
 	}
 	if !slices.ContainsFunc(faults, drop) {
 		return plan.Nemesis

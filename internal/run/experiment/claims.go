@@ -194,7 +194,8 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 		o.Progress.Survives = *d.Survives
 	}
 	o.Sides.Read, o.Sides.Write, o.Sides.MayRead = d.SideReads, d.SideWrites, d.SideMayRead
-	if slices.Contains(r.claims, checkers.BoundedStaleness) && d.Partial {
+	// The model assumes the same delays on all links, so it does not apply to zones.
+	if slices.Contains(r.claims, checkers.BoundedStaleness) && d.Partial && s.longestRoundTrip() == 0 {
 		o.Staleness.Model = &checkers.PBS{N: d.N, R: d.R, W: d.W, Seed: s.Seed} // startSim adds the delays
 	}
 	return o

@@ -1,8 +1,11 @@
 package experiment
 
 import (
+	"fmt"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/linked"
+	"github.com/assay-chaos/assay/internal/domain/zonelist"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -23,15 +26,24 @@ func (s *Spec) canonical(list string) (string, error) {
 	if err != nil {
 		return list, nil // Validate reports that
 	}
+	if s.Zones != "" {
+		if _, err := zonelist.Parse(s.Zones); err != nil {
+			return "", fmt.Errorf("--zones: %w", err)
+		}
+		zoned := *set
+		zoned.Zones = s.Zones
+		set = &zoned
+	}
 	return s.Subject.Canonical(set, list, s.Nodes)
 }
 
 // clusterFor describes a system as far as the given faults need it.
-func (w *World) clusterFor(system harness.System, nodes int, faults ...nemesis.Spec) nemesis.Cluster {
-	c := nemesis.ClusterOf(system, nodes)
+func (w *World) clusterFor(system harness.System, s *Spec, faults ...nemesis.Spec) nemesis.Cluster {
+	c := nemesis.ClusterOf(system, s.Nodes)
+	c.Zones, _ = s.placeZones(system) // Validate reports the error
 	for _, f := range faults {
 		if f.Traits().Any(harness.Upgrades) {
-			c.Upgradable = w.upgradable(system, nodes)
+			c.Upgradable = w.upgradable(system, s.Nodes)
 		}
 	}
 	return c

@@ -10,7 +10,7 @@ import (
 type Overrides struct {
 	Rate                float64
 	Duration, OpTimeout time.Duration
-	Nemesis             string
+	Nemesis, Zones      string
 }
 
 // Apply changes a spec, except in the values whose flags are pinned. It returns pinned and the flags
@@ -26,6 +26,7 @@ func (o Overrides) Apply(s *Spec, pinned ...string) []string {
 	apply("duration", o.Duration != 0, func() { s.SetDuration(o.Duration) })
 	apply("op-timeout", o.OpTimeout != 0, func() { s.OpTimeout = o.OpTimeout })
 	apply("nemesis", o.Nemesis != "", func() { s.Nemesis = o.Nemesis })
+	apply("zones", o.Zones != "", func() { s.Zones = o.Zones })
 	return pinned
 }
 
@@ -35,7 +36,7 @@ func (s *Spec) SettingDefaults() Overrides {
 	if err != nil {
 		return Overrides{} // Validate reports that
 	}
-	o := Overrides{Rate: set.Rate, Duration: set.Duration, OpTimeout: set.OpTimeout}
+	o := Overrides{Rate: set.Rate, Duration: set.Duration, OpTimeout: set.OpTimeout, Zones: set.Zones}
 	if set.Nemesis != "" {
 		sized := *s
 		sized.Nodes = s.DefaultNodes()
@@ -44,10 +45,11 @@ func (s *Spec) SettingDefaults() Overrides {
 	return o
 }
 
-// UseDefaults applies [Spec.SettingDefaults] as [Overrides.Apply] does, and gives the default load
-// cold keys. The user has chosen the values of the pinned flags.
+// UseDefaults applies [Spec.SettingDefaults] as [Overrides.Apply] does, calls [Spec.FitZones], and gives the
+// default load cold keys. The user has chosen the values of the pinned flags.
 func (s *Spec) UseDefaults(pinned ...string) []string {
 	pinned = s.SettingDefaults().Apply(s, pinned...)
+	s.FitZones(pinned...)
 	if !slices.Contains(pinned, "cold-keys") && !slices.Contains(pinned, "keys") {
 		s.ColdKeys = s.ColdKeys || s.defaultColdKeys()
 	}

@@ -38,7 +38,7 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 		}
 		return known[f]
 	}
-	cluster := d.world.clusterFor(d.deployed.System, s.Nodes, faults...)
+	cluster := d.world.clusterFor(d.deployed.System, s, faults...)
 	if !s.Freeze {
 		cluster.FitFailover = !d.world.Simulated
 		cluster.BasePhase = d.basePhase()
@@ -97,7 +97,7 @@ func (d *deployment) drawableFaults() (list []nemesis.Spec) {
 
 // checkFaults returns an error if the fault list can never be injected into the system.
 func (d *deployment) checkFaults() error {
-	cluster := d.world.clusterFor(d.deployed.System, d.given.Nodes, d.faults...)
+	cluster := d.world.clusterFor(d.deployed.System, &d.given, d.faults...)
 	for _, f := range d.faults {
 		if err := d.world.checkFault(d.deployed.System, f); err != nil {
 			return err
@@ -147,7 +147,7 @@ func (s *Spec) checkFaultAlone(f nemesis.Spec) error {
 	if d.deployed.Unfit != nil {
 		return fmt.Errorf("it does not apply to the setting %s", s.Setting)
 	}
-	if err := cmp.Or(f.CheckNodes(s.Nodes), d.world.clusterFor(d.deployed.System, s.Nodes, f).Check(f)); err != nil {
+	if err := cmp.Or(f.CheckNodes(s.Nodes), d.world.clusterFor(d.deployed.System, s, f).Check(f)); err != nil {
 		return &faultError{f, err}
 	}
 	return d.world.checkFault(d.deployed.System, f)

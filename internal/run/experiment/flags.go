@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/domain/zonelist"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -28,6 +29,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
 	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")
 	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size, unless the setting has its own or needs more")
+	f.StringVar(&s.Zones, "zones", s.Zones, ZonesUsage)
 	f.StringVar(&s.Workload, "workload", s.Workload, "what the clients do; see help workloads")
 	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: all nodes)")
 	number(f, &s.R, "r", 0, MaxNodes, "0: the setting's default", "read quorum (default: the setting's)")
@@ -120,6 +122,11 @@ func (s *Spec) Command() []string {
 	always := append(s.DefaultedFlags(), "world", "setting", "seed")
 	if here.Nemesis == "" && slices.Contains(always, "nemesis") {
 		here.Nemesis = "none"
+	}
+	if s.longestRoundTrip() > 0 { // see FitZones
+		always = append(always, "op-timeout", "duration")
+	} else if slices.Contains(always, "zones") {
+		here.Zones = zonelist.None
 	}
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false

@@ -183,7 +183,7 @@ func (k *shrinker) shorter() {
 	}
 }
 
-// plainer resets the parameters of the load, and makes all delays constant.
+// plainer resets the parameters of the load, removes the zones, and makes all delays constant.
 func (k *shrinker) plainer() {
 	for _, simplify := range simplifications {
 		if s := k.best.Spec; simplify(&s) {
@@ -196,6 +196,9 @@ func (k *shrinker) plainer() {
 		if len(rest) > 0 && k.vary(func(s *Spec) { s.With = rest.String() }) {
 			options = rest
 		}
+	}
+	if k.best.Spec.Zones != "" {
+		k.vary(func(s *Spec) { s.Zones = "" })
 	}
 	if !k.best.Spec.PlainDelays {
 		k.vary(func(s *Spec) { s.PlainDelays = true })

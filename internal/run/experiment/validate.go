@@ -39,6 +39,9 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 	if err := cmp.Or(d.checkCluster(), d.checkOverride(), d.checkDelays(), d.checkForks()); err != nil {
 		return nil, nil, err
 	}
+	if _, err := s.placeZones(d.deployed.System); err != nil {
+		return nil, nil, err
+	}
 	claims := d.selectClaims()
 	return d, claims, cmp.Or(s.checkSelection(claims), d.world.checkSystem(d.deployed.System), d.checkLoad(),
 		d.checkRequestedClaims(), d.checkWatched(claims),

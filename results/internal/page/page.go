@@ -342,6 +342,7 @@ func testFacts(run *rundir.Run) []fact {
 	text("faults", t.Synced().Plan.Nemesis)
 	add("seed", "%d", t.Seed)
 	add("nodes", "%d", t.Nodes)
+	text("zones", t.Zones)
 	add("clients", "%d", t.Clients)
 	add("keys", "%d", t.Keys)
 	if t.Rate > 0 {

@@ -215,6 +215,7 @@ func Facts(run *rundir.Run) []string {
 	}
 	lines = append(lines, load(t, h))
 	lines = append(lines, roles(run.Account)...)
+	lines = append(lines, zones(run.Account)...)
 	if a := run.Account; a != nil && a.EndedEarly != "" {
 		lines = append(lines, "The run ended early, because "+textfmt.Printable(a.EndedEarly)+".")
 	} else if run.Account.MissedWait() != nil {

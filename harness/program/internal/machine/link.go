@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/distance"
 	"github.com/assay-chaos/assay/harness/internal/impair"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
@@ -17,6 +18,7 @@ type link struct {
 	cuts     int
 	traffic  harness.Traffic // of the programs
 	bad      *impair.Link    // nil: it was never set
+	distance *distance.Link  // nil: its ends are in one zone
 }
 
 // loopback is how long a segment takes that does not leave its machine. Nothing that
@@ -39,6 +41,11 @@ func (c *Cluster) SetLink(from, to int, i harness.Impairment) {
 	c.link(c.machines[from], c.machines[to]).bad = impair.New(now, i, r)
 }
 
+// SetDistance adds the delay between zones to a link.
+func (c *Cluster) SetDistance(from, to int, d *distance.Link) {
+	c.link(c.machines[from], c.machines[to]).distance = d
+}
+
 // Carried tells how segments and datagrams have fared since SetLink.
 func (c *Cluster) Carried(from, to int) harness.Carried {
 	return c.link(c.machines[from], c.machines[to]).bad.Report()
@@ -54,12 +61,17 @@ func (c *Cluster) Traffic(from, to int) harness.Traffic {
 // take, and calls done when it arrives, or when it is lost.
 func (c *Cluster) Probe(from, to int, done func(arrived bool)) {
 	l := c.link(c.machines[from], c.machines[to])
-	l.pass(c.clock.Now(), &l.from.probeRand, done)
+	l.passLocal(c.clock.Now(), &l.from.probeRand, done)
 }
 
 // pass takes something over the link, and calls done at the other end, or in its
 // place if it was lost.
 func (l *link) pass(at int64, r *rand.PCG, done func(arrived bool)) {
+	l.passLocal(at+l.distance.Delay(), r, done)
+}
+
+// passLocal is pass without the delay between zones.
+func (l *link) passLocal(at int64, r *rand.PCG, done func(arrived bool)) {
 	delay := loopback
 	if l.from != l.to {
 		delay = l.c.cfg.Latency(r.Uint64())
@@ -77,9 +89,11 @@ const (
 // carry is pass for what programs say. It arrives only at a machine that is on.
 func (l *link) carry(at int64, bytes int, done func(arrived bool)) {
 	l.traffic.Sent++
+	measured := l.distance // the delay does not apply to what was sent before it was set
 	end := func(arrived bool) {
 		if arrived {
 			l.traffic.Delivered++
+			measured.Record(at, l.c.clock.Now())
 		}
 		done(arrived && !l.to.off)
 	}
@@ -94,6 +108,7 @@ func (l *link) carry(at int64, bytes int, done func(arrived bool)) {
 func (l *link) passImpaired(at int64, bytes int, done func(arrived bool)) {
 	bad := l.bad
 	fate := bad.Send(at, bytes)
+	fate.Distance = l.distance.Delay()
 	l.pass(at+fate.Late, &l.rand, func(arrived bool) {
 		if fate.Lost {
 			bad.Lose()

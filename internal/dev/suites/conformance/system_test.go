@@ -34,6 +34,8 @@ var look = witness.Request{Op: witness.Look}
 // ask makes a request of a witness, the way that clients take in its world.
 func ask(ctx context.Context, w harness.World, node int, q witness.Request) (witness.Reply, error) {
 	switch w := w.(type) {
+	case hasty:
+		return ask(ctx, w.World, node, q)
 	case inert:
 		return ask(ctx, w.World, node, q)
 	case *sim.World:

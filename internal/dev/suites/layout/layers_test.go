@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"internal/domain/etcdreport"},
 	{"internal/domain/optext"},
 	{"harness", "harness/history/exchange"},
-	{"internal/domain/leaderrule"},
+	{"internal/domain/leaderrule", "internal/domain/zonelist"},
 	{"harness/driver/http"},
 	{"harness/program/instrument", "internal/domain/crashpoint"},
 	{"internal/domain/linked", "internal/domain/leadership"},

@@ -100,6 +100,8 @@ type System struct {
 	OpTimeout time.Duration `yaml:"op-timeout" json:"-"`
 	// The default of --nemesis: the faults to inject, and those that a hunt chooses from.
 	Nemesis []string `yaml:"nemesis" json:"-"`
+	// The default of --zones: zones and their round-trip times, such as [east, west, rtt=40ms].
+	Zones []string `yaml:"zones" json:"-"`
 	// Faults that do not apply, such as clock for a system that never reads the time.
 	NotApplicable []string `yaml:"not-applicable"`
 	// How many faulty nodes the system tolerates: a number, or minority. The fault limit survivable
