@@ -45,6 +45,8 @@ type Account struct {
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
 	// QuietWaits are the waits of the quiet checks, in time order; see [Test.Quiet].
 	QuietWaits []QuietWait `json:"quiet_waits,omitempty"`
+	// InferredReplicas is [Test.Replicas] if the replicas of each key were inferred from that number, and otherwise 0.
+	InferredReplicas int `json:"inferred_replicas,omitempty"`
 	// Leadership is nil if the run did not look for a leader.
 	Leadership *Leadership `json:"leadership,omitempty"`
 	// Crashes are the process crashes, in time order.
@@ -272,6 +274,9 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	a.Disks = r.diskUse(ctx)
 	a.Sites, a.QuietWaits = r.sites(), r.quiet.recorded()
 	a.Leadership = r.leaders.summary()
+	if r.ownership.inferred.Load() {
+		a.InferredReplicas = r.test.Replicas
+	}
 	a.Losses = r.stalls
 	for _, l := range r.world.Losses() {
 		l.At -= r.start

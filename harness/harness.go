@@ -171,6 +171,9 @@ type Test struct {
 	// Zones, if not empty, place every node, including the spares. Their delays apply from before the setup
 	// until the world is closed. The world must be a [ZoneWorld].
 	Zones Zones
+	// Replicas is the number of nodes that hold each key; 0 means all. It matters only if the system never sets
+	// [Replica.Elsewhere]: a node that lacks a key is then not its replica, provided that this many others hold it.
+	Replicas int
 }
 
 // Episode is a scheduled fault.

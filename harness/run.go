@@ -311,6 +311,8 @@ type run struct {
 	progress progress
 	sampler  sampler
 
+	ownership ownership
+
 	invariants []*invariantWatch
 	inspected  inspectionLog
 	overloads  []Overload

@@ -147,6 +147,7 @@ func (r *run) readConcurrently(ctx context.Context, keys []string) reading {
 		return err
 	})
 	at := firstResponse() // now, if there was none
+	r.ownership.infer(replicas, r.test.Replicas)
 	return reading{sampleOf(replicas, at), time.Duration(at - began), err}
 }
 

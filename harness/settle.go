@@ -114,7 +114,11 @@ func (r *run) unchanged(ctx context.Context, before [][]Replica, key int) bool {
 			row, err = r.test.System.Inspect(ctx, r.world, node, r.test.Workload.Keys[key:key+1])
 			return err
 		})
-		if was := &before[node][key]; err != nil || len(row) != 1 || row[0].Elsewhere != was.Elsewhere || !row[0].Agrees(was) {
+		was := &before[node][key]
+		if err != nil || len(row) != 1 || !row[0].Agrees(was) {
+			return false
+		}
+		if row[0].Elsewhere != was.Elsewhere && !r.ownership.inferred.Load() {
 			return false
 		}
 	}
@@ -214,6 +218,11 @@ func (r *run) readAll(keys []string, read func(node int) ([]Replica, error)) ([]
 			errs = errors.Join(errs, fmt.Errorf("inspect node %d: %w", node, err))
 		}
 	}
+	rows := make([][]Replica, len(members))
+	for i, node := range members {
+		rows[i] = replicas[node]
+	}
+	r.ownership.infer(rows, r.test.Replicas)
 	return replicas, errs
 }
 

@@ -1,12 +1,14 @@
 package httpkv
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -95,8 +97,26 @@ func (a API) local(addr string) (kv.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.Read = a.Local
-	return a.dial(addr)
+	a.Read, a.Value = a.Local, cmp.Or(a.LocalValue, a.Value)
+	store, err := a.dial(addr)
+	if err != nil {
+		return nil, err
+	}
+	return localClient{store, a.NotAReplica}, nil
+}
+
+// localClient reports the keys of other nodes as [kv.ErrNotAReplica].
+type localClient struct {
+	kv.Store
+	notAReplica []int
+}
+
+func (c localClient) Get(ctx context.Context, key string) (string, error) {
+	text, err := c.Store.Get(ctx, key)
+	if status, ok := errors.AsType[*StatusError](err); ok && slices.Contains(c.notAReplica, status.Code) {
+		return "", kv.ErrNotAReplica
+	}
+	return text, err
 }
 
 func (c *client) Get(ctx context.Context, key string) (string, error) {

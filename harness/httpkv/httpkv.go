@@ -42,6 +42,12 @@ type API struct {
 	// are empty are those of Read. The zero Request means that the store has no such
 	// request.
 	Local Request
+	// LocalValue is where the answer to Local has the value, if that differs from Value; "." means the
+	// whole body.
+	LocalValue string
+	// NotAReplica lists the statuses with which Local answers for a key that the node is not meant to hold.
+	// They must differ from the status of a key that is merely absent.
+	NotAReplica []int
 	// Header is sent with every request. Content-Type is application/json if it is
 	// not given.
 	Header http.Header
@@ -85,6 +91,12 @@ type Request struct {
 // complete returns the API with its defaults filled in, or an error that says what
 // is missing.
 func (a API) complete() (API, error) {
+	for _, status := range a.NotAReplica {
+		if meaning, _ := a.meaning(status); meaning == Done || meaning == Absent {
+			return a, fmt.Errorf("the status %d cannot mean not-a-replica, because replicas send it too: "+
+				"use another, such as 421, or only declare N", status)
+		}
+	}
 	if a.Exact {
 		a.Create = cmp.Or(a.Create, a.CAS)
 		return a, errors.Join(a.Read.check("Read", "{key}"), a.Write.check("Write", "{key}", "{value}"))

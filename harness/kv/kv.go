@@ -63,6 +63,9 @@ func (d Dial) Ready(ctx context.Context, addr string) error {
 	return err
 }
 
+// ErrNotAReplica is what Get returns to [Dial.Inspect] for a key that the node is not meant to hold.
+var ErrNotAReplica = errors.New("the node is not a replica of the key")
+
 // Inspect reads the keys. The result is parallel to them. For a [harness.System] the
 // node has to answer from what it holds itself, and ask no other.
 func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harness.Replica, error) {
@@ -74,6 +77,10 @@ func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harnes
 	held := make([]harness.Replica, len(keys))
 	for i, key := range keys {
 		text, err := s.Get(ctx, key)
+		if errors.Is(err, ErrNotAReplica) {
+			held[i] = harness.Replica{Value: history.Nil, Elsewhere: true}
+			continue
+		}
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key, err)
 		}

@@ -21,6 +21,9 @@ import (
 // keys that nobody used. Its rate is that of keys. A single node agrees with itself.
 //
 // A value that could not be parsed differs from one that could, and is not known to equal any other.
+//
+// If only the number N of a key's replicas is known, at least N nodes must hold the key. If N of them agree and a
+// further one differs, the verdict is unknown: that copy may be a stale replica, or a leftover at a fallback node.
 func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
 	settled, missed := in.Settled, in.Account.MissedWait()
 	if missed != nil && !missed.Loaded {
@@ -68,6 +71,9 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		return res
 	}
 	c := comparison{used: usedKeys(in.History, replicas), first: -1}
+	if in.Account != nil {
+		c.inferredN = in.Account.InferredReplicas
+	}
 	for _, key := range c.used {
 		c.compare(replicas, key)
 	}
@@ -89,6 +95,11 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Code = code.NoEvidence
 		res.Reason = fmt.Sprintf("the values of %s could not be parsed, first of %s: the data may be corrupt; %s",
 			textfmt.Plural(len(c.garbled), "key"), nameOf(in.History, c.garbled[0]), localReadRemedy)
+	case len(c.surplus) > 0:
+		res.Code = code.NoEvidence
+		res.Reason = fmt.Sprintf("more than %s hold %s, and some differ: let a node report that it is not a replica "+
+			"(status.not-a-replica, or Replica.Elsewhere)", textfmt.Plural(c.inferredN, "node"),
+			nameOf(in.History, c.surplus[0]))
 	case len(c.used) == 0:
 		res.Code, res.Reason = code.NoEvidence, "all replicas are empty, and no key was written"
 	case c.fewest == 0:
@@ -149,12 +160,15 @@ type comparison struct {
 	fewest          int     // replicas that were read of the key with the fewest
 	lonely          int32   // that key
 	garbled         []int32 // keys whose first replica could not be parsed
+	inferredN       int     // see harness.Account.InferredReplicas
+	surplus         []int32 // keys on which inferredN nodes may agree, while further ones differ
 }
 
 func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
 	var first harness.Replica
 	at, n := -1, 0
-	held, agree := false, true
+	var holders []harness.Replica
+	difference := ""
 	for node, row := range replicas {
 		r := view.ReplicaAt(row, int(key))
 		if row == nil || r.Elsewhere {
@@ -166,15 +180,12 @@ func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
 		if r.Present && r.Values != nil {
 			c.siblings = append(c.siblings, int64(len(r.Values)))
 		}
-		held = held || r.Present
-		if r.Agrees(&first) {
-			continue
+		if r.Present {
+			holders = append(holders, r)
 		}
-		if agree && c.first < 0 {
-			c.first = key
-			c.why = fmt.Sprintf("node %d holds %s and node %d holds %s", at, replicaText(first), node, replicaText(r))
+		if difference == "" && !r.Agrees(&first) {
+			difference = fmt.Sprintf("node %d holds %s and node %d holds %s", at, replicaText(first), node, replicaText(r))
 		}
-		agree = false
 	}
 	if key == c.used[0] || n < c.fewest {
 		c.fewest, c.lonely = n, key
@@ -182,12 +193,38 @@ func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
 	if first.Garbled() {
 		c.garbled = append(c.garbled, key)
 	}
-	if held {
+	if holders != nil {
 		c.present++
 	}
-	if !agree {
-		c.differ++
+	switch unread := view.Unread(replicas); {
+	case difference == "":
+		return
+	case c.inferredN == 0:
+	case len(holders) > c.inferredN && largestAgreement(holders)+unread >= c.inferredN:
+		c.surplus = append(c.surplus, key)
+		return
+	case len(holders)+unread < c.inferredN:
+		difference = fmt.Sprintf("it is on only %s, but should have %d replicas",
+			textfmt.Plural(len(holders), "node"), c.inferredN)
 	}
+	c.differ++
+	if c.first < 0 {
+		c.first, c.why = key, difference
+	}
+}
+
+// largestAgreement returns the size of the largest group of replicas that agree.
+func largestAgreement(replicas []harness.Replica) (largest int) {
+	for i := range replicas {
+		size := 0
+		for j := range replicas {
+			if replicas[i].Agrees(&replicas[j]) {
+				size++
+			}
+		}
+		largest = max(largest, size)
+	}
+	return largest
 }
 
 func replicaText(r harness.Replica) string {

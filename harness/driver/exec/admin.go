@@ -83,9 +83,10 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 		if err != nil {
 			return nil, err
 		}
-		for _, v := range r.Values {
+		for i, v := range r.Values {
 			var replica harness.Replica
 			kv.Held(&replica, v.text)
+			replica.Elsewhere = slices.Contains(r.NotAReplica, batch[i])
 			held = append(held, replica)
 		}
 	}

@@ -24,7 +24,8 @@ func TestOperations(t *testing.T) {
 	d, _ := fake(t, script{
 		"get": `"value": "7", "node": 1`, "put": `"status": "unknown", "error": "timed out"`, "delete": `"status": "fail"`,
 		"cas": `"swapped": false, "value": null`, "txn": `"values": [null, ["1", 2], 3, "x"]`,
-		"inspect": `"values": [null, "[1,2]", ""]`, "leader": `"leader": 1`, "query": `"value": "done"`,
+		"inspect": `"values": [null, "[1,2]", "", null], "not_a_replica": ["d"]`,
+		"leader":  `"leader": 1`, "query": `"value": "done"`,
 	}, optionalRequests...)
 	c, ctx := open(t, d), t.Context()
 
@@ -46,9 +47,10 @@ func TestOperations(t *testing.T) {
 	require.NoError(t, c.Close())
 
 	require.NoError(t, errors.Join(d.Ready(ctx, cluster, 0), d.Setup(ctx, cluster)))
-	held, err := d.Inspect(ctx, cluster, 0, []string{"a", "b", "c"})
+	held, err := d.Inspect(ctx, cluster, 0, []string{"a", "b", "c", "d"})
 	require.NoError(t, err)
-	assert.Equal(t, []harness.Replica{{Value: history.Nil}, {Present: true, Values: history.List{1, 2}}, {Present: true, Value: history.Garbage}}, held)
+	assert.Equal(t, []harness.Replica{{Value: history.Nil}, {Present: true, Values: history.List{1, 2}}, {Present: true, Value: history.Garbage},
+		{Value: history.Nil, Elsewhere: true}}, held)
 	leader, err := d.Leader(ctx, cluster, 0)
 	require.NoError(t, err)
 	assert.Equal(t, 1, leader)

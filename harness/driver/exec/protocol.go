@@ -80,6 +80,8 @@ type reply struct {
 	Node     *int     `json:"node"`
 	Sent     []string `json:"sent"`
 
+	NotAReplica []string `json:"not_a_replica"` // keys of an inspect request
+
 	feedReply `json:"-"`
 }
 
@@ -208,6 +210,9 @@ func (r *reply) check(q *request) error {
 	case "txn", "inspect":
 		if want := len(q.Steps) + len(q.Keys); len(r.Values) != want {
 			return fmt.Errorf(`want %d "values", got %d`, want, len(r.Values))
+		}
+		if slices.ContainsFunc(r.NotAReplica, func(key string) bool { return !slices.Contains(q.Keys, key) }) {
+			return errors.New(`want only keys of the request in "not_a_replica"`)
 		}
 	}
 	return r.checkNative(q)

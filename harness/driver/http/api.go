@@ -35,6 +35,7 @@ func parseRequest(text string) (httpkv.Request, error) {
 // api translates and validates the options. Its Delete is empty if the store cannot delete.
 func (d Driver) api() (httpkv.API, error) {
 	a := httpkv.API{Value: d.Value, Swapped: d.Swapped, Seen: d.Seen, OmitsEmpty: d.OmitsEmpty, Base64: d.Base64}
+	a.LocalValue, a.NotAReplica = d.LocalValue, d.Status.NotAReplica
 	if d.CAS == "" && d.Create+d.Swapped+d.Seen != "" {
 		return a, errors.New("create, swapped and seen have no effect without cas")
 	}
@@ -86,6 +87,24 @@ func (d Driver) setRequests(a *httpkv.API) (err error) {
 		}
 	}
 	return nil
+}
+
+// checkLocal validates the options that describe the response to a local read.
+func checkLocal(a httpkv.API) error {
+	if a.LocalValue == "" && a.NotAReplica == nil {
+		return nil
+	}
+	if a.Local == (httpkv.Request{}) {
+		return errors.New("local-value and status.not-a-replica have no effect without local")
+	}
+	if _, err := (Status{Unknown: a.NotAReplica}).meanings(); err != nil {
+		return err
+	}
+	client, err := a.Open("") // validates without connecting
+	if err != nil {
+		return err
+	}
+	return client.Close()
 }
 
 // operation parses the request of an option, which must contain the placeholders.

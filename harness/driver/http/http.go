@@ -12,6 +12,7 @@
 package http
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -43,6 +44,8 @@ type Driver struct {
 
 	// Value is the field that has the value in the response to a read. Empty means the whole body.
 	Value string `yaml:"value"`
+	// LocalValue is the same for local, or "." for the whole body. The default is value.
+	LocalValue string `yaml:"local-value" json:",omitempty"`
 	// Swapped is the field that is true if a compare-and-set succeeded. Empty means that the status
 	// says so.
 	Swapped string `yaml:"swapped"`
@@ -86,6 +89,8 @@ type Status struct {
 	// Unknown is the codes which mean that the operation may have taken effect, or may still do so. By
 	// default these are all other codes, including 202, 429, 499 and 503.
 	Unknown []int `yaml:"unknown"`
+	// NotAReplica is the codes with which local answers for another node's key.
+	NotAReplica []int `yaml:"not-a-replica" json:",omitempty"`
 }
 
 // Leader says how to ask a node for the leader.
@@ -117,7 +122,7 @@ var _ interface {
 func (d Driver) Describe() (driver.Info, error) {
 	api, err := d.api()
 	if err == nil {
-		err = d.checkProbes()
+		err = cmp.Or(d.checkProbes(), checkLocal(api))
 	}
 	if err != nil {
 		return driver.Info{}, fmt.Errorf("http driver: %w", err)

@@ -181,3 +181,23 @@ func FuzzParseRequest(f *testing.F) {
 		require.Equal(t, r, again)
 	})
 }
+
+func TestLocalRecords(t *testing.T) {
+	d := Driver{Local: "/local/{key}", Value: "value", LocalValue: "record.v", Status: Status{NotAReplica: []int{421}}}
+	for status, want := range map[int][]harness.Replica{
+		200: {{Present: true, Value: 7}},
+		404: {{Value: history.Nil}},
+		421: {{Value: history.Nil, Elsewhere: true}},
+		503: nil,
+	} {
+		cluster, _ := serve(t, status, `{"record": {"v": "7", "time": 12}}`)
+		held, err := d.Inspect(t.Context(), cluster, 1, []string{"k"})
+		assert.Equal(t, want == nil, err != nil, err)
+		assert.Equal(t, want, held, status)
+	}
+	d.Status.NotAReplica = []int{404}
+	_, err := d.Describe()
+	assert.ErrorContains(t, err, "404 cannot mean not-a-replica")
+	_, err = Driver{LocalValue: "v"}.Describe()
+	assert.ErrorContains(t, err, "no effect without local")
+}

@@ -35,7 +35,8 @@ var (
 		"":     "check how the client reports the result of the comparison",
 	}
 	inspecting = part{
-		"http": "driver.http.local must return the node's own value in the same form as read",
+		"http": "driver.http.local must return the node's own value in the same form as read, " +
+			"or local-value must name its field",
 		"exec": "driver.exec.command must answer inspect with the node's own values as they were written",
 		"":     "Inspect must return the node's own values as they were written",
 	}
