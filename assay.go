@@ -43,6 +43,7 @@ type Subject = subject.Subject
 //	Nodes         int            // its default cluster size; 0: the default of each command
 //	MinNodes      int            // if not 0, a simulated hunt varies Nodes down to this size
 //	System        harness.System // starts nodes and connects clients
+//	Quorums       string         // its default N/R/W, such as "3/2/2", if a run can choose them
 //	CAS           bool           // its clients support compare-and-set
 //	SpuriousCAS   bool           // a compare-and-set may fail although the value matches
 //	Native        []string       // the workloads whose operations its clients implement directly
@@ -61,7 +62,7 @@ type Subject = subject.Subject
 //	LogExpect     []string       // regular expressions that some run should log
 //	Invariants    []harness.Invariant // conditions on the replicas' states, checked during the run
 //	Unavailable   error          // why it cannot run on this machine; nil: it can
-//	Configure     func(subject.Configuration) (harness.System, error) // applies --release and --with, if System does not
+//	Configure     func(subject.Configuration) (harness.System, error) // applies quorums, --release and --with
 //	Deploy        func(subject.Deployment) subject.Deployed // replaces the fields from System to Promises
 //
 // See [subject.Setting] for details.
@@ -72,6 +73,7 @@ type Setting = subject.Setting
 //	Claim   checkers.Claim // such as "linearizable"
 //	Except  string         // the faults under which it is not promised, such as "clock,kill"
 //	Because string         // the reason, in one sentence
+//	If      string         // the quorums for which it is promised, such as "r + w > n"
 type Promise = subject.Promise
 
 // Minority is the Survives function of a [Setting] that serves while a majority of its nodes is healthy.

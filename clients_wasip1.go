@@ -45,6 +45,7 @@ type Option struct{}
 func Nemesis(string) Option          { return Option{} }
 func ScenarioFile(string) Option     { return Option{} }
 func In(string) Option               { return Option{} }
+func Quorums(string) Option          { return Option{} }
 func Nodes(int) Option               { return Option{} }
 func Zones(string) Option            { return Option{} }
 func Worlds(...string) Option        { return Option{} }

@@ -63,6 +63,10 @@ func Nodes(n int) Option { return gotest.Nodes(n) }
 // default is the setting's Zones. See docs/reference/worlds.md.
 func Zones(list string) Option { return gotest.Zones(list) }
 
+// Quorums chooses N/R/W, as in "3/1/1" or "5/quorum/all". The default is the setting's Quorums. The cluster
+// grows to N nodes if it has fewer, and the test checks the promises whose rules these numbers satisfy.
+func Quorums(sizes string) Option { return gotest.Quorums(sizes) }
+
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
 // known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
 // not name still fails the test.

@@ -74,6 +74,9 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	}
 	d.Workload = &w
 	out := set.In(d)
+	if out.System == nil && out.Wrong != nil {
+		return out, out.Wrong
+	}
 	if out.System == nil || out.Expect == nil {
 		return out, fmt.Errorf("setting %s of subject %s: its Deploy must return a System and an Expect function",
 			set.Name, s.Name)

@@ -14,6 +14,8 @@ func (set *Setting) Cluster(nodes int) nemesis.Cluster {
 	system, nodes := set.System, cmp.Or(nodes, set.Nodes, 3)
 	if set.Deploy != nil {
 		system = set.Deploy(Deployment{Nodes: nodes, OpTimeout: time.Second}).System
+	} else if system == nil && set.Quorums != "" {
+		system = set.withDefaultQuorums(nodes)
 	}
 	c := nemesis.ClusterOf(system, nodes)
 	list, _ := zonelist.Parse(set.Zones) // Validate reports the error

@@ -20,15 +20,18 @@ type Option struct {
 	Values []string
 }
 
-// Configuration is the release and the options that a run has chosen.
+// Configuration is the release, the options and the quorums that a run has chosen.
 type Configuration struct {
 	// Release is the version of the system. Empty means the default.
 	Release string
 	// Options has the values of the options that were set, by name.
 	Options map[string]string
+	// N is the number of replicas of a key, and R and W are the read and write quorums. They are 0 unless
+	// the setting has Quorums.
+	N, R, W int
 }
 
-// Configurable is the System of a subject that has Releases or Options.
+// Configurable is the System of a subject that has Releases, Options or Quorums.
 type Configurable interface {
 	// Configure returns a configured copy of the system, or an error that names the invalid value.
 	// It is called often, also in the client program, so it must be quick and deterministic.
@@ -38,9 +41,12 @@ type Configurable interface {
 // plainValue matches releases and option values, which end up in commands and configuration files.
 var plainValue = regexp.MustCompile(`^\w[\w.:+~-]*$`)
 
-// configure replaces the deployed system by one with the chosen release and options.
+// configure replaces the deployed system by one with the chosen release, options and quorums.
 func (c Configuration) configure(set *Setting, out *Deployed) {
-	if c.Release == "" && len(c.Options) == 0 || out.Wrong != nil {
+	unchanged := c.Release == "" && len(c.Options) == 0 && c.N == 0
+	// An invalid deployment needs a system too, because adding nodes may make it valid.
+	needsSystem := out.System == nil && c.N > 0
+	if unchanged || (out.Wrong != nil && !needsSystem) {
 		return
 	}
 	configure := set.configurer(out.System)

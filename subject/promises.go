@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
 
 // promises returns what the setting promises under a workload, which may be nil.
-func (set *Setting) promises(w *workloads.Workload) []Promise {
+func (set *Setting) promises(w *workloads.Workload, q quorum.Sizes) []Promise {
 	transactions := w != nil && w.NeedsTxn
 	promises := slices.Clip(set.Promises)
 	if promises == nil {
@@ -30,17 +31,25 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 	}
 	// A bank's history has transfers instead of micro-operations, so an isolation level is checked through
 	// its consequence, Conserved. The setting's own promise takes precedence.
-	if i := slices.IndexFunc(promises, conserves); transactions && i >= 0 {
-		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except,
+	if i := premise(promises, q, conserves); transactions && i >= 0 {
+		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except, If: promises[i].If,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
 	durable := func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }
 	explicit := slices.ContainsFunc(promises, func(p Promise) bool { return p.Claim == checkers.NoLostWrites })
-	if i := slices.IndexFunc(promises, durable); i >= 0 && w != nil && !explicit {
-		promises = append(promises, Promise{Claim: checkers.NoLostWrites, Except: promises[i].Except,
+	if i := premise(promises, q, durable); i >= 0 && w != nil && !explicit {
+		promises = append(promises, Promise{Claim: checkers.NoLostWrites, Except: promises[i].Except, If: promises[i].If,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
 	return promises
+}
+
+// premise returns the index of the first promise that matches, or -1. It prefers one that applies to the sizes.
+func premise(promises []Promise, q quorum.Sizes, matches func(Promise) bool) int {
+	if i := slices.IndexFunc(promises, func(p Promise) bool { return matches(p) && p.appliesTo(q) }); i >= 0 {
+		return i
+	}
+	return slices.IndexFunc(promises, matches)
 }
 
 // conserves reports whether an isolation level is promised that has neither lost updates nor read skew.
@@ -55,14 +64,21 @@ type appliedPromise struct {
 	Expectation
 }
 
-func (set *Setting) promisesUnder(w *workloads.Workload, faults []nemesis.Spec) (all []appliedPromise, err error) {
-	for _, p := range set.promises(w) {
+func (set *Setting) promisesUnder(
+	w *workloads.Workload, faults []nemesis.Spec, q quorum.Sizes,
+) (all []appliedPromise, err error) {
+	for _, p := range set.promises(w, q) {
 		except, parseErr := set.parseFaults(p.Except)
 		if parseErr != nil {
 			err = fmt.Errorf("setting %s promises %s except under %q: %w", set.Name, p.Claim, p.Except, parseErr)
 		}
 		x := Expectation{Holds: true, Reason: cmp.Or(p.Because, "the setting promises it")}
-		if i := slices.IndexFunc(faults, overlapsAny(except)); i >= 0 {
+		if p.If != "" {
+			x.Reason = cmp.Or(p.Because, "the setting promises it if "+p.If)
+		}
+		if !p.appliesTo(q) {
+			x = Expectation{Reason: "the setting promises it only if " + p.If}
+		} else if i := slices.IndexFunc(faults, overlapsAny(except)); i >= 0 {
 			x = Expectation{Reason: cmp.Or(p.Because, "the setting does not promise it under "+faults[i].Kind)}
 		}
 		all = append(all, appliedPromise{p.Claim, x})

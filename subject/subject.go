@@ -2,7 +2,8 @@
 // says how the store is started, what people claim of it, and what it promises.
 //
 // Most stores need only the plain fields; see examples/simulated. A store whose quorums are
-// configurable, or whose promises depend on the run, uses [Setting.Deploy]; see store/sut.
+// configurable adds [Setting.Quorums]. One whose promises depend on the run in other ways uses
+// [Setting.Deploy]; see store/sut.
 package subject
 
 import (
@@ -43,8 +44,8 @@ type Subject struct {
 	// Releases says what --release accepts, such as "a version of example.org/kv, such as v1.2.0". It is
 	// empty if the subject has only one release. The System must be [Configurable].
 	Releases string
-	// Grid is the default setting of runs and matrices that choose R and W. It is empty if the store has
-	// no configurable quorums.
+	// Grid is the default setting of runs and matrices that choose R and W. If it is empty, a matrix
+	// uses all settings that have quorums, and a run the last of them.
 	Grid string
 	// Beside means that this is not the program's default subject, so commands must name it.
 	// assay.Main sets it.
@@ -82,6 +83,10 @@ type Setting struct {
 	System harness.System
 	// Configure, if not nil, stands in for the method of a [Configurable] System.
 	Configure func(Configuration) (harness.System, error)
+	// Quorums is the default N/R/W of a store in which a run can choose them, such as "3/2/2". R and W can
+	// also be one, quorum or all, and N is all if every node holds every key. Configure receives the
+	// numbers of each run, so System may be nil unless it has roles.
+	Quorums string
 	// CAS means that the clients support compare-and-set.
 	CAS bool
 	// SpuriousCAS means that a compare-and-set may fail although the key has the expected value.
@@ -149,6 +154,9 @@ type Promise struct {
 	Except string
 	// Because says in one sentence why the claim holds, or why it does not under those faults.
 	Because string
+	// If restricts the promise to some of the setting's Quorums, as in "r + w > n". It has Go's syntax:
+	// whole numbers, n, r, w, one, quorum, all, + - * /, comparisons, && and ||.
+	If string
 }
 
 // Deployment is what a run requests from a setting.
@@ -255,6 +263,9 @@ func (s *Subject) Validate() error {
 		if set.MinNodes < 0 || set.MinNodes > set.Nodes {
 			return fmt.Errorf("setting %s of subject %s has MinNodes %d: use 0, or at most its Nodes (%d)",
 				set.Name, s.Name, set.MinNodes, set.Nodes)
+		}
+		if err := set.checkQuorums(); err != nil {
+			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
 		}
 		system := set.Default().System
 		if missing(system) {
@@ -405,12 +416,15 @@ func (set *Setting) In(d Deployment) Deployed {
 		deploy = set.fromFields
 	}
 	out := deploy(d)
+	if set.Quorums != "" {
+		d.Configuration.N, d.Configuration.R, d.Configuration.W = out.N, out.R, out.W
+	}
 	d.Configuration.configure(set, &out)
 	out.Wrong = cmp.Or(set.Unavailable, out.Wrong)
 	out.RecoverWithin = cmp.Or(out.RecoverWithin, set.RecoverWithin)
 	out.StartTimeout = cmp.Or(out.StartTimeout, set.StartTimeout)
 	if set.Deploy != nil && out.Expect != nil {
-		out.Expect = promisingWatched(out.Expect)
+		out.Expect = completing(out.Expect)
 	}
 	return out
 }
@@ -422,9 +436,10 @@ func (set *Setting) Default() Deployed {
 
 // fromFields deploys a setting that has no Deploy.
 func (set *Setting) fromFields(d Deployment) Deployed {
-	promises, wrong := set.promisesUnder(d.Workload, d.Faults)
+	layout, wrongSizes := set.layoutOf(d)
+	promises, wrong := set.promisesUnder(d.Workload, d.Faults, layout.Sizes)
 	never, err := set.parseFaults(set.Unfelt)
-	wrong = cmp.Or(wrong, err)
+	wrong = cmp.Or(wrongSizes, wrong, err)
 	use := workloads.UsePlain
 	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)
 	if d.Workload != nil && !native {
@@ -433,6 +448,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	out := Deployed{
 		System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native,
 		Survives: set.survives(d), Wrong: wrong,
+		N: layout.N, R: layout.R, W: layout.W, Nodes: layout.nodes,
 	}
 	out.Expect = func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
@@ -453,8 +469,9 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 			out.Claimed = append(out.Claimed, p.claim)
 		}
 	}
-	if d.N != 0 || d.R != 0 || d.W != 0 {
-		out.Wrong = errors.New("this store has no configurable N, R and W: omit --n, --r and --w")
+	if use.SeveralKeys() && layout.N > 0 && layout.nodes < d.Nodes {
+		out.Unfit = fmt.Errorf("workload %s compares several keys at each node, so every node must hold all keys: "+
+			"use %d nodes, or a larger N", d.Workload.Name, layout.nodes)
 	}
 	if w := d.Workload; w != nil && w.NeedsCAS && !set.CAS {
 		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, "+

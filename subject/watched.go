@@ -31,12 +31,18 @@ func (set *Setting) checkWatched(system harness.System) error {
 	return harness.ValidateInvariants(set.Invariants, roles)
 }
 
-// promisingWatched adds the watched claims to what a Deploy function promises.
-func promisingWatched(deployed func(checkers.Claim) Expectation) func(checkers.Claim) Expectation {
+// completing adds the watched claims to what a Deploy function promises, and a reason where it gives none.
+func completing(deployed func(checkers.Claim) Expectation) func(checkers.Claim) Expectation {
 	return func(c checkers.Claim) Expectation {
 		if watched(c) {
 			return expect(nil, c)
 		}
-		return deployed(c)
+		x := deployed(c)
+		if x.Holds {
+			x.Reason = cmp.Or(x.Reason, "the setting promises it")
+		} else {
+			x.Reason = cmp.Or(x.Reason, "the setting does not promise it")
+		}
+		return x
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
 // strict wraps a flag's value to reject obvious mistakes, such as an empty string.
@@ -86,6 +87,8 @@ func flagError(c *cobra.Command, err error) error {
 	switch {
 	case !ok: // our own flag types have clear errors
 		return fmt.Errorf("--%s: %w", f.Name, errors.Unwrap(err))
+	case errors.Is(err, quorum.ErrSize):
+		kind += ", one, quorum or all"
 	case f.Name == "skew":
 		kind += " for the share of the hot key, or --nemesis skew for clock skew"
 	case errors.Is(err, strconv.ErrRange):

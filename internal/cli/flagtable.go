@@ -54,10 +54,11 @@ var flagTable = map[string]struct {
 		"to":     {offer: choice(exchange.Assay, exchange.JSONL, exchange.EDN)},
 		"format": {offer: choice(formats...)},
 
-		"n":    {nonzero: true},
-		"r":    {nonzero: true},
-		"w":    {nonzero: true},
-		"grid": {nonzero: true},
+		"n":       {nonzero: true},
+		"r":       {nonzero: true},
+		"w":       {nonzero: true},
+		"quorums": {absent: "matrix compares several; run, hunt and nightly take --n, --r and --w"},
+		"grid":    {nonzero: true},
 
 		"profile":   {renamed: "setting"},
 		"profiles":  {renamed: "setting"},

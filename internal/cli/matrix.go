@@ -99,8 +99,8 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			switch {
 			case flags.Changed("setting"):
-			case (cfg.Grid > 0 || cfg.Quorums != nil) && cfg.Base.Subject.Grid != "":
-				cfg.Settings = []string{cfg.Base.Subject.Grid}
+			case cfg.Grid > 0 || cfg.Quorums != nil || cfg.Base.R != 0 || cfg.Base.W != 0:
+				cfg.Settings = experiment.QuorumSettings(cfg.Base.Subject)
 			default:
 				cfg.Settings = cfg.Base.Subject.Names()
 			}
@@ -181,7 +181,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
 	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes, unless a setting has its own")
-	f.StringArrayVar(&quorums, "quorums", nil, "`list` of N/R/W to compare, such as 3/1/1,5/2/4")
+	f.StringArrayVar(&quorums, "quorums", nil, "`list` of N/R/W to compare, such as 3/1/1,5/quorum/all")
 	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
 	f.StringVar(&workloads, "workload", "", "`list` of workloads (default: each setting's)")
 	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))
@@ -224,7 +224,7 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 const quickRuns = 5
 
 // ofRuns lists the flags of run that a matrix applies to all of its runs.
-var ofRuns = append([]string{"n", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
+var ofRuns = append([]string{"n", "r", "w", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
 	experiment.WaitFlags()...)
 
 // usual sets the world's defaults for the flags that were not given. In containers, costs are measured only on

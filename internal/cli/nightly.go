@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
@@ -40,6 +41,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	var worlds, settings string
 	var quiet, asJSON bool
 	var about *string
+	var chosen experiment.Spec // only N, R and W
 	c := &cobra.Command{
 		Use:   "nightly",
 		Short: "search for broken promises within a time budget",
@@ -62,7 +64,12 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			if !c.Flags().Changed("world") {
 				cfg.Worlds = experiment.UsualWorlds(experiment.Worlds(cfg.Subject), true)
 			}
-			if !c.Flags().Changed("setting") {
+			cfg.Overrides.N, cfg.Overrides.R, cfg.Overrides.W = chosen.N, chosen.R, chosen.W
+			switch {
+			case c.Flags().Changed("setting"):
+			case chosen.R != 0 || chosen.W != 0:
+				cfg.Settings = experiment.QuorumSettings(cfg.Subject)
+			default:
 				cfg.Settings = cfg.Subject.Names()
 			}
 			if c.Flags().Changed("docker-nemesis") {
@@ -109,6 +116,11 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.Float64Var(&cfg.Overrides.Rate, "rate", 0, "operations per second in total")
 	f.DurationVar(&cfg.Overrides.Duration, "duration", 0, "length of a run in every world")
 	f.DurationVar(&cfg.Overrides.OpTimeout, "op-timeout", 0, "how long a client waits for an operation")
+	ofRun := pflag.NewFlagSet("", pflag.ContinueOnError)
+	chosen.Flags(ofRun)
+	for _, name := range []string{"n", "r", "w"} {
+		f.AddFlag(ofRun.Lookup(name))
+	}
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
 	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local; less if --for is under 6m")
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, traitsOf("hunt", "recover-within").usage)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/gotest/call"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -32,6 +33,7 @@ type options struct {
 	scenarioFile     string
 	zones            string
 	checker          checkers.Engine
+	quorums          string
 }
 
 // Nemesis, In, Nodes, Breaks, Worlds and ScenarioFile are documented in the module's root package.
@@ -47,6 +49,25 @@ func Zones(list string) Option { return func(o *options) { o.zones = list } }
 
 // Checker is documented in the module's root package.
 func Checker(engine checkers.Engine) Option { return func(o *options) { o.checker = engine } }
+
+// Quorums is documented in the module's root package.
+func Quorums(sizes string) Option { return func(o *options) { o.quorums = sizes } }
+
+// chooseQuorums applies the option Quorums to a spec.
+func (o *options) chooseQuorums(s *experiment.Spec) error {
+	if o.quorums == "" {
+		return nil
+	}
+	list, err := quorum.ParseList(o.quorums, experiment.MaxNodes)
+	if err != nil {
+		return fmt.Errorf("assay.Quorums: %w", err)
+	}
+	if len(list) > 1 {
+		return fmt.Errorf("assay.Quorums takes one N/R/W, not %q: use a subtest for each", o.quorums)
+	}
+	s.N, s.R, s.W = list[0].N, list[0].R, list[0].W
+	return nil
+}
 
 // usualNemesis is the default fault list. Faults that the world or the subject does not support are omitted.
 const usualNemesis = "partition,kill,power,pause,action"
@@ -103,7 +124,12 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 			change(&o)
 		}
 	}
-	o.nemesis, o.setting = cmp.Or(given.nemesis, o.nemesis), cmp.Or(given.setting, o.setting, s.For(workload))
+	chosen := experiment.Default(s, experiment.Sim) // the default setting is the same in all worlds
+	chosen.Workload = workload
+	if err := o.chooseQuorums(&chosen); err != nil {
+		t.Fatal(err)
+	}
+	o.nemesis, o.setting = cmp.Or(given.nemesis, o.nemesis), cmp.Or(given.setting, o.setting, chosen.DefaultSetting())
 	set, err := s.Setting(o.setting)
 	if err != nil {
 		t.Fatal(err)
@@ -155,6 +181,9 @@ func (k *test) prepare(world, workload string) error {
 func (k *test) choose(s *experiment.Spec, workload string) error {
 	s.Workload, s.Setting, s.Seed = workload, k.opts.setting, k.flags.seed
 	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
+	if err := k.opts.chooseQuorums(s); err != nil {
+		return err
+	}
 	s.Checker = cmp.Or(k.flags.checker, k.opts.checker)
 	s.RecoverWithin, s.StartTimeout = k.flags.recoverWithin, k.flags.startTimeout
 	s.UseDefaults(k.overrides().Apply(s)...)

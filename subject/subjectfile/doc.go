@@ -21,6 +21,15 @@
 // Every setting is checked, but a missing file or environment variable is an error only for the settings that need
 // it. Invariants cannot use options or the release.
 //
+// # Quorums
+//
+// The key quorums defines the variables n, r and w, so vars and options cannot, and invariants cannot use them. A run
+// cannot change one that no template uses, except that a store without n has as many replicas as nodes that serve
+// clients. With --n alone, a default R or W is lowered to N if it is larger. The exec driver passes the variables on in
+// its command or env, and the redis driver in wait.replicas, as "{{add w -1}}".
+//
+// A rule has at most 200 characters. Division needs a number as its divisor, and rounds toward zero.
+//
 // # Roles
 //
 // Every node also resolves as n0, n1 and so on, unless another node declares that name. In faults, n1 is always a

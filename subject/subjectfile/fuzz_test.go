@@ -14,6 +14,7 @@ import (
 func FuzzSubjectFile(f *testing.F) {
 	f.Add(twoRoles)
 	f.Add(withOptions)
+	f.Add(withQuorums)
 	f.Add(beforeCommand + "|\n   a \\\n   {{if or x (not x)}}{{range 2}}'b'{{end}}{{end}} # c\nvars: {x: 0}")
 	f.Add("driver: http\nroles: {a: {go: x, ports: 1, ready: {http: GET /}}}\nactions: {b: [{stop: true}, {start: normal}]}\nstates: {c: {query: d, expect: e}}")
 	f.Add("a: &a {<<: *a}\nroles: *a")

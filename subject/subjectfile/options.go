@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -20,11 +22,14 @@ const releaseVar = "release"
 
 // declareOptions adds the file's options and releases to its subject. settings are those of the file.
 func (l *loader) declareOptions(s *subject.Subject, settings []assemble.Result) error {
+	hasQuorums := slices.ContainsFunc(s.Settings, func(set subject.Setting) bool { return set.Quorums != "" })
 	for _, o := range l.doc.Options {
 		var err error
 		switch {
 		case o.Name == releaseVar && l.doc.Releases != "":
 			err = errors.New("--release sets the variable release: remove that option")
+		case hasQuorums && slices.Contains(assemble.QuorumVars, o.Name):
+			err = fmt.Errorf("--%s sets the variable %[1]s: remove that option", o.Name)
 		case slices.Contains(o.Value.Values, subject.PerOperation):
 			err = fmt.Errorf("templates are expanded once per run: remove the value %s", subject.PerOperation)
 		case !slices.ContainsFunc(settings, func(r assemble.Result) bool { return slices.Contains(r.Used, o.Name) }):
@@ -41,7 +46,7 @@ func (l *loader) declareOptions(s *subject.Subject, settings []assemble.Result) 
 		s.Options = append(s.Options, subject.Option{Name: o.Name, Doc: o.Value.Doc, Values: o.Value.Values})
 	}
 	s.Releases = l.doc.Releases
-	for i := 0; i < len(settings) && (s.Releases != "" || s.Options != nil); i++ {
+	for i := 0; i < len(settings) && (s.Releases != "" || s.Options != nil || hasQuorums); i++ {
 		s.Settings[i].Configure = l.configurer(s.Name, settings[i])
 	}
 	return nil
@@ -67,9 +72,15 @@ func (l *loader) configurer(
 					"and in no invariant: edit the subject file, or omit the flag")
 			}
 		}
+		sizes := quorum.Sizes{N: c.N, R: c.R, W: c.W}
+		if sizes.N > 0 {
+			if err := base.CheckSizes(sizes); err != nil {
+				return nil, err
+			}
+		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		key := fmt.Sprintf("%q", vars)
+		key := fmt.Sprintf("%q %s", vars, sizes)
 		if systems[key] == nil {
 			l.budget = assemble.Budget{}
 			system, err := l.system(context.Background(), base.Setting.Name)
@@ -78,6 +89,9 @@ func (l *loader) configurer(
 			}
 			for name, text := range vars {
 				system.Vars[name] = format.Var{Text: text, Quoted: system.Vars[name].Quoted}
+			}
+			if sizes.N > 0 {
+				system.Quorums = &format.Quorums{N: strconv.Itoa(c.N), R: strconv.Itoa(c.R), W: strconv.Itoa(c.W)}
 			}
 			r, err := assemble.Setting(subjectName, base.Setting.Name, system, l.host())
 			if err != nil {

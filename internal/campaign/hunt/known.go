@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -111,7 +112,7 @@ func (h *hunter) covers(t *results.Test) bool {
 	if t.Subject != s.Subject.Name || t.World != s.World || t.Setting != s.Setting || len(t.Claims) == 0 {
 		return false
 	}
-	quorums := (s.R == 0 || s.R == t.R) && (s.W == 0 || s.W == t.W)
+	quorums := (s.R == 0 || quorum.Of(s.R, t.N) == t.R) && (s.W == 0 || quorum.Of(s.W, t.N) == t.W)
 	faults, invalid := t.FaultList() // an invalid list is reported when the case is run
 	return h.swarmOf(t) != nil && quorums && (invalid != nil || h.swarm.faults.allows(faults)) &&
 		(s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))

@@ -66,8 +66,8 @@ func (c *Config) question() Question {
 	add(c.Scenarios != "", "--scenarios="+c.Scenarios)
 	add(c.KeepGoing, "--keep-going")
 	var chosen quorum.Sizes
-	if min(s.N, s.R, s.W) > 0 {
-		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}
+	if s.N != 0 && s.R != 0 && s.W != 0 {
+		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}.Resolved()
 	}
 	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
 		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}

@@ -61,7 +61,11 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 		if load, _ := base.Subject.Workload(base.Workload, set); load.NeedsWatch { // a client that moves closes its watch
 			pinned = append(slices.Clone(pinned), "move-every")
 		}
+		if set.Quorums != "" { // the setting has chosen N
+			pinned = append(slices.Clone(pinned), "n")
+		}
 	}
+	base = experiment.WithNumericQuorums(base)
 	base, pinned = w.strategy.defaults(base, pinned)
 	w.lengthens, w.fixedRate = !slices.Contains(pinned, "duration"), slices.Contains(pinned, "rate")
 	w.base, w.calm = base, base

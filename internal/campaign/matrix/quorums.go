@@ -19,6 +19,8 @@ func (c *Config) nodesFollowQuorums() bool {
 
 func (c *Config) checkQuorums() error {
 	switch {
+	case (len(c.Quorums) > 0 || c.Grid > 0) && (c.Base.R != 0 || c.Base.W != 0):
+		return errors.New("--quorums and --grid already choose R and W: omit --r and --w")
 	case len(c.Quorums) == 0:
 		return nil
 	case c.Grid > 0:
@@ -40,22 +42,19 @@ func (c *Config) checkQuorums() error {
 // quorumRows returns a row of the spec for each entry of Quorums.
 func (c *Config) quorumRows(s experiment.Spec, nodes int) ([]row, error) {
 	if d, err := s.Deployed(); err == nil && d.N == 0 {
-		return nil, fmt.Errorf("the setting %s has no configurable N, R and W: omit --quorums", s.Setting)
+		return nil, fmt.Errorf("the setting %s has no configurable N, R and W: omit --quorums, "+
+			"or declare quorums; see docs/tutorials/quorums.md", s.Setting)
 	}
 	var rows []row
 	for _, q := range c.Quorums {
 		s.Nodes, s.N, s.R, s.W = nodes, q.N, q.R, q.W
 		if c.nodesFollowQuorums() {
-			s.Nodes = q.N
-			s.Adjust(experiment.DefaultNodes)
+			s.Nodes = experiment.NodesForReplicas(s)
 		}
 		s.Adjust(experiment.AddNodes)
-		if err := s.Validate(); err != nil {
-			return nil, fmt.Errorf("--quorums %s: %w", q, err)
-		}
-		r, err := newRow(s, true)
+		r, err := c.quorumRow(s)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("--quorums %s: %w", q, err)
 		}
 		if r.sizes != q {
 			return nil, fmt.Errorf("--quorums %s: the setting %s uses %s instead: choose another with --setting",
@@ -64,4 +63,15 @@ func (c *Config) quorumRows(s experiment.Spec, nodes int) ([]row, error) {
 		rows = append(rows, r)
 	}
 	return rows, nil
+}
+
+// quorumRow returns the row of a spec whose R and W the matrix has chosen.
+func (c *Config) quorumRow(s experiment.Spec) (row, error) {
+	if len(s.Claimed()) == 0 { // no rule promises anything for these quorums
+		s.Claims = c.judged(&row{spec: s})
+	}
+	if err := s.Validate(); err != nil {
+		return row{}, err
+	}
+	return newRow(s, true)
 }

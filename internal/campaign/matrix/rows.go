@@ -119,12 +119,9 @@ func (c *Config) grown(s experiment.Spec, nodes int, sized bool) ([]row, error) 
 	var rows []row
 	for s.R = 1; s.R <= c.Grid; s.R++ {
 		for s.W = 1; s.W <= c.Grid; s.W++ {
-			if err := s.Validate(); err != nil {
-				return nil, fmt.Errorf("--grid: %w", err)
-			}
-			r, err := newRow(s, true)
+			r, err := c.quorumRow(s)
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("--grid: %w", err)
 			}
 			rows = append(rows, r)
 		}
@@ -166,7 +163,7 @@ func (c *Config) sizesOf(setting string) (own []int) {
 		return c.sizes()
 	}
 	s := c.Base
-	s.Setting = setting
+	s.Setting, s.N = setting, max(s.N, c.Grid)
 	for _, s.Nodes = range c.sizes() {
 		if nodes := s.DefaultNodes(); !slices.Contains(own, nodes) {
 			own = append(own, nodes)

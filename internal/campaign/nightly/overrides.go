@@ -36,21 +36,29 @@ func (c *Config) overrideMatrix(m *matrix.Config) (words []string) {
 	return words
 }
 
-// checkOverrides returns an error if no setting can run with the user's values.
-func (c *Config) checkOverrides() (err error) {
+// checkOverrides returns an error if no setting can run with the user's values, or if one refuses their quorums.
+func (c *Config) checkOverrides() error {
 	if c.Overrides == (experiment.Overrides{}) {
 		return nil
 	}
+	var refusal error
+	runnable := false
 	for _, setting := range c.Settings {
 		s := experiment.Default(c.Subject, c.Worlds[0])
 		s.Setting = setting
 		c.override(&s)
 		s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
-		if err = s.Validate(); err == nil {
-			return nil
+		choosesQuorums := c.Overrides.N != 0 || s.R != 0 || s.W != 0
+		refusal = s.Validate()
+		if refusal != nil && choosesQuorums && !s.Unfit() {
+			return fmt.Errorf("nightly: %w", refusal)
 		}
+		runnable = runnable || refusal == nil
 	}
-	return fmt.Errorf("nightly: %w", err)
+	if runnable {
+		return nil
+	}
+	return fmt.Errorf("nightly: %w", refusal)
 }
 
 // namedFaults returns the faults that the user chose for a world, or "".

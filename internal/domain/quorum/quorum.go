@@ -4,9 +4,11 @@ package quorum
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
+
+// MaxN is the largest number of replicas that a setting can declare.
+const MaxN = 64
 
 // Sizes are the number of replicas of a key, and how many of them a read and a write wait for.
 // N is 0 for a store that has no such numbers.
@@ -43,15 +45,15 @@ func (q Sizes) FileName(setting string) string {
 // Overlap reports whether R + W > N, so that every read quorum intersects every write quorum.
 func (q Sizes) Overlap() bool { return q.R+q.W > q.N }
 
-// ParseList parses a list such as "3/1/1,5/2/4", and checks it with [CheckList].
+// ParseList parses a list such as "3/1/1,5/quorum/all", and checks it with [CheckList].
 func ParseList(text string, maxN int) ([]Sizes, error) {
 	var list []Sizes
 	for entry := range strings.SplitSeq(text, ",") {
 		q, ok := parse(strings.TrimSpace(entry))
-		if !ok {
-			return nil, fmt.Errorf("%q is not N/R/W: write three whole numbers per entry, as in 3/1/1,5/2/4", entry)
+		if !ok || q.N == All {
+			return nil, notSizes(entry)
 		}
-		list = append(list, q)
+		list = append(list, q.Resolved())
 	}
 	if err := CheckList(list, maxN); err != nil {
 		return nil, err
@@ -59,30 +61,44 @@ func ParseList(text string, maxN int) ([]Sizes, error) {
 	return list, nil
 }
 
+func notSizes(text string) error {
+	return fmt.Errorf("%q is not N/R/W: write three whole numbers, as in 3/1/1; R and W can also be one, quorum or all",
+		text)
+}
+
 func parse(entry string) (Sizes, bool) {
 	parts := strings.Split(entry, "/")
 	if len(parts) != 3 {
 		return Sizes{}, false
 	}
-	n, errN := strconv.Atoi(parts[0])
-	r, errR := strconv.Atoi(parts[1])
-	w, errW := strconv.Atoi(parts[2])
-	return Sizes{n, r, w}, errN == nil && errR == nil && errW == nil
+	n, errN := ParseSize(parts[0])
+	r, errR := ParseSize(parts[1])
+	w, errW := ParseSize(parts[2])
+	return Sizes{n, r, w}, errN == nil && n != Majority && errR == nil && errW == nil
 }
 
 // CheckList returns an error unless the entries are distinct, and 1 ≤ R, W ≤ N ≤ maxN in each.
 func CheckList(list []Sizes, maxN int) error {
 	for i, q := range list {
-		switch {
-		case q.N < 1 || q.N > maxN:
-			return fmt.Errorf("%d/%d/%d has N = %d: use 1 to %d replicas", q.N, q.R, q.W, q.N, maxN)
-		case q.R < 1 || q.R > q.N:
-			return fmt.Errorf("%s has R = %d: use 1 to %d; the order is N/R/W", q, q.R, q.N)
-		case q.W < 1 || q.W > q.N:
-			return fmt.Errorf("%s has W = %d: use 1 to %d; the order is N/R/W", q, q.W, q.N)
-		case slices.Contains(list[:i], q):
+		if err := q.Check(maxN); err != nil {
+			return err
+		}
+		if slices.Contains(list[:i], q) {
 			return fmt.Errorf("%s is listed twice: list it once", q)
 		}
+	}
+	return nil
+}
+
+// Check returns an error unless 1 ≤ R, W ≤ N ≤ maxN.
+func (q Sizes) Check(maxN int) error {
+	switch {
+	case q.N < 1 || q.N > maxN:
+		return fmt.Errorf("%d/%d/%d has N = %d: use 1 to %d replicas", q.N, q.R, q.W, q.N, maxN)
+	case q.R < 1 || q.R > q.N:
+		return fmt.Errorf("%s has R = %d: use 1 to %d; the order is N/R/W", q, q.R, q.N)
+	case q.W < 1 || q.W > q.N:
+		return fmt.Errorf("%s has W = %d: use 1 to %d; the order is N/R/W", q, q.W, q.N)
 	}
 	return nil
 }

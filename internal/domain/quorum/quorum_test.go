@@ -8,14 +8,15 @@ import (
 )
 
 func TestParseList(t *testing.T) {
-	list, err := ParseList("3/1/1, 5/2/4", 9)
+	list, err := ParseList("3/1/1, 5/2/4,4/QUORUM/all,5/one/quorum", 9)
 	require.NoError(t, err)
-	require.Equal(t, []Sizes{{3, 1, 1}, {5, 2, 4}}, list)
+	require.Equal(t, []Sizes{{3, 1, 1}, {5, 2, 4}, {4, 3, 4}, {5, 1, 3}}, list)
 	for text, want := range map[string]string{
 		"3/1/1,":      `"" is not N/R/W`,
 		"3,2,2":       `"3" is not N/R/W`,
 		"3/2/2/1":     "is not N/R/W",
-		"3/all/1":     "is not N/R/W",
+		"3/most/1":    "is not N/R/W",
+		"all/1/1":     "is not N/R/W",
 		"0/0/0":       "0/0/0 has N = 0: use 1 to 9",
 		"10/1/1":      "has N = 10",
 		"3/0/1":       "has R = 0: use 1 to 3",

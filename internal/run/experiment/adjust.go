@@ -51,19 +51,12 @@ func (s *Spec) Adjust(allowed Adjustments) {
 }
 
 // DefaultSetting returns the setting to use if the user named none: the one that shows the workload,
-// else the strongest. If that refuses the chosen R or W, it is [subject.Subject.Grid].
+// else the strongest. If R or W is chosen, see [subject.Subject.Grid].
 func (s *Spec) DefaultSetting() string {
 	of := s.Subject
 	shows := func(set subject.Setting) bool { return slices.Contains(set.Shows, s.Workload) }
-	if (s.R != 0 || s.W != 0) && of.Grid != "" && !slices.ContainsFunc(of.Settings, shows) {
-		grid := Default(of, s.World)
-		grid.Setting, grid.Workload = of.Grid, s.Workload
-		strongest := grid
-		strongest.Setting, strongest.Nodes = of.For(s.Workload), max(s.Nodes, s.N)
-		strongest.N, strongest.R, strongest.W = s.N, s.R, s.W
-		if d, err := strongest.Deployed(); err == nil && d.Wrong != nil && !grid.Unfit() {
-			return of.Grid
-		}
+	if (s.R != 0 || s.W != 0) && !slices.ContainsFunc(of.Settings, shows) {
+		return s.settingForQuorums()
 	}
 	return of.For(s.Workload)
 }
@@ -74,6 +67,9 @@ func (s *Spec) DefaultNodes() int {
 	set, err := s.setting()
 	if err != nil {
 		return s.Nodes
+	}
+	if s.N > 0 && set.Quorums != "" && !declaresN(set) { // every node holds every key
+		return set.In(subject.Deployment{Nodes: s.N, N: s.N}).Nodes
 	}
 	if set.Nodes > 0 {
 		return set.Nodes

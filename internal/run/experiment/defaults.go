@@ -11,6 +11,7 @@ type Overrides struct {
 	Rate                float64
 	Duration, OpTimeout time.Duration
 	Nemesis, Zones      string
+	N, R, W             int
 }
 
 // Apply changes a spec, except in the values whose flags are pinned. It returns pinned and the flags
@@ -27,6 +28,9 @@ func (o Overrides) Apply(s *Spec, pinned ...string) []string {
 	apply("op-timeout", o.OpTimeout != 0, func() { s.OpTimeout = o.OpTimeout })
 	apply("nemesis", o.Nemesis != "", func() { s.Nemesis = o.Nemesis })
 	apply("zones", o.Zones != "", func() { s.Zones = o.Zones })
+	apply("n", o.N != 0, func() { s.N = o.N })
+	apply("r", o.R != 0, func() { s.R = o.R })
+	apply("w", o.W != 0, func() { s.W = o.W })
 	return pinned
 }
 

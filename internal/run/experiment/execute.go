@@ -256,7 +256,7 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		Workload: w.Workload, Faults: r.schedule,
 		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before,
 		During: s.During, Recovery: s.Recovery, Forks: s.Forks,
-		Invariants: invariants, Cutoff: s.Cutoff, Brief: s.Brief, Zones: r.Zones()}
+		Invariants: invariants, Cutoff: s.Cutoff, Brief: s.Brief, Zones: r.Zones(), Replicas: r.partialReplicas()}
 	stops := func(c checkers.Claim) bool { return slices.Contains(s.StopOn, c) }
 	t.StopOn = harness.StopOn{Crash: stops(checkers.NoCrash), Log: stops(checkers.NoForbiddenLog),
 		Invariant: stops(checkers.Invariants), Assertion: stops(checkers.Assertions)}

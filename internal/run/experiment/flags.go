@@ -31,9 +31,9 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size, unless the setting has its own or needs more")
 	f.StringVar(&s.Zones, "zones", s.Zones, ZonesUsage)
 	f.StringVar(&s.Workload, "workload", s.Workload, "what the clients do; see help workloads")
-	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: all nodes)")
-	number(f, &s.R, "r", 0, MaxNodes, "0: the setting's default", "read quorum (default: the setting's)")
-	number(f, &s.W, "w", 0, MaxNodes, "0: the setting's default", "write quorum (default: the setting's)")
+	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: the setting's, or all nodes)")
+	quorumFlag(f, &s.R, "r", "read quorum")
+	quorumFlag(f, &s.W, "w", "write quorum")
 	number(f, &s.Clients, "clients", 1, 10_000, "", "concurrent clients")
 	number(f, &s.Rate, "rate", 0, 1_000_000, "0: unlimited", "operations per second in total; 0: unlimited")
 	number(f, &s.Burst, "burst", 0, MaxBurst, "0: no bursts",

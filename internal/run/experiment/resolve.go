@@ -52,7 +52,7 @@ func (s *Spec) Resolve() (*Run, error) {
 }
 
 func (s *Spec) deploy() (d *deployment, err error) {
-	d = &deployment{given: *s, world: WorldNamed(s.World)}
+	d = &deployment{given: WithNumericQuorums(*s), world: WorldNamed(s.World)}
 	if d.setting, err = s.setting(); err != nil {
 		return nil, err
 	}

@@ -244,7 +244,10 @@ func withFewerNodes(was Spec) (smaller []Spec) {
 	}
 	for nodes := fewestNodes; nodes < was.Nodes; nodes++ {
 		s := usual
-		s.Nodes, s.N = nodes, min(s.N, nodes)
+		s.Nodes = nodes
+		if set, _ := s.setting(); !declaresN(set) { // otherwise the promises may depend on N
+			s.N = min(s.N, nodes)
+		}
 		if s.MakeRoom(); s.Nodes == nodes {
 			smaller = append(smaller, s)
 		}

@@ -570,9 +570,9 @@ func theoryComment(t *rundir.Theory, v checkers.Verdict) string {
 	case t == nil:
 		return ""
 	case t.Promised && v == checkers.Broken:
-		return "Unexpected, because " + t.Reason + "."
+		return "Unexpected, because " + cmp.Or(t.Reason, "it is promised") + "."
 	case !t.Promised && v == checkers.Broken:
-		return "As expected: " + t.Reason + "."
+		return "As expected: " + cmp.Or(t.Reason, "it is not promised") + "."
 	case !t.Promised && v == checkers.Held:
 		return "Not promised: " + t.Reason + TheoryOdds(t) + "."
 	}

@@ -96,7 +96,14 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if len(system.Roles) == 0 {
 		return Result{}, errors.New(`there are no nodes: add "roles:" or "compose:"`)
 	}
+	quorums, err := a.defineQuorums()
+	if err != nil {
+		return Result{}, err
+	}
 	if err := a.defineVars(); err != nil {
+		return Result{}, err
+	}
+	if err := a.expandNumbers(); err != nil {
 		return Result{}, err
 	}
 	if err := a.expandOptions(reflect.ValueOf(options)); err != nil {
@@ -128,7 +135,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		Unfelt:        strings.Join(system.NotApplicable, ","),
 		RecoverWithin: system.RecoverWithin, StartTimeout: system.StartTimeout,
 		Rate: system.Rate, Duration: system.Duration, OpTimeout: system.OpTimeout,
-		Nemesis: strings.Join(system.Nemesis, ","), Zones: strings.Join(system.Zones, ","),
+		Nemesis: strings.Join(system.Nemesis, ","), Zones: strings.Join(system.Zones, ","), Quorums: quorums,
 	}
 	// A node that serves no clients may be a failover manager, of which the driver knows nothing.
 	set.NoFailover = info.NoFailover && len(a.samples.Serving()) == len(a.samples)
@@ -145,6 +152,9 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		return Result{}, a.atRole(err)
 	}
 	if err := a.watch(&set); err != nil {
+		return Result{}, err
+	}
+	if err := a.checkQuorumUses(); err != nil {
 		return Result{}, err
 	}
 	if set.Survives, err = survives(system.Survives); err != nil {
@@ -298,7 +308,11 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 		if err := checkClaim(claim, info); err != nil {
 			return nil, &Error{Line: p.Line, Err: err}
 		}
-		all = append(all, subject.Promise{Claim: claim, Except: strings.Join(p.Except, ","), Because: p.Because})
+		promise := subject.Promise{Claim: claim, Except: strings.Join(p.Except, ","), Because: p.Because}
+		if p.If != nil {
+			promise.If = strings.Join(strings.Fields(*p.If), " ")
+		}
+		all = append(all, promise)
 	}
 	return all, nil
 }

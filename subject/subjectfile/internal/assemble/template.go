@@ -242,6 +242,23 @@ func (a *assembler) expandMap(m map[string]string, s scope) (expanded map[string
 	return expanded, nil
 }
 
+// expandNumbers sets the driver's numeric options that have templates. The last template of an option counts.
+func (a *assembler) expandNumbers() error {
+	for _, number := range slices.Backward(a.system.Driver.Numbers) {
+		if *number.Value != format.Unexpanded {
+			continue
+		}
+		text, err := a.expand(number.Text, scope{})
+		if err != nil {
+			return err
+		}
+		if *number.Value, err = strconv.Atoi(text); err != nil {
+			return &Error{Text: number.Text, Err: fmt.Errorf("%s is %q: use a whole number", number.Key, text)}
+		}
+	}
+	return nil
+}
+
 // expandOptions expands every text in a value that does not depend on a node, in place.
 func (a *assembler) expandOptions(v reflect.Value) (err error) {
 	switch v.Kind() {

@@ -35,6 +35,8 @@ type decoder struct {
 	values int
 	// inSetting is set while a setting is applied to the top-level keys.
 	inSetting bool
+	// inDriver is the driver whose options are being decoded, or nil.
+	inDriver *Driver
 }
 
 func (d *Document) decode(n *yaml.Node, into any) error {
@@ -229,7 +231,7 @@ var synonyms = map[string]string{
 	"readiness": "ready",
 	"services":  "roles", "variables": "vars", "claims": "promises", "working-dir": "workdir", "build": "image",
 	"cap-add": "capabilities", "package": "go", "source": "from", "content": "text", "sql": "query", "command": "run",
-	"steps": "do",
+	"steps": "do", "when": "if",
 }
 
 func unknownKey(key, what string, keys []string) string {
@@ -335,7 +337,9 @@ func (d *decoder) driver(n *yaml.Node, into *Driver) {
 		field.Set(reflect.New(field.Type().Elem()))
 	}
 	if into.Line = n.Line; options != nil && !isNull(options) {
+		d.inDriver = into
 		d.value(options, field, name, "")
+		d.inDriver = nil
 	}
 }
 
@@ -359,6 +363,11 @@ func (d *decoder) scalar(n *yaml.Node, v reflect.Value, what, enum string) {
 	case *bool:
 		want, err = "true or false", n.Decode(p)
 	case *int:
+		if d.inDriver != nil && strings.Contains(n.Value, "{{") {
+			*p = Unexpanded
+			d.inDriver.Numbers = append(d.inDriver.Numbers, NumberTemplate{Key: what, Text: n.Value, Value: p})
+			return
+		}
 		want = "a whole number"
 		*p, err = strconv.Atoi(n.Value)
 	case *float64:

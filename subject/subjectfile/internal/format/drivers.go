@@ -20,5 +20,6 @@ type Driver struct {
 	// A client program in any language.
 	Exec *exec.Driver `yaml:"exec" json:",omitempty"`
 
-	Line int `yaml:"-" json:"-"`
+	Numbers []NumberTemplate `yaml:"-" json:"-"`
+	Line    int              `yaml:"-" json:"-"`
 }

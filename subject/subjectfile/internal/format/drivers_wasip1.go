@@ -4,5 +4,6 @@ package format
 type Driver struct {
 	portableDrivers
 
-	Line int `yaml:"-" json:"-"`
+	Numbers []NumberTemplate `yaml:"-" json:"-"`
+	Line    int              `yaml:"-" json:"-"`
 }

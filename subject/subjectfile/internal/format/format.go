@@ -5,7 +5,10 @@
 // stand for a mapping with only that field.
 package format
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // Version is the latest version of the format.
 const Version = 1
@@ -59,6 +62,8 @@ type System struct {
 	Driver Driver `yaml:"driver"`
 	// Values for templates. A variable x is used as {{x}}.
 	Vars map[string]Var `yaml:"vars"`
+	// The default n, r and w of a quorum store.
+	Quorums *Quorums `yaml:"quorums" json:"-"`
 	// The groups of nodes, by name. Nodes are numbered from 0 in this order.
 	Roles Named[Role] `yaml:"roles"`
 	// Steps that run once, when all nodes are ready and before the driver creates its schema. By
@@ -118,6 +123,18 @@ type System struct {
 	Failover *bool `yaml:"failover" json:"-"`
 	// How long a node may take to become ready. The default is 5m.
 	StartTimeout time.Duration `yaml:"start-timeout"`
+}
+
+// Quorums are the defaults of N, R and W.
+type Quorums struct {
+	// The number of replicas of a key, for {{n}}. By default every node holds every key.
+	N string `yaml:"n"`
+	// The read quorum, for {{r}}: a number, one, quorum or all. The default is quorum, a majority of n.
+	R string `yaml:"r"`
+	// The write quorum, for {{w}}: a number, one, quorum or all. The default is quorum.
+	W string `yaml:"w"`
+
+	Line int `yaml:"-" json:"-"`
 }
 
 // Role is a group of nodes.
@@ -374,6 +391,8 @@ type Promise struct {
 	Claim string `yaml:"claim" short:"true"`
 	// Faults under which it is not promised.
 	Except []string `yaml:"except"`
+	// The quorums for which it is promised, as a rule such as r + w > n.
+	If *string `yaml:"if"`
 	// The reason, for reports.
 	Because string `yaml:"because"`
 
@@ -397,6 +416,16 @@ type Var struct {
 
 // IsZero reports whether no command was given.
 func (w Words) IsZero() bool { return w.Text == "" && w.List == nil }
+
+// NumberTemplate is a template that was given for a driver's numeric option.
+type NumberTemplate struct {
+	Key, Text string
+	// Value is the option. It is [Unexpanded], unless a setting has replaced the template.
+	Value *int
+}
+
+// Unexpanded is the value of an option that has a [NumberTemplate].
+const Unexpanded = math.MinInt
 
 // Size is a number of bytes, written with an optional binary unit.
 type Size int64

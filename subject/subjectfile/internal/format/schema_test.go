@@ -129,6 +129,9 @@ func (g *generator) reference(t reflect.Type) object {
 		forms := []object{{"type": "object", "properties": properties, "patternProperties": object{"^x-": true}, "additionalProperties": false}}
 		for _, f := range Fields(t) {
 			value := g.schema(f.Type, f.Tag.Get("enum"))
+			if f.Type.Kind() == reflect.Int && t.PkgPath() != reflect.TypeFor[File]().PkgPath() { // of a driver
+				value = anyOf(value, object{"type": "string", "pattern": `\{\{`})
+			}
 			properties[Key(f)] = object{"description": g.comment(t, f), "anyOf": []object{value, {"type": "null"}}}
 			if f.Tag.Get("short") != "" {
 				forms = append(forms, object{"allOf": []object{value, {"not": object{"type": "object"}}}})
