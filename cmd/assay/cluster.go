@@ -101,6 +101,8 @@ func (l *localCluster) run(ctx context.Context, out io.Writer) (err error) {
 		l.collect = 0
 	}
 	profile = profile.For(cmp.Or(l.n, l.nodes))
+	defaults := node.DefaultConfig()
+	profile.Timeout, profile.Retry = defaults.Timeout, defaults.Retry // a profile's own are shortened for tests
 	if err := profile.Validate(l.nodes); err != nil {
 		return fmt.Errorf("cluster: --nodes, --n: %w", err)
 	}

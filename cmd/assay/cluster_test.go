@@ -26,6 +26,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/store/client"
+	"github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/trust"
 )
 
@@ -159,6 +160,10 @@ func TestClusterDirectory(t *testing.T) {
 		c := startCluster(t, "--nodes", "1", "--setting", "one-one")
 		temporary = c.dir
 		require.FileExists(t, filepath.Join(c.dir, "node0.log"))
+		settings, err := os.ReadFile(filepath.Join(c.dir, "node0.yaml"))
+		require.NoError(t, err)
+		require.Contains(t, string(settings), fmt.Sprintf("\ntimeout: %v\n", node.DefaultConfig().Timeout))
+		require.Contains(t, string(settings), fmt.Sprintf("\nretry: %v\n", node.DefaultConfig().Retry))
 	})
 	require.NoDirExists(t, temporary)
 
