@@ -32,6 +32,9 @@ func (r *Replica) onPrepare(from NodeID, m *Message) {
 		r.conflict(from, &answer, held.Promise)
 		return
 	case ballot != held.Promise:
+		if !r.takeTurn(from, m) {
+			return
+		}
 		held.Promise = ballot
 		old := rec
 		rec.Ballots = &held
@@ -72,15 +75,16 @@ func (r *Replica) onAccept(from NodeID, m *Message) {
 		return
 	default:
 		seq = r.write(m.Key, rec, m.Record)
+		r.endTurn(m.Key)
 	}
 	r.sendDurable(seq, from, &answer)
 }
 
-// conflict turns answer into a MsgConflict with the higher promised ballot, and sends it. The message is only a hint
+// conflict turns answer into a MsgConflict with the ballot to exceed, and sends it. The message is only a hint
 // for the proposer, so it need not wait for durability.
 func (r *Replica) conflict(to NodeID, answer *Message, promise Stamp) {
 	answer.Type = MsgConflict
-	answer.Record = Record{Ballots: &Ballots{Promise: promise}}
+	answer.Record = Record{Ballots: &Ballots{Promise: r.turns.highest(answer.Key, promise)}}
 	r.send(to, answer)
 }
 

@@ -117,7 +117,7 @@ type Ballots struct {
 	_        struct{} `cbor:",toarray"`
 	Promise  Stamp    // nothing below it is accepted any more
 	Accepted Stamp    // the ballot under which the version was accepted
-	Before   []Stamp  // the versions that this one replaced, the latest first; at most lineage
+	Before   []Stamp  // some versions that this one replaced, the latest first; see lineage.go
 }
 
 // IsZero reports whether r is the record of a key of which nothing is known. Such a
@@ -261,7 +261,7 @@ const (
 	MsgPromise  // answer to MsgPrepare: promised, durably; Record is what I accepted last
 	MsgAccept   // replace your record of Key by Record, under the ballot Accepted, and promise Promise
 	MsgAccepted // answer to MsgAccept: done, durably
-	MsgConflict // answer to either: no, I have given Promise
+	MsgConflict // answer to either: no, I have given Promise, or will
 
 	// Membership.
 	MsgGossip // who is alive, see gossip.go

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"time"
@@ -29,29 +28,17 @@ import (
 // needs no disk write or ballot. If the answers differ, either a change is in progress or some replicas are stale, so
 // the get repeats its query before it starts a ballot.
 //
-// A node proposes one change per key at a time, because two would preempt each other's ballots. Competing proposers on
-// different nodes back off for different times (see pause), and retry with a ballot that the rival is unlikely to have
-// reached (see lead).
+// A node has one ballot per key at a time, because two would preempt each other. That ballot carries all the node's
+// waiting requests (batch.go), and the ballots of different nodes take turns (turns.go). A proposer that is preempted
+// nevertheless backs off (see pause) and retries with a higher ballot (see lead), without applying a change twice
+// (lineage.go).
 //
-// # At most once
-//
-// A change whose accept did not get a majority of answers may have taken effect, or may do so when another proposer
-// finds it at a minority and completes it. Applying it twice would be wrong, because a client may have read and
-// replaced it in between. Ballots do not reveal this, because the completing proposer uses its own ballot. Each version
-// therefore keeps the ballot that created it as its stamp, and the stamps of its latest predecessors. All ballots of a
-// request share one Seq, which identifies its versions (see own). Stamps increase along the chain of versions, because
-// a ballot exceeds everything that its promises report. A request that retries examines the current version and its
-// predecessors:
-//
-//   - If one is its own, the change has taken effect and is not repeated.
-//   - If one is below the request's first version, or is the base of its last attempt, the change
-//     is not in the chain and is applied again. The earlier attempt may remain at a minority, but
-//     only one of the two can be chosen.
-//   - Otherwise more changes intervened than the chain records, and the client receives an unknown
-//     outcome.
+// Every prepare is followed by an accept, even if nothing changes or the client has timed out. A promise makes its
+// acceptor reject earlier accepts that are still in flight, so an unused one could leave that replica stale. No
+// acceptor rejects the highest ballot, so the replicas converge unless its messages are lost.
 
-// lineage is the number of predecessors that a version records. Each takes about ten bytes.
-const lineage = 8
+// overtime is how long a proposal continues after its request has timed out, in units of Config.Timeout.
+const overtime = 3
 
 // roundVote marks the messages of CASPaxos. Each of its rounds has an ID.
 const roundVote uint8 = 5
@@ -87,43 +74,19 @@ type proposal struct {
 	tries  int    // abandoned attempts
 	paused bool   // backing off; answers still count
 
-	changed bool  // the change was sent, under some ballot
-	first   Stamp // its first version
-	base    Stamp // what its last version would replace
+	changed bool      // the request's change was sent, under its own ballot or in a batch
+	sent    []version // by all attempts
+	results []result  // the replies to send when the accept succeeds
 
-	told    Reply // the reply to send when the accept succeeds
+	told    Reply
 	replied bool
+	overdue bool // in overtime
+	chosen  bool // a majority has accepted; only retransmissions remain
 
 	began    time.Duration // when the round began
 	deadline time.Duration
 	at       time.Duration // the next wake-up; see alarms
 	place    int           // index in alarms, or -1
-}
-
-// own searches a record's chain of versions for one that any attempt of this request created. If it finds none, known
-// reports whether there certainly is none. The request must have sent its change.
-func (x *proposal) own(rec *Record) (own Stamp, found, known bool) {
-	judge := func(s Stamp) {
-		switch {
-		case s.Node == x.ballot.Node && s.Boot == x.ballot.Boot && s.Seq == x.seq:
-			own, found = s, true
-		case s.Less(x.first), s == x.base:
-			known = true
-		}
-	}
-	judge(rec.Stamp)
-	before := rec.ballots().Before
-	for i := 0; i < len(before) && !found && !known; i++ {
-		judge(before[i])
-	}
-	return own, found, known
-}
-
-// before returns the predecessors of a version that replaces r, starting with r's stamp. A key that was never written
-// counts as the zero version.
-func (r Record) before() []Stamp {
-	old := r.ballots().Before
-	return append([]Stamp{r.Stamp}, old[:min(len(old), lineage-1)]...)
 }
 
 // proposer is the proposer's state.
@@ -138,8 +101,8 @@ type proposer struct {
 // line queues this node's changes to one key.
 type line struct {
 	active   *proposal
-	waiting  []*proposal // in order of arrival; may include abandoned ones
-	trailing *proposal   // replied, and still sent to those that have not accepted it
+	waiting  []*proposal // in order of arrival; may include answered ones
+	trailing *proposal   // chosen, and still sent to those that have not accepted it
 }
 
 func newProposer() proposer {
@@ -214,8 +177,8 @@ func (r *Replica) prepare(x *proposal) {
 }
 
 // lead returns how far the next ballot exceeds the highest one seen. Unless the proposer is a replica of the key, its
-// knowledge dates from its last answer. A rival on the fast path gains one with every change, so a minimal increase
-// would keep losing while the rival is busy. The lead grows faster than the pause.
+// knowledge dates from its last answer. Its rivals' ballots rise meanwhile, so a minimal increase could keep losing
+// while they are busy. The lead grows faster than the pause.
 func (x *proposal) lead() int64 { return 1 << (2 * min(x.tries, 8)) }
 
 // onVote handles a replica's answer. Late and repeated ones, and those to another
@@ -254,14 +217,14 @@ func (r *Replica) tally(x *proposal) {
 	all := x.answered | x.refused | x.rivals
 	self := x.voters.all() & (1 << r.cfg.ID) // empty, if this node is no replica
 	switch {
-	case x.replied:
+	case x.chosen:
 		if all == x.voters.all() {
 			r.retire(x)
 		}
 	case x.voters.majority(x.answered):
 		r.decided(x)
 	case !x.voters.majority(x.voters.all() &^ x.refused):
-		r.unavailable(x, x.refused.len(), "refused, their disks fail")
+		r.giveUp(x, r.unavailable(x, x.refused.len(), "refused, their disks fail"))
 	case x.rivals != 0 && !x.paused && all&self == self && x.voters.majority(all):
 		// The remaining replicas could still complete a majority, but may be unreachable. Their answers still count
 		// during the backoff.
@@ -280,15 +243,15 @@ func (r *Replica) decided(x *proposal) {
 	case x.step == stepAccept:
 		r.accepted(x)
 	case x.voters.majority(x.holders):
-		x.told = reading(x.best)
-		r.done(x)
+		r.tell(x, reading(x.best))
+		r.finish(x)
 	case !x.paused:
 		// Late answers may still decide the query during the backoff.
 		r.retreat(x)
 	}
 }
 
-// change applies the request to base, the last accepted record, and proposes the result. A majority must have promised
+// change applies the requests to base, the last accepted record, and proposes the result. A majority must have promised
 // x.ballot.
 func (r *Replica) change(x *proposal, base Record) {
 	if x.ballot.Less(base.Stamp) {
@@ -296,119 +259,112 @@ func (r *Replica) change(x *proposal, base Record) {
 		r.prepare(x)
 		return
 	}
-	before := base.ballots().Before
-	next := Record{Stamp: base.Stamp, Deleted: base.Deleted, Value: base.Value}
-	x.told = Reply{}
 	q := &x.request
-	own, in, known := Stamp{}, false, true
-	if x.changed {
-		own, in, known = x.own(&base)
-	}
+	next := Record{Stamp: base.Stamp, Deleted: base.Deleted, Value: base.Value}
+	own, known := x.own(&base)
 	switch {
-	case in:
+	case own != nil:
 		r.mark(markOwnChangeFound)
-		x.told.Stamp = own
+		x.results = own.results
 	case !known:
 		r.mark(markLineageExhausted)
-		r.giveUp(x, &Error{Code: CodeUnavailable,
+		r.giveUp(x, &Error{Code: CodeUnavailable, Definite: !x.changed,
 			Text: "many other changes came in between, and whether this one was made before them is not known"})
 		return
-	case q.Op == Get:
-		x.told = reading(base)
-	case q.Op == CAS && !q.matches(base):
-		x.told = reading(base)
-		x.told.Err = &Error{Code: CodeMismatch, Definite: true, Text: "the key is not as expected"}
 	default:
-		next = Record{Stamp: x.ballot, Deleted: q.Op == Delete, Value: q.Value}
-		x.told.Stamp, before = x.ballot, base.before()
+		x.results = r.applyBatch(x, &next)
 	}
-	if next.Stamp == base.Stamp && !x.changed && x.voters.majority(x.holders) {
-		// The record was already chosen. If this request had sent a change, an accept would still be needed, or another
-		// proposer might find that change and complete it.
-		r.done(x)
-		return
-	}
-	if rec, _, err := r.current(q.Key); err == nil && x.ballot.Less(rec.ballots().Promise) {
-		// The ballot is already preempted. Back off before an accept makes the outcome uncertain.
-		r.retreat(x)
-		return
-	}
-	if next.Stamp == x.ballot {
-		if !x.changed {
-			x.first = x.ballot
+	unchanged := own == nil && next.Stamp == base.Stamp
+	if unchanged && !x.replied && !x.changed && x.voters.majority(x.holders) {
+		// The record was already chosen. If this request had sent a change, it would have to wait for the accept, or
+		// another proposer might find that change and complete it. The rest of the batch does wait, because it may have
+		// arrived after the promises were given.
+		r.tell(x, x.results[0].reply)
+		if !takesTurns(q.Key) {
+			r.finish(x)
+			return
 		}
-		x.changed, x.base = true, base.Stamp
 	}
-	r.lastSeq++
-	r.counter = max(r.counter, x.ballot.Counter+1)
-	next.Ballots = &Ballots{
-		Accepted: x.ballot,
-		Promise:  Stamp{Counter: x.ballot.Counter + 1, Node: r.cfg.ID, Boot: r.boot, Seq: r.lastSeq},
-		Before:   before,
+	if !takesTurns(q.Key) && r.preempted(x) {
+		r.retreat(x) // before an accept makes the outcome uncertain
+		return
 	}
+	before := base.ballots().Before
+	if next.Stamp != base.Stamp {
+		before = lineageAfter(q.Key, &base, r.cfg.ID)
+		x.sent = append(x.sent, version{stamp: next.Stamp, base: base.Stamp, results: x.results})
+		for _, res := range x.results {
+			res.of.changed = res.of.changed || res.changes
+		}
+	}
+	next.Ballots = &Ballots{Accepted: x.ballot, Promise: r.nextBallot(x), Before: before}
 	if l := r.proposer.lines[q.Key]; l.trailing != nil {
 		r.retire(l.trailing) // its retransmissions are obsolete
 	}
 	r.round(x, stepAccept, &Message{Type: MsgAccept, Record: next})
 }
 
-// matches reports whether a record is as a CAS expects it.
-func (q *Request) matches(rec Record) bool {
-	if q.ExpectAbsent || rec.Absent() {
-		return q.ExpectAbsent && rec.Absent()
-	}
-	return bytes.Equal(q.Expect, rec.Value)
+// preempted reports whether the local acceptor has promised a ballot above that of x.
+func (r *Replica) preempted(x *proposal) bool {
+	rec, _, err := r.current(x.request.Key)
+	return err == nil && x.ballot.Less(rec.ballots().Promise)
 }
 
-// reading returns the reply to a read of rec.
-func reading(rec Record) Reply {
-	if rec.Absent() {
-		return Reply{Stamp: rec.Stamp}
+// nextBallot returns the ballot for the fast path after x. It stays below the ballots that wait for their turn.
+func (r *Replica) nextBallot(x *proposal) Stamp {
+	next := r.justAbove(x.ballot)
+	if !takesTurns(x.request.Key) {
+		next.Counter++
 	}
-	return Reply{Stamp: rec.Stamp, Found: true, Value: rec.Value}
+	r.see(next)
+	return next
 }
 
-// accepted ends a change: a majority has accepted it, and promised the next
-// ballot.
+// accepted ends a change: a majority has accepted it, and promised the next ballot. The accept is retransmitted until
+// all replicas have answered, so that a lost packet does not leave one stale.
 func (r *Replica) accepted(x *proposal) {
 	r.proposer.held.put(x.request.Key, x.message.Record.Ballots.Promise)
-	r.done(x)
-}
-
-// done answers the client and lets the next change to the key begin. An accept is retransmitted until all replicas have
-// answered, so that a lost packet does not leave one stale.
-func (r *Replica) done(x *proposal) {
-	if x.request.Key == registerKey && r.agreed(x) {
-		x.replied = true // reconfigureAgain retries the request and replies
-	} else {
-		r.tell(x)
+	x.chosen = true
+	for _, res := range x.results {
+		r.answerBatched(x, res.of, res.reply)
+	}
+	if x.answered|x.refused|x.rivals == x.voters.all() {
+		r.finish(x)
+		return
 	}
 	l := r.proposer.lines[x.request.Key]
-	if x.step != stepAccept || x.answered|x.refused|x.rivals == x.voters.all() {
-		r.retire(x)
-	} else {
-		l.trailing = x
-		if x.paused {
-			x.paused = false
-			r.alarm(x, r.now.Mono+r.cfg.Retry)
-		}
+	l.trailing = x
+	if x.paused {
+		x.paused = false
+		r.alarm(x, r.now.Mono+r.cfg.Retry)
 	}
 	r.leave(l, x)
 }
 
-// giveUp answers the client with an error and lets the next change to the key
-// begin.
+// giveUp ends a proposal with an error.
 func (r *Replica) giveUp(x *proposal, err *Error) {
-	x.told = Reply{Err: err}
-	r.tell(x)
+	r.tell(x, Reply{Err: err})
+	r.failBatch(x, err)
+	r.finish(x)
+}
+
+// finish retires an answered proposal, and lets the next change to the key begin.
+func (r *Replica) finish(x *proposal) {
 	l := r.proposer.lines[x.request.Key]
 	r.retire(x)
 	r.leave(l, x)
 }
 
-// tell delivers x.told to the client, or reports the result to the proposal's job.
-func (r *Replica) tell(x *proposal) {
-	x.replied = true
+// tell delivers a reply to the client, or reports the result to the proposal's job. Only the first call has an effect.
+func (r *Replica) tell(x *proposal, reply Reply) {
+	if x.replied {
+		return
+	}
+	x.told, x.replied = reply, true
+	completed := reply.Err == nil || reply.Err.Code == CodeMismatch
+	if completed && x.request.Key == registerKey && r.agreed(x) {
+		return // reconfigureAgain retries the request and replies
+	}
 	x.told.ID, x.told.Reached = x.request.ID, x.answered.len()
 	if x.job == jobRelearn {
 		r.relearned(x)
@@ -465,11 +421,15 @@ func (r *Replica) retreat(x *proposal) {
 	r.alarm(x, r.now.Mono+r.pause(x))
 }
 
-// pause returns the backoff before the next ballot. Its upper bound starts at four average rounds and doubles with each
-// retry, up to a limit, so that a rival has time to use its promises. Equal pauses could cause a livelock. The core has
-// no source of randomness, so the jitter is a hash of the ballot's unique numbers.
+// pause returns the backoff before the next ballot. Its upper bound doubles with each retry, up to 32 average rounds,
+// so that a rival has time to use its promises. It starts low if turns protect the rival. Equal pauses could cause a
+// livelock. The core has no source of randomness, so the jitter is a hash of the ballot's unique numbers.
 func (r *Replica) pause(x *proposal) time.Duration {
-	limit := min(max(4*r.proposer.pace, 1)<<min(x.tries-1, 3), 4*r.cfg.Retry)
+	first, doublings := 4*r.proposer.pace, 3
+	if takesTurns(x.request.Key) {
+		first, doublings = r.proposer.pace/2, 6
+	}
+	limit := min(max(first, 1)<<min(x.tries-1, doublings), 4*r.cfg.Retry)
 	h := splitmix(splitmix(splitmix(uint64(r.cfg.ID)+1)^r.boot)^x.seq) ^ uint64(x.tries)
 	return 1 + time.Duration(splitmix(h)%uint64(limit))
 }
@@ -529,24 +489,44 @@ func (r *Replica) sendVotes(x *proposal) {
 func (r *Replica) wakeProposals() {
 	for a := &r.proposer.alarms; len(*a) > 0 && (*a)[0].at <= r.now.Mono; {
 		x := (*a)[0]
+		// In overtime a ballot serves newer requests, for which a replica that refused may have recovered.
+		obstructed := x.rivals != 0 || (x.overdue && x.refused != 0)
 		switch {
-		case x.deadline > r.now.Mono && x.paused:
+		case x.deadline <= r.now.Mono && x.chosen:
+			r.retire(x)
+		case x.deadline <= r.now.Mono:
+			r.timeOut(x)
+		case x.paused:
 			r.again(x)
-		case x.deadline > r.now.Mono && x.rivals != 0 && !x.replied:
+		case obstructed && !x.chosen:
 			r.retreat(x)
-		case x.deadline > r.now.Mono:
+		default:
 			r.mark(markResent)
 			r.sendVotes(x)
-		case x.replied:
-			r.retire(x)
-		default:
-			r.unavailable(x, x.answered.len(), fmt.Sprintf("answered within %v", r.cfg.Timeout))
 		}
 	}
 }
 
-// unavailable fails a proposal that lacks a majority. For the error text, done describes what n replicas did.
-func (r *Replica) unavailable(x *proposal, n int, done string) {
+// timeOut fails a request whose time is over. Its ballot continues in overtime, for the waiting requests and so that
+// the replicas converge.
+func (r *Replica) timeOut(x *proposal) {
+	stalled := x
+	if x.step == stepWaiting && x.batches() {
+		stalled = r.proposer.lines[x.request.Key].active
+	}
+	err := r.unavailable(stalled, stalled.answered.len(), fmt.Sprintf("answered within %v", r.cfg.Timeout))
+	err.Definite = !x.changed
+	hasBallot := x.step == stepPrepare || x.step == stepAccept
+	if !hasBallot || !x.batches() || x.overdue {
+		r.giveUp(x, err)
+		return
+	}
+	r.tell(x, Reply{Err: err})
+	x.overdue, x.deadline = true, r.now.Mono+overtime*r.cfg.Timeout // its alarm is still due
+}
+
+// unavailable returns the error of a proposal that lacks a majority. For its text, done describes what n replicas did.
+func (r *Replica) unavailable(x *proposal, n int, done string) *Error {
 	verb := [...]string{stepWaiting: "agree", stepQuery: "answer", stepPrepare: "promise", stepAccept: "accept"}[x.step]
 	err := &Error{
 		Code: CodeUnavailable,
@@ -565,7 +545,7 @@ func (r *Replica) unavailable(x *proposal, n int, done string) {
 	if x.refused.has(r.cfg.ID) {
 		err.Code = CodeStorage
 	}
-	r.giveUp(x, err)
+	return err
 }
 
 // seeRecord raises the logical counter to the record's stamp and ballots.

@@ -50,8 +50,8 @@
 //
 // With CASPaxos (Rystsov, 2018) majorities agree on every change instead, and a change may depend on the value that it
 // replaces: compare-and-set. A node is proposer and acceptor, and everything else here is the same: the driver's
-// contract, the durability gate and the test scenarios. See caspaxos.go for the protocol, and for why a change that is
-// retried is not applied twice. Its tombstones are never collected.
+// contract, the durability gate and the test scenarios. See caspaxos.go for the protocol, and lineage.go for why a
+// change that is retried is not applied twice. Its tombstones are never collected.
 //
 // # Siblings
 //

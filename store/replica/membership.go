@@ -140,6 +140,7 @@ func (r *Replica) enter() {
 	r.out.View = &v
 	r.mark(markViewEntered)
 	// Restarted work may write and choose peers at once, so all state that depends on the view comes first.
+	r.turns = turns{} // the postponed prepares belong to the previous epoch
 	r.enterGossip()
 	if same {
 		if r.repair != nil && r.repair.active {
@@ -226,7 +227,7 @@ func (r *Replica) rejoinProposals(same bool) {
 	for _, x := range slices.Clone(r.proposer.alarms) {
 		switch {
 		case x.place < 0: // already retired
-		case x.replied:
+		case x.chosen:
 			r.retire(x)
 		case !r.membership.member:
 			r.giveUp(x, r.outside(!x.changed))

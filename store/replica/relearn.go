@@ -81,7 +81,7 @@ func (r *Replica) relearned(x *proposal) {
 		}
 		p.best = x.message.Record // what a majority has accepted, with what it has promised
 		if x.step == stepPrepare {
-			// It was chosen before, and did not have to be accepted again.
+			// It was chosen before, so the repair need not wait for the accept.
 			held := x.best.ballots()
 			held.Promise = x.ballot
 			p.best = x.best

@@ -30,7 +30,8 @@ type Replica struct {
 	silent nodeSet // the nodes that are suspected to be down, see suspect
 
 	// The replica.
-	gate gate
+	gate  gate
+	turns turns // of CASPaxos proposers
 	// doubtful are the keys whose record Storage shows although making it
 	// durable failed, see Failed.
 	doubtful map[string]struct{}
@@ -135,12 +136,14 @@ func (r *Replica) Tick(now Now) {
 	r.expire()
 	r.resend()
 	r.resendMends()
+	r.expireTurns()
 	r.wakeProposals()
 }
 
 // Deadline returns when Tick is due, on Now.Mono; 0 means never.
 func (r *Replica) Deadline() time.Duration {
 	due := sooner(r.proposer.alarms.first(), r.mendDeadline())
+	due = sooner(due, r.turns.deadline())
 	if first := r.byDeadline.head; first != nil {
 		due = sooner(due, min(first.deadline, r.byRetry.head.retryAt))
 	}

@@ -165,7 +165,7 @@ func randomMessages(t *testing.T, cfg Config) {
 		c.network = c.network[:0]
 	}
 	c.sync(m)
-	c.advance(2 * time.Second)
+	c.advance((2 + overtime) * cfg.Timeout)
 	require.Empty(t, c.asked, "every request was answered")
 	require.Empty(t, m.core.requests)
 	require.Empty(t, m.core.proposer.rounds)
@@ -209,7 +209,9 @@ func finishedRequests(t *testing.T, cfg Config) {
 			c.advance(cfg.Retry) // those who met a rival try again
 		}
 	}
-	c.advance(2 * time.Second)
+	c.advance((2 + overtime) * cfg.Timeout)
+	c.settle()
+	c.advance(turnRetries * cfg.Retry)
 	c.settle()
 	require.Empty(t, c.asked)
 	for _, m := range c.nodes {
@@ -218,6 +220,7 @@ func finishedRequests(t *testing.T, cfg Config) {
 		require.Empty(t, r.proposer.rounds)
 		require.Empty(t, r.proposer.lines)
 		require.Empty(t, r.proposer.alarms)
+		require.Empty(t, r.turns.byKey)
 		require.Nil(t, r.byDeadline.head)
 		require.Nil(t, r.byRetry.head)
 		require.Empty(t, r.gate.byKey)

@@ -45,7 +45,7 @@ func TestNoProposerStarves(t *testing.T) {
 		res := runSystem(t, onFive(t, "caspaxos"), 5, registers(1, 600), "", seed)
 		for node := range int16(5) {
 			writes := checkers.AvailabilityOf(res.History, func(o *history.Op) bool { return o.Node == node && o.F == history.Write })
-			require.Greater(t, writes.Ratio(), 0.5, "seed %d: node %d starves: %+v", seed, node, writes)
+			require.Greater(t, writes.Ratio(), 0.99, "seed %d: node %d starves: %+v", seed, node, writes)
 		}
 	}
 }

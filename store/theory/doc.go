@@ -83,8 +83,8 @@
 // 4,096 messages per peer; the simulator has no such bound unless --backlog sets one.
 //
 // CASPaxos allows neither mechanism, because both store the higher stamp regardless of an acceptor's
-// promise. It can diverge without faults: a change that met a rival ballot and timed out stays at a
-// minority until the key changes again. No read returns a wrong value because of it.
+// promise. Without faults it converges because every ballot ends with an accept, even if it changes nothing.
+// After a fault, replicas may differ until the key's next ballot. No read returns a wrong value because of it.
 //
 // # Availability and progress
 //
@@ -93,11 +93,14 @@
 // off from all N replicas, so even one-one can fail. A sloppy quorum needs any W or R nodes. The clients of
 // a stopped node are not served, unless there are fewer clients than nodes or --move-every is set.
 //
-// CASPaxos never promises available, because rival proposers can preempt each other without bound (Fischer,
-// Lynch and Paterson 1985). Every setting promises progresses where it promises recovers, except during
-// membership changes and with corrupt or slow disks. For CASPaxos this is probabilistic: proposers pause at
-// random, and a ballot gains a lead with each loss. If the load saturates one key, a node that is not its
-// replica still fails about three writes in ten, and with --op-timeout 20ms a busy key gets stuck.
+// CASPaxos proposers take turns on a key, and a turn serves all waiting requests of its node. The wait
+// therefore grows with the nodes, and not with the clients. No consensus protocol terminates under arbitrary
+// delays (Fischer, Lynch and Paterson 1985), so available and converges need a request timeout (half of
+// --op-timeout) of 10 ms per replica plus 15 ms per other node, and of at least 100 ms.
+//
+// Every setting promises progresses where it promises recovers, except during membership changes and with
+// corrupt or slow disks. For CASPaxos this is probabilistic, and a timeout of a few round trips can stall a
+// busy key.
 //
 // # Canaries
 //

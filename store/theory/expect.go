@@ -3,6 +3,7 @@ package theory
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -35,6 +36,8 @@ type Setting struct {
 	RequestQuorums bool
 	// Engine: records are kept by the real engine, and not in the simulator's log.
 	Engine bool
+	// Timeout is how long a node works on a request; 0 means long enough.
+	Timeout time.Duration
 	// Use is how the workload uses the store.
 	Use workloads.Use
 }
@@ -377,6 +380,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("no peer can restore a damaged record, so its replica refuses it permanently")
 	case f.Bitflip && !s.Scrub:
 		return breaks("a damaged record is repaired only when it is read, which may never happen")
+	case s.Agreed:
+		return s.agreedConverges(f)
 	case s.AntiEntropy:
 		return holds("replicas compare their records in pairs, and each fetches the writes that it missed")
 	case f.Kill:
@@ -396,10 +401,6 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a replica behind an impaired link missed writes, and %s", remedy)
 	case f.Timers:
 		return breaks("a coordinator that times out early stops sending writes, and %s", remedy)
-	}
-	if s.Agreed {
-		return breaks("a change that conflicted with another and timed out stays at a minority, " +
-			"and there is no anti-entropy")
 	}
 	return holds("every write is sent to all replicas, and no fault prevents its delivery")
 }
@@ -434,8 +435,10 @@ func (s Setting) available(f Faults) subject.Expectation {
 	case f.Bitflip && max(s.R, s.W) > s.N-1 && !s.sloppy():
 		return breaks("a replica that has lost a record refuses requests for it until it is repaired, "+
 			"and all %d replicas are needed", s.N)
+	case s.Agreed && f.Partition && s.Nodes > s.N:
+		return breaks("a coordinator may be partitioned from the only replica")
 	case s.Agreed:
-		return breaks("nodes that change one key concurrently preempt each other's ballots, for an unbounded time")
+		return s.agreedAvailable()
 	case f.Partition && s.sloppy() && s.Causal:
 		return breaks("a write needs one of the key's replicas, and a coordinator may be partitioned from all %d", s.N)
 	case s.Causal:

@@ -150,7 +150,7 @@ func (s Setting) servesBySide(f Faults) subject.Expectation {
 		return breaks("a side of a partition may have enough replicas, but too few with working disks")
 	}
 	if s.Agreed {
-		return breaks("nodes that change one key concurrently preempt each other's ballots, even on the majority side")
+		return breaks("a proposer that is cut off during its turn delays the others, even on the majority side")
 	}
 	return holds("a side of a partition serves what its replica count allows: reads need %d, and writes need %d",
 		s.NeedsRead(), s.NeedsWrite())
@@ -168,8 +168,7 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 	case f.SlowDisk:
 		return breaks(slowSync)
 	case s.Agreed:
-		return holds("the healthy nodes are a majority, and competing proposers back off for different times, " +
-			"so one soon succeeds")
+		return holds("the healthy nodes are a majority, and competing proposers take turns")
 	}
 	return holds("the healthy nodes form a quorum for every key, and requests do not wait for other nodes")
 }

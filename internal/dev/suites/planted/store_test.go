@@ -26,6 +26,9 @@ var (
 // The files that several of them are in.
 const (
 	acceptorGo    = "store/replica/acceptor.go"
+	batchGo       = "store/replica/batch.go"
+	lineageGo     = "store/replica/lineage.go"
+	turnsGo       = "store/replica/turns.go"
 	caspaxosGo    = "store/replica/caspaxos.go"
 	causalGo      = "store/replica/causal.go"
 	collectGo     = "store/replica/collect.go"

@@ -7,7 +7,7 @@
 // Exported names are compared by apidiff, and by a comparison that follows aliases. A release's
 // examples and tutorial are type-checked against the working tree. Every command and flag in its help
 // must be accepted. The -assay.* flags, routes and JSON fields are compared in the source. The
-// release's client library writes to and reads from a current node.
+// release's client library writes to and reads from a current node, and its nodes form a cluster with current ones.
 package api
 
 import (

@@ -52,7 +52,10 @@ func TestRunDirectories(t *testing.T) {
 
 				stdout, _ = assay(t, dir, status, "replay", "-q", path)
 				require.Regexp(t, `the same history|a different history .* another build .* The new history was checked`, stdout)
-				if r.hashes {
+				switch {
+				case name == "bank" && !r.turns:
+					require.Contains(t, stdout, "a different history")
+				case r.hashes:
 					require.Contains(t, stdout, "the same history")
 				}
 				if r.historyVersion == 1 && want.faults != "" { // faults have gained an observation since

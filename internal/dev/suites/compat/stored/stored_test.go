@@ -30,6 +30,7 @@ type release struct {
 	huntOps        int      // in its shards; 0 if it has no shards and cases
 	huntFailures   int
 	hashes         bool // its cases record the hashes of their histories
+	turns          bool // its CASPaxos proposers take turns, which determines the history of the run "bank"
 }
 
 type storedRun struct {

@@ -1,0 +1,29 @@
+package theory_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
+)
+
+func TestCASPaxosNeedsTimeForTurns(t *testing.T) {
+	const ms = time.Millisecond
+	for choice, want := range map[subject.Choice]bool{
+		{Nodes: 5, OpTimeout: 200 * ms}:        true,
+		{Nodes: 5, OpTimeout: 40 * ms}:         false,
+		{Nodes: 10, OpTimeout: 200 * ms}:       true,
+		{Nodes: 10, N: 2, OpTimeout: 200 * ms}: false,
+		{Nodes: 10, N: 2, OpTimeout: 400 * ms}: true,
+	} {
+		choice.Setting = "caspaxos"
+		d, err := sut.Subject().Deployed(choice)
+		require.NoError(t, err)
+		require.Equal(t, want, d.Expect(checkers.Available).Holds, "%+v", choice)
+		require.Equal(t, want, d.Expect(checkers.Converges).Holds, "%+v", choice)
+	}
+}
