@@ -24,6 +24,7 @@ type Choice struct {
 	With      string        `json:"with,omitempty"` // a list, as on the command line
 	Release   string        `json:"release,omitempty"`
 	Programs  bool          `json:"-"` // it decides promises only, which clients do not ask for
+	RoundTrip time.Duration `json:"-"` // likewise
 }
 
 // env is the environment variable that passes a Choice to the client program.
@@ -55,7 +56,8 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	if err != nil {
 		return Deployed{}, err
 	}
-	d := Deployment{Nodes: c.Nodes, N: c.N, R: c.R, W: c.W, OpTimeout: c.OpTimeout, Programs: c.Programs}
+	d := Deployment{Nodes: c.Nodes, N: c.N, R: c.R, W: c.W, OpTimeout: c.OpTimeout, Programs: c.Programs,
+		RoundTrip: c.RoundTrip}
 	if d.Configuration.Release, err = s.release(c.Release); err != nil {
 		return Deployed{}, err
 	}

@@ -174,6 +174,8 @@ type Deployment struct {
 	Configuration Configuration
 	// Programs means that the nodes are whole programs, as in every world but sim.
 	Programs bool
+	// RoundTrip is the longest round-trip time between zones, or 0 without zones.
+	RoundTrip time.Duration
 }
 
 // Deployed is a setting as configured for one run.

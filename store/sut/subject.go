@@ -74,7 +74,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 	p.R, p.W = cmp.Or(d.R, p.R), cmp.Or(d.W, p.W)
 	unvaried := p.vary(d)
 	set, faults := p.Theory(d.Nodes), theory.FaultsOf(d.Faults)
-	set.Engine, set.Timeout = d.Programs, p.Timeout
+	set.Engine, set.Timeout, set.RoundTrip = d.Programs, p.Timeout, d.RoundTrip
 	if d.Workload != nil {
 		usual.Use, set.Use = d.Workload.UseOf(p.Agreed()), d.Workload.UseOf(p.Agreed())
 	}

@@ -6,20 +6,16 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// A CASPaxos request may wait for one turn of every node, however many clients there are. These allowances are about
-// twice the 99th percentile on one saturated key, at the simulator's default delays.
-const (
-	replicaTurn  = 10 * time.Millisecond
-	outsiderTurn = 15 * time.Millisecond // a node that is not a replica learns of rival ballots late, and retries more
-	// With a shorter timeout, turns expire within ordinary delays.
-	leastTimeout = 100 * time.Millisecond
-)
-
-// hurried reports whether CASPaxos requests may time out while the nodes take turns on a key.
+// hurried reports whether CASPaxos requests may time out while the nodes take turns on a key. A request may wait for
+// one turn of every node, however many clients there are. The allowances are about twice the 99th percentile on one
+// saturated key, at the simulator's default delays.
 func (s Setting) hurried() bool {
-	outsiders := max(s.Nodes-s.N, 0)
-	turns := time.Duration(s.N)*replicaTurn + time.Duration(outsiders)*outsiderTurn
-	return s.Timeout > 0 && s.Timeout < max(turns, leastTimeout)
+	round := 5*time.Millisecond + s.RoundTrip
+	// A node that is not a replica learns of rival ballots late, and retries more often.
+	rounds := 2*s.N + 3*max(s.Nodes-s.N, 0)
+	// With a shorter timeout, turns expire within ordinary delays.
+	least := 100*time.Millisecond + 10*s.RoundTrip
+	return s.Timeout > 0 && s.Timeout < max(time.Duration(rounds)*round, least)
 }
 
 // agreedAvailable is the expectation for available if no fault keeps a majority from answering.

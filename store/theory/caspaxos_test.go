@@ -19,6 +19,9 @@ func TestCASPaxosNeedsTimeForTurns(t *testing.T) {
 		{Nodes: 10, OpTimeout: 200 * ms}:       true,
 		{Nodes: 10, N: 2, OpTimeout: 200 * ms}: false,
 		{Nodes: 10, N: 2, OpTimeout: 400 * ms}: true,
+
+		{Nodes: 5, OpTimeout: 400 * ms, RoundTrip: 40 * ms}:  false,
+		{Nodes: 5, OpTimeout: 1000 * ms, RoundTrip: 40 * ms}: true,
 	} {
 		choice.Setting = "caspaxos"
 		d, err := sut.Subject().Deployed(choice)

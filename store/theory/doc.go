@@ -96,7 +96,8 @@
 // CASPaxos proposers take turns on a key, and a turn serves all waiting requests of its node. The wait
 // therefore grows with the nodes, and not with the clients. No consensus protocol terminates under arbitrary
 // delays (Fischer, Lynch and Paterson 1985), so available and converges need a request timeout (half of
-// --op-timeout) of 10 ms per replica plus 15 ms per other node, and of at least 100 ms.
+// --op-timeout) of 10 ms per replica plus 15 ms per other node, and of at least 100 ms. Zones add
+// 2, 3 and 10 round trips to these.
 //
 // Every setting promises progresses where it promises recovers, except during membership changes and with
 // corrupt or slow disks. For CASPaxos this is probabilistic, and a timeout of a few round trips can stall a

@@ -38,6 +38,8 @@ type Setting struct {
 	Engine bool
 	// Timeout is how long a node works on a request; 0 means long enough.
 	Timeout time.Duration
+	// RoundTrip is the longest round-trip time between zones.
+	RoundTrip time.Duration
 	// Use is how the workload uses the store.
 	Use workloads.Use
 }
