@@ -204,6 +204,9 @@ type (
 	Cost         = table.Cost
 	PriceRow     = table.PriceRow
 	Price        = table.Price
+	Split        = table.Split
+	Side         = table.Side
+	Needs        = table.Needs
 	TableOptions = table.TableOptions
 	Grid         = table.Grid
 )

@@ -31,6 +31,8 @@ of a simulated matrix. If a fault of a mix suspends a promise, a further column
 omits that fault.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
+With --claims, the matrix ends with the settings that promise and keep those
+claims, and that no other such setting beats on latency and availability.
 
 --out receives a page, the matrix as text and JSON, a Markdown summary, and a
 run directory for each broken cell. The page and -v add reasons and all costs.
@@ -45,7 +47,7 @@ Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`
 
 func (p *Program) matrixCommand() *cobra.Command {
-	cfg := matrix.Config{Base: experiment.Default(p.Subjects[0], p.world()), Insist: true}
+	cfg := matrix.Config{Base: experiment.Default(p.Subjects[0], p.world()), Insist: true, Recommend: true}
 	cfg.Base.Seed = 1
 	usual(&cfg, new(pflag.FlagSet))
 	var about *string
@@ -174,7 +176,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	about = p.subjectFlag(f)
 	f.StringVar(&settings, "setting", "", "`list` of settings (default: all); see help settings")
 	f.StringVar(&mixes, "nemesis", strings.Join(mixNames, ","), "mixes of faults; + joins faults into a mix")
-	f.StringVar(&claimList, "claims", experiment.AllClaims, "claims to check; see help claims")
+	f.StringVar(&claimList, "claims", experiment.AllClaims, "claims that you need; see help claims")
 	f.IntVar(&cfg.Runs, "runs", cfg.Runs,
 		fmt.Sprintf("runs per cell, each with its own seed (default: %d in %s)", cfg.Runs, p.world()))
 	f.Uint64Var(&cfg.Base.Seed, "seed", cfg.Base.Seed, "seed of the first run; the others count up from it")
@@ -227,8 +229,7 @@ const quickRuns = 5
 var ofRuns = append([]string{"n", "r", "w", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
 	experiment.WaitFlags()...)
 
-// usual sets the world's defaults for the flags that were not given. In containers, costs are measured only on
-// request.
+// usual sets the world's defaults for the flags that were not given.
 func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	base, u := campaign.Defaults(cfg.Base.Subject, cfg.Base.World)
 	base.Seed = cfg.Base.Seed
@@ -244,20 +245,20 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 		cfg.Runs = u.Runs
 	}
 	if !given.Changed("prices") {
-		cfg.Prices = experiment.WorldNamed(base.World).StateMachines
+		cfg.Prices = true
 	}
+	cfg.OptionalPrices = !given.Changed("prices") && !given.Changed("quorums") &&
+		!experiment.WorldNamed(base.World).StateMachines
 	if cfg.DefaultNodes = !given.Changed("nodes"); cfg.DefaultNodes {
 		cfg.Nodes = u.Nodes
 	}
 }
 
-// chooseQuorums applies --quorums. Quorums trade consistency for cost, so the cost is measured in
-// every world by default.
+// chooseQuorums applies --quorums.
 func chooseQuorums(cfg *matrix.Config, list string, given *pflag.FlagSet) (err error) {
 	if cfg.Quorums, err = quorum.ParseList(list, experiment.MaxNodes); err != nil {
 		return fmt.Errorf("--quorums: %w", err)
 	}
-	cfg.Prices = cfg.Prices || !given.Changed("prices")
 	if !given.Changed("clients") {
 		for _, q := range cfg.Quorums {
 			cfg.Base.Clients = max(cfg.Base.Clients, q.N)

@@ -102,6 +102,9 @@ type Plan struct {
 	MoveEvery int `json:"move_every,omitempty"`
 	// Zones places the nodes and clients in zones, as on the command line; "": there are none.
 	Zones string `json:"zones,omitempty"`
+	// InTurn gives operations to the clients in rotation, so that a slow node receives as many as the others.
+	// It has no flag, so only a stored run repeats it.
+	InTurn bool `json:"in_turn,omitempty"`
 	// With is a list of the subject's variations and options, as on the command line.
 	With string `json:"with,omitempty"`
 	// Release is the version of the system under test; "": the subject's default.

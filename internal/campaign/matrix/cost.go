@@ -1,43 +1,126 @@
 package matrix
 
 import (
+	"cmp"
+	"fmt"
+	"math"
 	"slices"
+	"strings"
+	"time"
 
-	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
-// costOf summarizes the price runs of a row.
-func costOf(runs []priceRun) (c results.Cost) {
-	for _, p := range runs {
-		switch {
-		case !p.done || p.err != nil:
-		case p.situation.fault == nil:
-			c.Read, c.Write = p.near.Reads.P50, p.near.Writes.P50
-		case p.situation.far != "":
-			c.Served = p.served()
-			c.Stale, c.StaleOf = p.near.Stale+p.far.Stale, p.near.StaleOf+p.far.StaleOf
+// One run cannot show how much runs differ, so each margin has a lower bound. Those of latencies are relative.
+const (
+	simulatedLatencyMargin = 0.03
+	realLatencyMargin      = 0.2
+	servedMargin           = 0.01
+)
+
+// enterCosts adds the costs of each row whose measurements are complete, and what the user needs of a row.
+// It returns the first error of a requested measurement.
+func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (failed error) {
+	m.Needs = c.needs()
+	t := &results.Prices{Columns: slices.Clone(priceColumns)}
+	var loads []string
+	for i, own := range runs {
+		if len(c.Workloads) > 1 {
+			m.Setups[i].Workload = rows[i].spec.Workload
 		}
+		if len(own) == 0 || slices.ContainsFunc(own, func(p priceRun) bool { return !p.done }) {
+			continue
+		}
+		if at := slices.IndexFunc(own, func(p priceRun) bool { return p.err != nil }); at >= 0 {
+			if c.OptionalPrices {
+				cause, _, _ := strings.Cut(own[at].err.Error(), "\n")
+				m.Notes = append(m.Notes, fmt.Sprintf("The cost of %s was not measured: %s", rows[i].label, cause))
+			} else {
+				failed = cmp.Or(failed, fmt.Errorf("measuring the cost of %s: %w", rows[i].label, own[at].err))
+			}
+			continue
+		}
+		m.Setups[i].Cost = costOf(own)
+		t.Rows = append(t.Rows, priceRow(rows[i].label, own))
+		s := &own[0].spec
+		loads = append(loads, fmt.Sprintf("%g operations per second on %s", s.Rate, textfmt.Plural(s.Keys, "key")))
+	}
+	if t.Rows != nil {
+		slices.Sort(loads)
+		t.Title = "Cost: operations served, and latency p50 and p99 (" + strings.Join(slices.Compact(loads), ", or ") + ")"
+		m.Prices = t
+	}
+	return failed
+}
+
+// needs returns what a recommended setting must keep, or nil.
+func (c *Config) needs() *results.Needs {
+	if !c.Recommend || len(c.Claims) == 0 {
+		return nil
+	}
+	n := new(results.Needs)
+	for _, claim := range c.Claims {
+		n.Claims = append(n.Claims, string(claim))
+	}
+	for _, mix := range c.Mixes {
+		n.Mixes = append(n.Mixes, mix.Name)
+	}
+	return n
+}
+
+// costOf summarizes the measurements of a row. All splits have the same weight.
+func costOf(runs []priceRun) (c results.Cost) {
+	var shares []float64
+	margin := 0.0
+	for i := range runs {
+		switch p := &runs[i]; p.kind {
+		case healthy:
+			c.Read, c.ReadMargin = p.latency(p.read)
+			c.Write, c.WriteMargin = p.latency(p.write)
+		case split:
+			shares = append(shares, p.served.value)
+			margin = math.Hypot(margin, p.served.margin)
+			c.Stale += p.rest.Stale + p.cutOff.Stale
+			c.StaleOf += p.rest.StaleOf + p.cutOff.StaleOf
+		}
+	}
+	if served, ok := mean(shares); ok {
+		c.Served = &served
+		// Rounding keeps the JSON the same on processors that fuse multiplication and addition.
+		c.ServedMargin = max(math.Round(1000*margin/float64(len(shares)))/1000, servedMargin)
 	}
 	return c
 }
 
-// served returns the availability of both sides of a partition, or nil if a side was not measured.
-// It weights a side by its nodes. Counting operations would hide an outage, because clients that wait
-// for timeouts send few of them.
-func (p *priceRun) served() *float64 {
-	near, far := p.near, p.far
-	if near.Reads.Total()+far.Reads.Total() == 0 { // Every operation of a queue is a write.
-		near.Reads, far.Reads = near.Writes, far.Writes
+func (p *priceRun) latency(e estimate) (value, margin time.Duration) {
+	least := realLatencyMargin
+	if experiment.Simulated(p.spec.World) {
+		least = simulatedLatencyMargin
 	}
-	parts := []checkers.Availability{near.Reads, near.Writes, far.Reads, far.Writes}
-	if slices.ContainsFunc(parts, func(a checkers.Availability) bool { return a.Total() == 0 }) {
-		return nil
+	return time.Duration(e.value), time.Duration(max(e.margin, least*e.value))
+}
+
+func priceRow(name string, runs []priceRun) results.PriceRow {
+	var noFault, down, majority, minority results.Price
+	r := results.PriceRow{Name: name}
+	for i := range runs {
+		switch p := &runs[i]; p.kind {
+		case healthy:
+			noFault = p.rest.Price
+		case nodeDown:
+			down = p.rest.Price
+		case split:
+			r.Splits = append(r.Splits, results.Split{Name: p.name, Served: p.served.value, Rest: p.rest, CutOff: p.cutOff})
+			if len(p.lost) == largestMinority(p.spec.Nodes) {
+				majority, minority = p.rest.Price, p.cutOff.Price
+			}
+		}
 	}
-	side := func(c results.Price, nodes int) float64 {
-		return float64(nodes) * (c.Reads.Ratio() + c.Writes.Ratio()) / 2
+	r.Cells = []results.Price{noFault, down, majority, minority}
+	if len(runs) == 1 {
+		r.Cells = r.Cells[:1]
 	}
-	cutOff := p.situation.lost(p.spec.Nodes)
-	share := (side(near, p.spec.Nodes-cutOff) + side(far, cutOff)) / float64(p.spec.Nodes)
-	return &share
+	return r
 }

@@ -71,6 +71,11 @@ type Config struct {
 	Insist bool
 	// Prices: measure also what each setting costs, see price.go.
 	Prices bool
+	// OptionalPrices means that the user did not ask for costs. A failed measurement is then only noted, and
+	// a cost run can break a promise only under a fault of the Mixes.
+	OptionalPrices bool
+	// Recommend means that Claims are what the user needs, so the matrix names the best settings that keep them.
+	Recommend bool
 	// Command is what makes the table again, for its reader.
 	Command string
 	// Out takes the run directories of counterexamples; "" for none.

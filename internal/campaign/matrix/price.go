@@ -4,90 +4,44 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
-// This file measures what a setting costs: how long operations take and how many
-// are served, with no fault, with a node down, and at either side of a partition.
-
-// A situation is a condition under which latency and availability are measured.
-type situation struct {
-	// near and far name the columns for the clients of the first nodes and of the last ones, which the fault
-	// isolates or stops. An empty name omits the column.
-	near, far string
-	// lost returns the number of nodes that the fault affects.
-	lost func(nodes int) int
-	// fault lasts for the whole fault phase; nil: there is none.
-	fault func(nodes, lost int) harness.Fault
-}
-
-var situations = []situation{
-	{near: "no fault", lost: func(int) int { return 0 }},
-	{
-		near: "one node down", // that node's clients are not measured
-		lost: func(int) int { return 1 },
-		fault: func(nodes, _ int) harness.Fault {
-			return &nemesis.Kill{Targets: []int{nodes - 1}}
-		},
-	},
-	{
-		near: "majority side", far: "minority side",
-		lost: func(nodes int) int { return max((nodes-1)/2, 1) },
-		fault: func(nodes, _ int) harness.Fault {
-			order := make([]int, nodes)
-			for i := range order {
-				order[i] = nodes - 1 - i
-			}
-			return nemesis.NewPartition("price", "majority", order)
-		},
-	},
-}
-
-// The load is moderate and spread over many keys, so that contention does not distort the measurement.
-const (
-	priceRate     = 600
-	priceKeys     = 50
-	priceDuration = 8 * time.Second
-)
-
-// priceRun is one measurement of latency and availability, with its result.
+// priceRun measures the latency and availability of one row in one situation.
 type priceRun struct {
-	situation *situation
-	spec      experiment.Spec
+	situation
+	spec experiment.Spec
 
-	done      bool // false: not begun, or interrupted
-	near, far results.Price
-	err       error
+	done bool // false: not begun, or interrupted
+	err  error
+	// rest and cutOff are the nodes that the fault spares, and the others.
+	rest, cutOff results.Side
+	// read and write are latencies in nanoseconds, and served is a share.
+	read, write, served estimate
 }
 
-// priceRuns returns the measurements to make for a setting.
-func (c *Config) priceRuns(r *row) []priceRun {
+// priceRuns returns the measurements to make for a setting. It omits faults that do not apply.
+func (c *Config) priceRuns(r *row) (runs []priceRun) {
 	if !c.Prices {
 		return nil
 	}
-	var runs []priceRun
-	for k := range situations {
-		s, x := r.spec, &situations[k]
-		s.Rate, s.Keys, s.Nemesis = priceRate, priceKeys, ""
-		s.SetDuration(priceDuration)
-		s.Claims = c.judged(r)[:1] // the cells check the others
-		if x.fault != nil {
-			if s.Nodes < 2 {
-				continue // no node would remain
-			}
-			s.Schedule = []harness.Episode{{For: s.During, Fault: x.fault(s.Nodes, x.lost(s.Nodes))}}
+	s := c.priceSpec(r)
+	for _, x := range situationsOf(&s) {
+		p := priceRun{situation: x, spec: s}
+		if fault := x.fault(s.Nodes); fault != nil {
+			p.spec.Schedule = []harness.Episode{{For: s.During, Fault: fault}}
+		} else if experiment.WorldNamed(s.World).StateMachines {
+			p.spec.During *= latencyFactor
 		}
-		runs = append(runs, priceRun{situation: x, spec: s})
+		if listed := p.listed(); !listed.Unfit() {
+			runs = append(runs, p)
+		}
 	}
 	return runs
 }
@@ -97,11 +51,11 @@ func (p *priceRun) run(ctx context.Context) (*trial.Outcome, error) {
 	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{})
 	err := runErr
 	if err == nil {
-		err = p.measure(out)
+		err = p.measure(out.Run.History)
 	}
 	p.done = ctx.Err() == nil
 	if err != nil {
-		p.err = fmt.Errorf("%s: %w", p.situation.near, err)
+		p.err = fmt.Errorf("%s: %w", p.name, err)
 	}
 	return out, runErr
 }
@@ -115,35 +69,49 @@ func (p *priceRun) listed() experiment.Spec {
 	return s
 }
 
-func (p *priceRun) measure(out *trial.Outcome) error {
-	h := out.Run.History
-	from, to := int64(0), h.End()
-	if p.situation.fault != nil {
+func (p *priceRun) measure(h *history.History) error {
+	from, to := int64(p.spec.Before), int64(p.spec.Duration())
+	if p.kind != healthy {
 		if len(h.Faults) != 1 || !h.Faults[0].Effect.OK {
 			return errors.New("the fault was not verified")
 		}
 		// An operation that starts just before the fault ends may be served afterwards.
 		from, to = h.Faults[0].Effect.At, h.Faults[0].Start+int64(p.spec.During-p.spec.OpTimeout)
+		from += (to - from) / 10 // no read is stale until its key has been written
 	}
-	first := p.spec.Nodes - p.situation.lost(p.spec.Nodes) // of the last nodes
-	asked := func(o *history.Op, far bool) bool {
-		return o.Call >= from && o.Call < to && (int(o.Node) >= first) == far
-	}
-	of := func(far, reads bool) checkers.Availability {
-		return checkers.AvailabilityOf(h, func(o *history.Op) bool { return asked(o, far) && o.F.ReadOnly() == reads })
-	}
-	price := func(far bool) results.Price {
-		c := results.Price{Reads: of(far, true), Writes: of(far, false)}
-		if p.spec.CanJudge(checkers.FreshReads) {
-			c.Stale, c.StaleOf = stale(h, func(o *history.Op) bool { return asked(o, far) })
+	inWindow := func(o *history.Op) bool { return o.Call >= from && o.Call < to }
+	var ops []*history.Op
+	for i := range h.Ops {
+		if inWindow(&h.Ops[i]) {
+			ops = append(ops, &h.Ops[i])
 		}
-		return c
 	}
-	p.near, p.far = price(false), price(true)
-	if p.near.Reads.Total()+p.near.Writes.Total() == 0 {
+	if ops == nil {
 		return errors.New("no operation was invoked")
 	}
+	p.rest = p.side(h, p.spec.Nodes-len(p.lost), func(o *history.Op) bool {
+		return inWindow(o) && !p.isLost(int(o.Node))
+	})
+	switch p.kind {
+	case healthy:
+		p.read, p.write = estimateOf(ops, readLatency), estimateOf(ops, writeLatency)
+	case split:
+		p.cutOff = p.side(h, len(p.lost), func(o *history.Op) bool { return inWindow(o) && p.isLost(int(o.Node)) })
+		p.served = estimateOf(ops, availability)
+	}
 	return nil
+}
+
+// side measures the selected operations.
+func (p *priceRun) side(h *history.History, nodes int, selected func(*history.Op) bool) results.Side {
+	s := results.Side{Nodes: nodes}
+	s.Reads = checkers.AvailabilityOf(h, func(o *history.Op) bool { return selected(o) && o.F.ReadOnly() })
+	s.Writes = checkers.AvailabilityOf(h, func(o *history.Op) bool { return selected(o) && !o.F.ReadOnly() })
+	if p.spec.CanJudge(checkers.FreshReads) {
+		s.Stale, s.StaleOf = stale(h, selected)
+		s.Unacknowledged = unacknowledged(h, selected)
+	}
+	return s
 }
 
 // stale counts the selected reads that break no-stale-read, and all that its checker examined. As in
@@ -156,34 +124,20 @@ func stale(h *history.History, selected func(*history.Op) bool) (broken, checked
 	return r.Violations, r.Checked
 }
 
-// priceTable combines the measurements of each complete row. It returns nil if no row is complete.
-func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
-	t := &results.Prices{
-		Title: fmt.Sprintf("Cost: operations served, and latency p50 and p99 (%s each, %d operations per second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
-	for _, s := range situations {
-		t.Columns = append(t.Columns, s.near)
-		if s.far != "" {
-			t.Columns = append(t.Columns, s.far)
+// unacknowledged counts the selected reads that returned the value of a write whose outcome is unknown.
+func unacknowledged(h *history.History, selected func(*history.Op) bool) (reads int) {
+	type version struct {
+		key   int32
+		value history.Value
+	}
+	unknown := map[version]bool{}
+	for i := range h.Ops {
+		switch o := &h.Ops[i]; {
+		case o.F == history.Write && o.Outcome == history.Info:
+			unknown[version{o.Key, o.Arg}] = true
+		case o.F == history.Read && o.Outcome == history.OK && selected(o) && unknown[version{o.Key, o.Out}]:
+			reads++
 		}
 	}
-	for i := range rows {
-		if len(runs[i]) == 0 || slices.ContainsFunc(runs[i], func(p priceRun) bool { return !p.done }) {
-			continue
-		}
-		r := results.PriceRow{Name: rows[i].label}
-		for _, p := range runs[i] {
-			if p.err != nil {
-				return nil, fmt.Errorf("measuring the cost of %s: %w", r.Name, p.err)
-			}
-			r.Cells = append(r.Cells, p.near)
-			if p.situation.far != "" {
-				r.Cells = append(r.Cells, p.far)
-			}
-		}
-		t.Rows = append(t.Rows, r)
-	}
-	if t.Rows == nil {
-		return nil, nil
-	}
-	return t, nil
+	return reads
 }

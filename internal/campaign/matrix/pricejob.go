@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/workpool"
@@ -11,16 +12,18 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // priceJob measures a cost. Its run is no evidence for a promise, but can break one.
 func (w *sweep) priceJob(r *row, p *priceRun) campaign.Job {
+	counts := !w.OptionalPrices || w.tests(r, p.listed().Nemesis)
 	return func(ctx context.Context) campaign.Delivery {
 		out, err := p.run(workpool.Alone(ctx)) // other clusters would add to its latency
 		s := p.listed()
 		deployed, invalid := s.Deployed()
 		promised := func(c checkers.Claim) bool {
-			return invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
+			return counts && invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
 		}
 		run := campaign.Classify(ctx, &s, out, err, promised)
 		run.Series = ledger.Series{Scope: r.scope(), Name: "costs"}
@@ -35,6 +38,15 @@ func (w *sweep) priceJob(r *row, p *priceRun) campaign.Job {
 			w.announcePrice(ctx, s, run)
 		})
 	}
+}
+
+// tests reports whether a mix puts a row under a kind of fault. Every mix includes the empty kind.
+func (c *Config) tests(r *row, kind string) bool {
+	return kind == "" || slices.ContainsFunc(c.Mixes, func(m Mix) bool {
+		s := c.spec(*r, m, 0)
+		faults, _ := s.FaultList() // an invalid list fails the cell's runs
+		return slices.ContainsFunc(faults, func(f nemesis.Spec) bool { return f.Kind == kind })
+	})
 }
 
 // announcePrice reports a broken promise that no cell shows, and saves its run if that can be repeated.

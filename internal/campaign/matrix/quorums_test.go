@@ -20,7 +20,7 @@ func threeQuorums() Config {
 }
 
 // The expected availability follows from the quorums: 3/2/2 serves at two of three nodes, and 5/2/4
-// serves reads on both sides and writes on neither.
+// serves at four nodes when split 4|1, and only reads when split 3|2.
 func TestQuorums(t *testing.T) {
 	c := threeQuorums()
 	c.Prices = true
@@ -31,10 +31,10 @@ func TestQuorums(t *testing.T) {
 	require.NoError(t, m.Table(&table, results.TableOptions{}))
 	require.Regexp(t, `3/1/1 +no +✗ +100% +[\d./]+ +[1-9]\d%\n`, table.String())
 	require.Regexp(t, `3/2/2 +yes +✓ +67% +[\d./]+ +0%\n`, table.String())
-	require.Regexp(t, `5/2/4 +yes +✓ +50% +[\d./]+ +0%\n`, table.String())
+	require.Regexp(t, `5/2/4 +yes +✓ +65% +[\d./]+ +0%\n`, table.String())
 	require.NoError(t, m.HTML(&page, "."))
 	for _, q := range c.Quorums {
-		require.Regexp(t, `<text[^>]*>[^<]*`+q.String(), page.String(), "a label in a chart")
+		require.Regexp(t, q.String()+`</th><td class="reads">`, page.String(), "a label in a chart")
 	}
 }
 
@@ -68,7 +68,7 @@ func TestLabelsHaveQuorumsWhereKeysDoNot(t *testing.T) {
 
 func TestVerdictsSurviveAFailedCostMeasurement(t *testing.T) {
 	c := threeQuorums()
-	c.Quorums, c.Prices, c.Base.MaxOps = c.Quorums[:1], true, 200 // the load ends before the fault starts
+	c.Quorums, c.Prices, c.Base.MaxOps = c.Quorums[:1], true, 50 // the load ends before the fault starts
 	m, err := Run(t.Context(), c)
 	require.ErrorContains(t, err, "measuring the cost")
 	require.Equal(t, 1, m.Rows[0].Cells[0].Runs)

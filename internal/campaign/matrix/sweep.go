@@ -76,10 +76,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 	})
 	w.noteLeaders()
 	w.m.Tested, w.m.Interrupted = tested(slices.Concat(cells...)), w.m.Ledger.Interrupted
-	for i := range rows {
-		w.m.Setups[i].Cost = costOf(prices[i])
-	}
-	w.m.Prices, w.priceErr = priceTable(rows, prices)
+	w.priceErr = w.enterCosts(w.m, rows, prices)
 	return w.err
 }
 

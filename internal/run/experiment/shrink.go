@@ -286,7 +286,7 @@ func reset[T comparable](field *T) (changed bool) {
 func (s *Spec) Told() bool {
 	usual := *s
 	usual.SetDuration(s.Duration())
-	if s.fixedPhases || len(s.Forks) > 0 || usual.Before != s.Before || usual.Recovery != s.Recovery {
+	if s.fixedPhases || s.InTurn || len(s.Forks) > 0 || usual.Before != s.Before || usual.Recovery != s.Recovery {
 		return false
 	}
 	if s.Schedule == nil {

@@ -47,6 +47,9 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 	if s.MaxOps > 0 {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
+	if s.InTurn {
+		made.Workload.Generator = &inTurn{load: made.Workload.Generator}
+	}
 	return made, nil
 }
 

@@ -53,6 +53,7 @@ func (g *Grid) End(dir string) error {
 	}
 	g.m.notable(&b, g.o)
 	g.m.conclude(&b, g.o, dir)
+	g.m.printAdvice(&b, g.o)
 	g.print(b.String())
 	return g.err
 }

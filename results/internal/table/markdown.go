@@ -64,6 +64,7 @@ func (m *Matrix) markdown(dir string) string {
 		}
 	}
 	m.markdownEvidence(&b)
+	m.markdownAdvice(&b)
 	if m.Command != "" {
 		fmt.Fprintf(&b, "\nMade by `%s`.\n", strings.ReplaceAll(m.Command, "`", ""))
 	}

@@ -28,7 +28,6 @@ var (
 	matrixTemplate  = template.Must(template.New("matrix.html").Funcs(template.FuncMap{
 		"code":  plot.Code,
 		"count": textfmt.Count,
-		"add":   func(a, b float64) float64 { return plot.Round1(a + b) },
 	}).Parse(matrixSource))
 )
 
@@ -46,6 +45,7 @@ type matrixModel struct {
 	Bands              []*heatBand
 	Cells              []*matrixCell // all that were tried
 	Prices             *matrixPrices
+	Advice             []advice
 	Evidence           [][]string
 	EvidenceLegend     string
 }
@@ -133,6 +133,7 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 		}
 	}
 	p.Legend = legendOf(p.Cells)
+	p.Advice = m.advice()
 	if m.Prices != nil {
 		p.Prices = m.pricePage()
 	}

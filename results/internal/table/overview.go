@@ -59,9 +59,10 @@ func (m *Matrix) overview(o TableOptions, short bool) *overview {
 	}
 	v.marks, v.mixes = n.legend()
 	if slices.ContainsFunc(setups, func(s Setup) bool { return s.Cost != Cost{} }) {
-		v.costs = costColumns(setups)
-		v.figures = []string{"avail, stale: requests served and stale reads in a separate run with a partition",
-			"r/w ms: median read/write latency without faults", "-: nothing to measure"}
+		notes := m.costNotes()
+		v.costs = costColumns(setups, notes)
+		v.figures = append([]string{"avail, stale: requests served and stale reads, over partitions of each size",
+			"r/w ms: median read/write latency without faults", "-: nothing to measure"}, notes.lines()...)
 	}
 	return v
 }
@@ -85,17 +86,12 @@ func nameColumns(o TableOptions, setups []Setup) []column {
 	return []column{name, sizes, overlap}
 }
 
-func costColumns(setups []Setup) []column {
+func costColumns(setups []Setup, notes costNotes) []column {
 	columns := []column{{head: "avail", right: true}, {head: "r/w ms", right: true}, {head: "stale", right: true}}
 	for _, s := range setups {
-		served, stale := "-", "-"
-		if s.Cost.Served != nil {
-			served = percent(*s.Cost.Served)
-		}
-		if s.Cost.StaleOf > 0 {
-			stale = percent(float64(s.Cost.Stale) / float64(s.Cost.StaleOf))
-		}
-		for j, text := range []string{served, latency(s.Cost.Read) + "/" + latency(s.Cost.Write), stale} {
+		served := notes.mark(s.Row, servedFigure) + s.Cost.servedText()
+		stale := notes.mark(s.Row, staleFigure) + s.Cost.staleText()
+		for j, text := range []string{served, s.Cost.latencyText(), stale} {
 			columns[j].cells = append(columns[j].cells, entry{text: text})
 		}
 	}

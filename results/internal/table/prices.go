@@ -20,6 +20,44 @@ type Prices struct {
 type PriceRow struct {
 	Name  string
 	Cells []Price
+	// Splits are the partitions that [Cost] summarizes.
+	Splits []Split
+}
+
+// row returns the zero value if a row has no prices, or t is nil.
+func (t *Prices) row(name string) PriceRow {
+	if t == nil {
+		return PriceRow{}
+	}
+	for _, r := range t.Rows {
+		if r.Name == name {
+			return r
+		}
+	}
+	return PriceRow{}
+}
+
+// Split is the cost of a setting during one partition into two sides.
+type Split struct {
+	Name   string  `json:"name"`   // such as "3|2"
+	Served float64 `json:"served"` // as in [Cost]
+	Rest   Side    `json:"rest"`
+	CutOff Side    `json:"cut_off"`
+}
+
+// sides yields each side with the opposite one.
+func (x Split) sides(yield func(side, other Side) bool) {
+	if yield(x.Rest, x.CutOff) {
+		yield(x.CutOff, x.Rest)
+	}
+}
+
+// Side is what the clients on one side of a [Split] observed.
+type Side struct {
+	Nodes int `json:"nodes"`
+	Price
+	// Unacknowledged counts the reads that returned a write with an unknown outcome. They are never stale.
+	Unacknowledged int `json:"unacknowledged,omitempty"`
 }
 
 // Price is what a setting costs in one situation. Writes are all operations that
@@ -31,6 +69,11 @@ type Price struct {
 	// began; StaleOf is 0 where that was not counted.
 	Stale   int `json:"stale"`
 	StaleOf int `json:"stale_of"`
+}
+
+// below reports whether less than a share of the reads, and of the writes, was served.
+func (p Price) below(share float64) (reads, writes bool) {
+	return p.Reads.Total() > 0 && p.Reads.Ratio() < share, p.Writes.Total() > 0 && p.Writes.Ratio() < share
 }
 
 // priceText is served, p50 and p99: "99.8 % 1.2 / 4.1 ms".
@@ -87,4 +130,23 @@ func (t *Prices) print(b *strings.Builder, o TableOptions, label func(row string
 	}
 	o.heading(b, t.Title+"; r: reads, w: writes")
 	o.sheet(b, t.Columns, rows)
+	t.printSplits(b, o, label)
+}
+
+func (t *Prices) printSplits(b *strings.Builder, o TableOptions, label func(row string) string) {
+	var rows []sheetRow
+	for _, r := range t.Rows {
+		for _, x := range r.Splits {
+			c := Cost{Served: &x.Served, Stale: x.Rest.Stale + x.CutOff.Stale, StaleOf: x.Rest.StaleOf + x.CutOff.StaleOf}
+			row := sheetRow{head: o.clean(label(r.Name))}
+			for _, text := range []string{o.clean(x.Name), c.servedText(), c.staleText()} {
+				row.cells = append(row.cells, sheetCell{lines: []string{text}})
+			}
+			rows = append(rows, row)
+		}
+	}
+	if rows != nil {
+		o.heading(b, "Requests served and stale reads in each split")
+		o.sheet(b, []string{"split", "avail", "stale"}, rows)
+	}
 }

@@ -52,6 +52,10 @@ func readMatrix(t *testing.T, path string) *Matrix {
 			Row, Column string
 			Price
 		}
+		Splits []struct {
+			Row string
+			Split
+		}
 	}
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
@@ -84,6 +88,10 @@ func readMatrix(t *testing.T, path string) *Matrix {
 		}
 		r := &m.Prices.Rows[len(m.Prices.Rows)-1]
 		r.Cells = append(r.Cells, p.Price)
+	}
+	for _, x := range in.Splits {
+		r := &m.Prices.Rows[slices.IndexFunc(m.Prices.Rows, func(r PriceRow) bool { return r.Name == x.Row })]
+		r.Splits = append(r.Splits, x.Split)
 	}
 	return m
 }

@@ -70,6 +70,8 @@ type Matrix struct {
 	Setups []Setup
 	// Ledger has the evidence of the runs, and decides the exit status. If it is nil, the cells do.
 	Ledger *ledger.Ledger
+	// Needs, if not nil, makes every format recommend the best settings that meet them.
+	Needs *Needs
 }
 
 // titleParts returns what a title says, and what it says between brackets.
@@ -287,6 +289,10 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Column string `json:"column"`
 		Price
 	}
+	type split struct {
+		Row string `json:"row"`
+		Split
+	}
 	out := struct {
 		Schema  int     `json:"schema"`
 		Title   string  `json:"title"`
@@ -298,6 +304,10 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Cells   []cell  `json:"cells"`
 		Priced  string  `json:"prices_title,omitempty"`
 		Prices  []price `json:"prices,omitempty"`
+		Splits  []split `json:"splits,omitempty"`
+
+		CostNotes      costNotes       `json:"cost_notes,omitempty"`
+		Recommendation *recommendation `json:"recommendation,omitempty"`
 
 		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 		Notes      []string            `json:"notes,omitempty"`
@@ -319,11 +329,15 @@ func (m *Matrix) JSON(w io.Writer) error {
 		out.Cells = append(out.Cells, j)
 	})
 	out.Tested, out.Setups, out.Ledger = m.Tested, m.Setups, m.Ledger
+	out.CostNotes, out.Recommendation = m.costNotes(), m.recommend()
 	if m.Prices != nil {
 		out.Priced = m.Prices.Title
 		for _, r := range m.Prices.Rows {
 			for j := range r.Cells[:min(len(r.Cells), len(m.Prices.Columns))] {
 				out.Prices = append(out.Prices, price{r.Name, m.Prices.Columns[j], r.Cells[j]})
+			}
+			for _, x := range r.Splits {
+				out.Splits = append(out.Splits, split{r.Name, x})
 			}
 		}
 	}

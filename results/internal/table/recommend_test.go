@@ -1,0 +1,114 @@
+package table
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
+)
+
+func costOf(read, write time.Duration, served float64) Cost {
+	const ms = time.Millisecond
+	return Cost{Read: read * ms, Write: write * ms, Served: &served, ReadMargin: ms, WriteMargin: ms, ServedMargin: 0.01}
+}
+
+// twoCandidates returns a matrix in which both settings keep the claim, and "fast" beats "slow".
+func twoCandidates() *Matrix {
+	held := Cell{Expected: Holds, Runs: 4}
+	return &Matrix{
+		Columns: []string{"none", "clock", "added for another row"},
+		Needs:   &Needs{Claims: []string{"fresh"}, Mixes: []string{"none", "clock"}},
+		Rows:    []Row{{"fresh", "fast", []Cell{held, held}}, {"fresh", "slow", []Cell{held, held}}},
+		Setups: []Setup{{Row: "fast", Setting: "fast", Cost: costOf(10, 10, 0.7)},
+			{Row: "slow", Setting: "slow", Cost: costOf(20, 20, 0.7)}},
+		Ledger: new(ledger.Ledger),
+	}
+}
+
+func TestOnlyEvidenceRecommends(t *testing.T) {
+	require.Equal(t, []string{"fast"}, twoCandidates().recommend().Best)
+	fast := ledger.Scope{Setting: "fast"}
+	for name, change := range map[string]func(*Matrix){
+		"not caught":      func(m *Matrix) { m.Rows[0].Cells[1].Expected = Breaks },
+		"no opinion":      func(m *Matrix) { m.Rows[0].Cells[1].Expected = NoOpinion },
+		"broken":          func(m *Matrix) { m.Rows[0].Cells[1].Broken = 1 },
+		"unknown":         func(m *Matrix) { m.Rows[0].Cells[1].Unknown = 3 },
+		"failed":          func(m *Matrix) { m.Rows[0].Cells[1].Failed = 1 },
+		"not run":         func(m *Matrix) { m.Rows[0].Cells[1].Runs = 0 },
+		"not checked":     func(m *Matrix) { m.Rows[0].Group = "other" },
+		"no cost":         func(m *Matrix) { m.Setups[0].Cost = Cost{} },
+		"no availability": func(m *Matrix) { m.Setups[0].Cost.Served = nil },
+		"another promise": func(m *Matrix) {
+			m.Rows = append(m.Rows, Row{"no-crash", "fast", []Cell{{Expected: Holds, Runs: 1, Broken: 1}}})
+		},
+		"broken in a cost run": func(m *Matrix) {
+			var count ledger.Count
+			count.Broken = 1
+			m.Ledger.Counts = ledger.Table[ledger.Series, ledger.Count]{{Scope: fast}: count}
+		},
+		"a fault had no effect": func(m *Matrix) {
+			m.Ledger.Require(ledger.Obligation{Scope: fast, Claim: "fresh", Fault: "clock"}, ledger.Default)
+		},
+	} {
+		m := twoCandidates()
+		change(m)
+		require.Equal(t, []string{"slow"}, m.recommend().Best, name)
+	}
+	m := twoCandidates()
+	m.Interrupted = true
+	require.Nil(t, m.recommend())
+}
+
+func TestNoiseDoesNotDecide(t *testing.T) {
+	for cost, want := range map[Cost]string{
+		costOf(12, 12, 0.69): "fast slow", // worse only within the margins
+		costOf(9, 13, 0.71):  "fast",      // better only within the margins
+		costOf(5, 20, 0.7):   "fast slow",
+		costOf(20, 20, 0.8):  "fast slow",
+		costOf(11, 11, 0.8):  "slow",
+		costOf(0, 10, 0.7):   "fast slow", // serving no reads is not fast
+	} {
+		m := twoCandidates()
+		m.Setups[1].Cost = cost
+		require.Equal(t, strings.Fields(want), m.recommend().Best, cost.summary())
+	}
+	m := twoCandidates()
+	m.Setups[1].Cost = costOf(20, 10, 0.8)
+	m.Setups[1].Cost.ReadMargin = time.Second
+	require.Len(t, m.recommend().Best, 2, "a wide margin does not excuse slow reads")
+
+	m = twoCandidates()
+	m.Setups[1].Workload = "queue"
+	require.Len(t, m.recommend().Best, 2)
+}
+
+func TestEveryFormatNamesTheClosest(t *testing.T) {
+	m := twoCandidates()
+	m.Setups[0].Setting = "<b>fast"
+	m.Rows[0].Cells[1].Expected, m.Rows[1].Cells[1].Expected = Breaks, Breaks
+	const closest = `Closest, promised and held except under clock \(not promised\):`
+	for want, write := range map[string]func(io.Writer) error{
+		closest + `\n  <b>fast: avail 70%, r/w 10/10 ms\n$`: func(w io.Writer) error { return m.Table(w, TableOptions{}) },
+		closest + `\n- \*\*&lt;b&gt;fast`:                   m.Markdown,
+		closest + `</p><ul><li>&lt;b&gt;fast`:               func(w io.Writer) error { return m.HTML(w, ".") },
+		`(?s)"best": \[\].*"closest":\W*row": "fast"`:       m.JSON,
+	} {
+		var b strings.Builder
+		require.NoError(t, write(&b))
+		require.Regexp(t, want, b.String())
+	}
+}
+
+func TestCostGridIsRByW(t *testing.T) {
+	var bars []*costBars
+	for _, rw := range [][2]int{{2, 1}, {1, 1}, {2, 2}, {1, 2}} {
+		require.Empty(t, costGrids(bars), "the grid is incomplete")
+		bars = append(bars, &costBars{Setup: Setup{Sizes: quorum.Sizes{N: 2, R: rw[0], W: rw[1]}}})
+	}
+	require.Equal(t, [][]*costBars{{bars[1], bars[3]}, {bars[0], bars[2]}}, costGrids(bars)[0].Cells)
+}
