@@ -27,9 +27,6 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 	t := &results.Prices{Columns: slices.Clone(priceColumns)}
 	var loads []string
 	for i, own := range runs {
-		if len(c.Workloads) > 1 {
-			m.Setups[i].Workload = rows[i].spec.Workload
-		}
 		if len(own) == 0 || slices.ContainsFunc(own, func(p priceRun) bool { return !p.done }) {
 			continue
 		}

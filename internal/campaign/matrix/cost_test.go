@@ -28,7 +28,7 @@ func tableOf(t *testing.T, c Config) (*results.Matrix, string) {
 }
 
 // A side serves reads if it has R nodes, and writes if it has W. A read is stale if the other side took the
-// latest write. About 500 correlated reads per split give a standard error of 3 points.
+// latest write. That share has a standard deviation of up to 3.7 points between seeds.
 func TestCostsFollowArithmetic(t *testing.T) {
 	for q, want := range map[Quorums]struct{ served, stale float64 }{
 		{N: 3, R: 1, W: 1}: {1, 4.0 / 9},
@@ -36,14 +36,40 @@ func TestCostsFollowArithmetic(t *testing.T) {
 		{N: 4, R: 2, W: 2}: {(0.75 + 1) / 2, 0.5 / (0.75 + 1)}, // 3|1 and 2|2
 		{N: 5, R: 3, W: 3}: {(0.8 + 0.6) / 2, 0},
 	} {
+		var stale []float64
 		for _, timeout := range []time.Duration{200 * time.Millisecond, time.Second} {
 			c := pricedConfig("majority-lww", q)
 			c.Base.OpTimeout = timeout
 			m, _ := tableOf(t, c)
 			cost := m.Setups[0].Cost
 			require.InDelta(t, want.served, *cost.Served, 0.005, "%s, %s", q, timeout)
-			require.InDelta(t, want.stale, float64(cost.Stale)/float64(cost.StaleOf), 0.07, "%s, %s", q, timeout)
+			stale = append(stale, float64(cost.Stale)/float64(cost.StaleOf))
 		}
+		require.InDelta(t, want.stale, stale[0], 3*0.037, q)
+		require.InDelta(t, stale[0], stale[1], 0.037, "%s: the timeout must not matter", q)
+	}
+}
+
+func TestCostsIncludeZones(t *testing.T) {
+	for zones, want := range map[string]struct {
+		roundTrips float64 // of a read, on average
+		splits     string
+	}{
+		"east,west,rtt=60ms":              {1.0 / 3, "2|1 (west)"}, // only west has no quorum of its own
+		"east,west,rtt=60ms,clients=west": {1, "2|1 (west)"},
+		"a,b,c,rtt=60ms":                  {1, "2|1 (a), 2|1 (b), 2|1 (c)"},
+	} {
+		c := pricedConfig("majority-lww", Quorums{N: 3, R: 2, W: 2})
+		c.Base.Zones = zones
+		m, table := tableOf(t, c)
+		require.Contains(t, table, "Zones: "+zones)
+		require.InDelta(t, want.roundTrips*60, m.Setups[0].Cost.Read.Milliseconds(), 3, zones)
+		require.InDelta(t, 2.0/3, *m.Setups[0].Cost.Served, 0.005, zones)
+		var names []string
+		for _, x := range m.Prices.Rows[0].Splits {
+			names = append(names, x.Name)
+		}
+		require.Equal(t, want.splits, strings.Join(names, ", "))
 	}
 }
 

@@ -399,7 +399,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	m.World, m.Ledger = c.Base.World, new(ledger.Ledger)
 	for _, r := range rows {
 		m.Settings = append(m.Settings, r.label)
-		m.Setups = append(m.Setups, r.setup())
+		m.Setups = append(m.Setups, c.setup(&r))
 	}
 	claims := c.claims(rows)
 	for _, claim := range claims {

@@ -153,8 +153,15 @@ func (r *row) qualify(detail, file string) {
 	r.detail = strings.TrimSpace(r.detail + " " + detail)
 }
 
-func (r *row) setup() results.Setup {
-	return results.Setup{Row: r.label, Setting: r.spec.Setting, Sizes: r.sizes, Detail: r.detail}
+func (c *Config) setup(r *row) results.Setup {
+	s := results.Setup{Row: r.label, Setting: r.spec.Setting, Sizes: r.sizes, Detail: r.detail}
+	if len(c.Workloads) > 1 {
+		s.Workload = r.spec.Workload
+	}
+	if zonesOf(&r.spec) != nil {
+		s.Zones = r.spec.Zones
+	}
+	return s
 }
 
 // sizesOf returns the cluster sizes of one setting.

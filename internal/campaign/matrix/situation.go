@@ -27,7 +27,8 @@ const (
 // priceColumns name the cells of a results.PriceRow. The sides are those of the split with the largest minority.
 var priceColumns = []string{"no fault", "one node down", "majority side", "minority side"}
 
-// situationsOf returns the situations of a cluster: no fault, one node down, and a split of each size.
+// situationsOf returns the situations of a cluster: no fault, one node down, each zone cut off, and a split of
+// each size that no zone has.
 func situationsOf(s *experiment.Spec) []situation {
 	all := []situation{{kind: healthy, name: priceColumns[healthy]}}
 	if s.Nodes < 2 {
@@ -35,10 +36,48 @@ func situationsOf(s *experiment.Spec) []situation {
 	}
 	nodes := firstNodes(s.Nodes)
 	all = append(all, situation{nodeDown, priceColumns[nodeDown], nodes[s.Nodes-1:]})
+	splits := zoneSplits(zonesOf(s), nodes)
 	for _, size := range splitSizes(s.Nodes) {
-		all = append(all, situation{split, fmt.Sprintf("%d|%d", s.Nodes-size, size), nodes[s.Nodes-size:]})
+		if !slices.ContainsFunc(splits, func(x situation) bool { return len(x.lost) == size }) {
+			splits = append(splits, splitOff(nodes[s.Nodes-size:], s.Nodes))
+		}
 	}
-	return all
+	return append(all, splits...)
+}
+
+func splitOff(lost []int, nodes int) situation {
+	return situation{split, fmt.Sprintf("%d|%d", nodes-len(lost), len(lost)), lost}
+}
+
+// zoneSplits returns the distinct splits between a zone and the other nodes. The smaller side is the lost one.
+func zoneSplits(zones harness.Zones, nodes []int) (splits []situation) {
+	slices.SortStableFunc(zones, func(a, b harness.Zone) int { return len(a.Nodes) - len(b.Nodes) })
+	for _, z := range zones {
+		lost := z.Nodes
+		rest := slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return slices.Contains(z.Nodes, n) })
+		known := slices.ContainsFunc(splits, func(x situation) bool { return slices.Equal(x.lost, rest) })
+		if len(rest) < len(lost) {
+			lost = rest
+		}
+		if len(lost) > 0 && !known {
+			x := splitOff(lost, len(nodes))
+			x.name += " (" + z.Name + ")"
+			splits = append(splits, x)
+		}
+	}
+	return splits
+}
+
+// zonesOf returns nil if a spec has no zones. An invalid spec reports its error when it runs.
+func zonesOf(s *experiment.Spec) harness.Zones {
+	if s.Zones == "" {
+		return nil
+	}
+	r, err := s.Resolve()
+	if err != nil {
+		return nil
+	}
+	return r.Zones()
 }
 
 // splitSizes returns the sizes of the smaller side. It samples them evenly in clusters of over ten nodes.

@@ -133,6 +133,7 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 		}
 	}
 	p.Legend = legendOf(p.Cells)
+	p.Notes = slices.Concat(m.zones(), p.Notes)
 	p.Advice = m.advice()
 	if m.Prices != nil {
 		p.Prices = m.pricePage()

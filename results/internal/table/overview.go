@@ -64,6 +64,9 @@ func (m *Matrix) overview(o TableOptions, short bool) *overview {
 		v.figures = append([]string{"avail, stale: requests served and stale reads, over partitions of each size",
 			"r/w ms: median read/write latency without faults", "-: nothing to measure"}, notes.lines()...)
 	}
+	for _, line := range m.zones() {
+		v.figures = append(v.figures, o.clean(line))
+	}
 	return v
 }
 

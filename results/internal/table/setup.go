@@ -1,6 +1,7 @@
 package table
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +21,8 @@ type Setup struct {
 	Cost   Cost   `json:"cost,omitzero"`
 	// Workload is set if the matrix has several. Costs are compared only within one.
 	Workload string `json:"workload,omitempty"`
+	// Zones is the value of --zones in all runs of the setup, or "".
+	Zones string `json:"zones,omitempty"`
 }
 
 // Cost summarizes the [Prices] of a setup. Its zero value means that nothing was measured.
@@ -50,6 +53,28 @@ func (m *Matrix) setup(row string) Setup {
 func (m *Matrix) Label(row string) string {
 	s := m.setup(row)
 	return strings.TrimSpace(s.Label(s.Setting) + " " + s.Detail)
+}
+
+// zones returns a sentence for each list of zones. It names the rows unless all have the same list.
+func (m *Matrix) zones() (lines []string) {
+	rows := map[string][]string{}
+	for _, s := range m.Setups {
+		rows[s.Zones] = append(rows[s.Zones], m.Label(s.Row))
+	}
+	for _, list := range slices.Sorted(maps.Keys(rows)) {
+		if list == "" {
+			continue
+		}
+		line := "Zones: " + list + "."
+		if len(rows) > 1 {
+			line = "Zones of " + strings.Join(rows[list], ", ") + ": " + list + "."
+		}
+		if m.Prices != nil {
+			line += " Costs include this delay, and each zone cut off."
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 func (c Cost) servedText() string {
