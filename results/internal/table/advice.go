@@ -43,7 +43,7 @@ func (m *Matrix) advice() (all []advice) {
 	}
 	for _, x := range r.Closest {
 		if rows := x.peers(r.Closest); rows[0] == x.Row {
-			say(rows, "Closest, promised and held except %s (%s):", under(x.Under), x.Reason)
+			say(rows, "Closest, promised and held except %s:", x.exceptions())
 		}
 	}
 	for _, reason := range []shortfall{notPromised, noEvidence} { // These look green in the table.
@@ -52,6 +52,17 @@ func (m *Matrix) advice() (all []advice) {
 		}
 	}
 	return all
+}
+
+func (x rejection) exceptions() string {
+	var parts []string
+	if x.Under != nil {
+		parts = append(parts, fmt.Sprintf("%s (%s)", under(x.Under), x.Reason))
+	}
+	if x.Untested != nil {
+		parts = append(parts, under(x.Untested)+" (not tested)")
+	}
+	return strings.Join(parts, ", and ")
 }
 
 // under names mixes within a sentence.

@@ -31,7 +31,9 @@ type recommendation struct {
 type rejection struct {
 	Row    string    `json:"row"`
 	Reason shortfall `json:"reason"`          // the most serious one
-	Under  []string  `json:"under,omitempty"` // mixes, or faults of a mix
+	Under  []string  `json:"under,omitempty"` // mixes
+	// Untested are further faults under which no run decided a claim.
+	Untested []string `json:"untested,omitempty"`
 	// partial means that the setup keeps all claims in some mix, and broke no promise.
 	partial bool
 }
@@ -120,9 +122,9 @@ func (m *Matrix) examine(row string) rejection {
 	}
 	for _, o := range m.Ledger.Unmet() { // A cell can hold although a fault of its mix never took effect.
 		needed := o.Setting == row && slices.Contains(m.Needs.Claims, string(o.Claim))
-		if needed && !slices.Contains(x.Under, o.Fault) {
+		if needed && !slices.Contains(x.Under, o.Fault) && !slices.Contains(x.Untested, o.Fault) {
 			x.Reason = x.Reason.worse(noEvidence)
-			x.Under = append(x.Under, o.Fault)
+			x.Untested = append(x.Untested, o.Fault)
 		}
 	}
 	return x
@@ -164,7 +166,7 @@ func (m *Matrix) closest(rejected []rejection) (closest []rejection) {
 // peers returns the rows that were rejected for the same reason under the same faults.
 func (x rejection) peers(among []rejection) (rows []string) {
 	for _, other := range among {
-		if other.Reason == x.Reason && slices.Equal(other.Under, x.Under) {
+		if other.Reason == x.Reason && slices.Equal(other.Under, x.Under) && slices.Equal(other.Untested, x.Untested) {
 			rows = append(rows, other.Row)
 		}
 	}

@@ -104,6 +104,15 @@ func TestEveryFormatNamesTheClosest(t *testing.T) {
 	}
 }
 
+func TestUntestedFaultIsNotCalledBroken(t *testing.T) {
+	m := twoCandidates()
+	m.Settings = []string{"fast"}
+	m.Rows[0].Cells[1] = Cell{Expected: Breaks, Runs: 1, Broken: 1}
+	kill := ledger.Obligation{Scope: ledger.Scope{Setting: "fast"}, Claim: "fresh", Fault: "kill"}
+	m.Ledger.Require(kill, ledger.Default)
+	require.Contains(t, m.advice()[1].Text, "under clock (broken), and under kill (not tested)")
+}
+
 func TestCostGridIsRByW(t *testing.T) {
 	var bars []*costBars
 	for _, rw := range [][2]int{{2, 1}, {1, 1}, {2, 2}, {1, 2}} {
