@@ -32,7 +32,8 @@ func TestEveryCommandOverAStoreInContainers(t *testing.T) {
 	require.Contains(t, p.call(t, results.ExitFailed, "shrink "+held), "there is nothing to shrink")
 	require.Contains(t, p.call(t, results.ExitFailed, "run --world sim"), "use --world program")
 
-	table := p.call(t, results.ExitBroken, "matrix -q --world docker --nemesis partition --duration 12s --settle 1s --seed 1 --prices=false")
+	table := p.call(t, results.ExitBroken,
+		"matrix -q --world docker --nemesis partition --duration 12s --settle 1s --seed 1 --prices=false")
 	require.Contains(t, table, "linearizable: failover under partition: 1 of 1 run")
 	require.Contains(t, p.call(t, results.ExitBroken, "nightly -q --world docker --date 2026-12-17 --budget 60s --recover-within 5s --docker-duration 12s --docker-nemesis partition"), ": broken")
 	require.Contains(t, p.serve(t), "failover")

@@ -46,7 +46,8 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 	}
 	if t.Rows != nil {
 		slices.Sort(loads)
-		t.Title = "Cost: operations served, and latency p50 and p99 (" + strings.Join(slices.Compact(loads), ", or ") + ")"
+		load := strings.Join(slices.Compact(loads), ", or ")
+		t.Title = "Cost: operations served, and latency p50 and p99 (" + load + ")"
 		m.Prices = t
 	}
 	return failed
@@ -109,7 +110,8 @@ func priceRow(name string, runs []priceRun) results.PriceRow {
 		case nodeDown:
 			down = p.rest.Price
 		case split:
-			r.Splits = append(r.Splits, results.Split{Name: p.name, Served: p.served.value, Rest: p.rest, CutOff: p.cutOff})
+			r.Splits = append(r.Splits,
+				results.Split{Name: p.name, Served: p.served.value, Rest: p.rest, CutOff: p.cutOff})
 			if len(p.lost) == largestMinority(p.spec.Nodes) {
 				majority, minority = p.rest.Price, p.cutOff.Price
 			}

@@ -2,6 +2,7 @@ package table
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -22,7 +23,7 @@ func (m *Matrix) advice() (all []advice) {
 	say := func(rows []string, format string, args ...any) {
 		a := advice{Text: fmt.Sprintf(format, args...)}
 		for _, row := range rows {
-			a.Settings = append(a.Settings, m.Label(row)+m.setup(row).Cost.summary())
+			a.Settings = append(a.Settings, m.Label(row)+m.setup(row).Cost.summary()+m.caveat(row))
 		}
 		all = append(all, a)
 	}
@@ -52,6 +53,21 @@ func (m *Matrix) advice() (all []advice) {
 		}
 	}
 	return all
+}
+
+// caveat names the mixes outside the [Needs] that broke a needed claim of a row, such as the loss of a node's data.
+func (m *Matrix) caveat(row string) string {
+	var mixes []string
+	for _, mix := range m.Columns {
+		broken := func(claim string) bool { return m.cellAt(claim, row, mix).Broken > 0 }
+		if !slices.Contains(m.Needs.Mixes, mix) && slices.ContainsFunc(m.Needs.Claims, broken) {
+			mixes = append(mixes, mix)
+		}
+	}
+	if mixes == nil {
+		return ""
+	}
+	return "; broken " + under(mixes)
 }
 
 func (x rejection) exceptions() string {

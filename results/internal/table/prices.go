@@ -137,7 +137,8 @@ func (t *Prices) printSplits(b *strings.Builder, o TableOptions, label func(row 
 	var rows []sheetRow
 	for _, r := range t.Rows {
 		for _, x := range r.Splits {
-			c := Cost{Served: &x.Served, Stale: x.Rest.Stale + x.CutOff.Stale, StaleOf: x.Rest.StaleOf + x.CutOff.StaleOf}
+			c := Cost{Served: &x.Served}
+			c.Stale, c.StaleOf = x.Rest.Stale+x.CutOff.Stale, x.Rest.StaleOf+x.CutOff.StaleOf
 			row := sheetRow{head: o.clean(label(r.Name))}
 			for _, text := range []string{o.clean(x.Name), c.servedText(), c.staleText()} {
 				row.cells = append(row.cells, sheetCell{lines: []string{text}})

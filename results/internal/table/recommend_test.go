@@ -92,8 +92,9 @@ func TestEveryFormatNamesTheClosest(t *testing.T) {
 	m.Setups[0].Setting = "<b>fast"
 	m.Rows[0].Cells[1].Expected, m.Rows[1].Cells[1].Expected = Breaks, Breaks
 	const closest = `Closest, promised and held except under clock \(not promised\):`
+	terminal := func(w io.Writer) error { return m.Table(w, TableOptions{}) }
 	for want, write := range map[string]func(io.Writer) error{
-		closest + `\n  <b>fast: avail 70%, r/w 10/10 ms\n$`: func(w io.Writer) error { return m.Table(w, TableOptions{}) },
+		closest + `\n  <b>fast: avail 70%, r/w 10/10 ms\n$`: terminal,
 		closest + `\n- \*\*&lt;b&gt;fast`:                   m.Markdown,
 		closest + `</p><ul><li>&lt;b&gt;fast`:               func(w io.Writer) error { return m.HTML(w, ".") },
 		`(?s)"best": \[\].*"closest":\W*row": "fast"`:       m.JSON,
@@ -111,6 +112,13 @@ func TestUntestedFaultIsNotCalledBroken(t *testing.T) {
 	kill := ledger.Obligation{Scope: ledger.Scope{Setting: "fast"}, Claim: "fresh", Fault: "kill"}
 	m.Ledger.Require(kill, ledger.Default)
 	require.Contains(t, m.advice()[1].Text, "under clock (broken), and under kill (not tested)")
+}
+
+func TestRecommendationNamesViolationsInOtherMixes(t *testing.T) {
+	m := twoCandidates()
+	m.Needs.Mixes = []string{"none"}
+	m.Rows[0].Cells[1] = Cell{Expected: Breaks, Runs: 1, Broken: 1}
+	require.Equal(t, []string{"fast: avail 70%, r/w 10/10 ms; broken under clock"}, m.advice()[0].Settings)
 }
 
 func TestCostGridIsRByW(t *testing.T) {
