@@ -193,6 +193,9 @@ type Deployed struct {
 	Claimed []checkers.Claim
 	// Expect returns what is promised of a claim under the deployment's faults.
 	Expect func(checkers.Claim) Expectation
+	// CoversDiskLoss means that Expect accounts for faults that destroy a node's data. Otherwise a matrix
+	// assumes no promise under such faults, unless they were requested.
+	CoversDiskLoss bool
 	// Measured, if set, returns how often matrix runs broke a claim that is not promised, and the key
 	// of that rate in the subject's table.
 	Measured func(checkers.Claim) (key string, r Rate)

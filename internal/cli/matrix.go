@@ -30,6 +30,11 @@ is one claim of one setting under one mix. The same --seed repeats the result
 of a simulated matrix. If a fault of a mix suspends a promise, a further column
 omits that fault.
 
+By default, a quorum store also loses a node's data: in partition+replace or,
+with fixed members, partition+rollback. Your promises cover that mix only if
+--nemesis names it. In a simulator, aimed runs with other loads search for a
+counterexample to each claim that held without being promised.
+
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
 With --claims, the matrix ends with the settings that promise and keep those
 claims, and that no other such setting beats on latency and availability.
@@ -40,14 +45,14 @@ run directory for each broken cell. The page and -v add reasons and all costs.
 A cell that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
 
-Runs in containers are sequential, one per cell. With --quorums, or if they
-would take over ten minutes, the default mixes are only none and all.
+In real time, a cell has one run. With --quorums, or if the runs would take
+over ten minutes, the default mixes omit the single faults.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`
 
 func (p *Program) matrixCommand() *cobra.Command {
-	cfg := matrix.Config{Base: experiment.Default(p.Subjects[0], p.world()), Insist: true, Recommend: true}
+	cfg := matrix.Config{Base: experiment.Default(p.Subjects[0], p.world()), Insist: true, Aim: true, Recommend: true}
 	cfg.Base.Seed = 1
 	usual(&cfg, new(pflag.FlagSet))
 	var about *string
@@ -112,6 +117,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			if !flags.Changed("nemesis") {
 				cfg.Mixes = cfg.DefaultMixes(matrix.Mixes(cfg.Base.World))
+				cfg.ExtendMixes = true
 			}
 			if cfg.Claims = nil; claimList != experiment.AllClaims {
 				if cfg.Claims, err = experiment.ParseClaims(claimList); err != nil {
@@ -123,7 +129,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes = cfg.DefaultMixes([]matrix.Mix{matrix.MixOf("all")})
 				}
-				say.line("runs %s, one at a time: about %s in total",
+				say.line("runs %s: about %s in total, or less if several fit at once",
 					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(format, verbose)
@@ -275,7 +281,11 @@ func inContainers(cfg *matrix.Config) (total time.Duration) {
 		s := cfg.Base
 		s.Setting = setting
 		s.UseDefaults(cfg.Pinned...)
-		total += time.Duration(len(cfg.Mixes)*cfg.Runs) * (s.Duration() + 10*time.Second)
+		mixes := len(cfg.Mixes)
+		if d, err := s.Deployed(); err == nil && d.N > 0 && cfg.ExtendMixes {
+			mixes++
+		}
+		total += time.Duration(mixes*cfg.Runs) * (s.Duration() + 10*time.Second)
 		if cfg.Prices {
 			total += pricesOfARow
 		}

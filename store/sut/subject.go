@@ -99,6 +99,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	survives := set.Survives()
 	out.Survives = &survives
+	out.CoversDiskLoss = true
 	system := New(p)
 	if self != nil {
 		system.RunSelf(self...)

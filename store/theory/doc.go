@@ -13,7 +13,7 @@
 // node asks itself first.
 //
 // A sloppy quorum can miss a write without any fault, if a replica is slow enough to be skipped. The
-// matrix rarely shows this; a hunt does, for 5/3/3 with --tail-delay 50ms. No write is lost as long as
+// aimed runs of a matrix show this with a long --tail-delay. No write is lost as long as
 // clocks are right: a fallback repeats its handoff until all replicas have the record. Logical stamps
 // would not work there, because R nodes that missed the last write would choose a lower stamp.
 //

@@ -23,7 +23,7 @@ const (
 // enterCosts adds the costs of each row whose measurements are complete, and what the user needs of a row.
 // It returns the first error of a requested measurement.
 func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (failed error) {
-	m.Needs = c.needs()
+	m.Needs = c.needs(rows)
 	t := &results.Prices{Columns: slices.Clone(priceColumns)}
 	var loads []string
 	for i, own := range runs {
@@ -54,7 +54,7 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 }
 
 // needs returns what a recommended setting must keep, or nil.
-func (c *Config) needs() *results.Needs {
+func (c *Config) needs(rows []row) *results.Needs {
 	if !c.Recommend || len(c.Claims) == 0 {
 		return nil
 	}
@@ -63,7 +63,9 @@ func (c *Config) needs() *results.Needs {
 		n.Claims = append(n.Claims, string(claim))
 	}
 	for _, mix := range c.Mixes {
-		n.Mixes = append(n.Mixes, mix.Name)
+		if !c.explores(mix, rows...) {
+			n.Mixes = append(n.Mixes, mix.Name)
+		}
 	}
 	return n
 }

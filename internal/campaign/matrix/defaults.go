@@ -33,8 +33,11 @@ func (c *Config) named(r row, m Mix) bool {
 	return slices.Contains(c.Pinned, "nemesis") || m.Nemesis == r.spec.SettingDefaults().Nemesis
 }
 
-// omits reports whether a row has no runs under the default mix of power faults. A sole mix is no default.
+// omits reports whether a row has no runs under a default mix of power or disk faults. A sole mix is no default.
 func (c *Config) omits(r row, m Mix) bool {
+	if c.addedDiskLoss(m) {
+		return !c.suitsDiskLoss(r, m)
+	}
 	power := nemesis.Spec{Kind: "power"}
 	byDefault := m.Nemesis == power.Kind && len(c.Mixes) > 1 && !c.named(r, m)
 	return byDefault && experiment.CheckDefault(r.spec, power) != nil

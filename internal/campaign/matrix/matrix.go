@@ -69,6 +69,11 @@ type Config struct {
 	// further runs, until one does or they are too many for chance; see
 	// sentinel.go.
 	Insist bool
+	// Aim gives a simulated cell further runs with other loads, while a claim that is not promised is unbroken.
+	Aim bool
+	// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
+	// simulator, it also adds runs for each promise and fault that no mix tests together.
+	ExtendMixes bool
 	// Prices: measure also what each setting costs, see price.go.
 	Prices bool
 	// OptionalPrices means that the user did not ask for costs. A failed measurement is then only noted, and
@@ -87,13 +92,15 @@ type Config struct {
 	// goes on.
 	Progress func(Progress)
 	Show     func(m *results.Matrix, n int)
-	// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
+	// Observe receives each run that tests promises, in order and never concurrently. out is nil if the run
 	// recorded nothing.
 	Observe func(s experiment.Spec, out *trial.Outcome, err error)
 	// Announce receives a line for each cell's first run that breaks a promise, once that run is saved.
 	Announce func(line string)
 	// Building: see experiment.Options.
 	Building func(doing string)
+
+	diskLoss *Mix // the mix that ExtendMixes added, or nil
 
 	// Tests replace these; nil means experiment.Execute and campaign.Save.
 	save    func(context.Context, experiment.Spec, campaign.SaveOptions) (campaign.Saved, error)
@@ -128,28 +135,30 @@ type cell struct {
 	mix   Mix
 	runs  []judged                   // by seed; empty if the faults do not apply to the setting
 	first map[checkers.Claim]witness // the first run that broke a claim
+
+	aimed []*aimedRun // their seeds follow those of runs
+	turn  int         // selects the next aim
+	// exploratory means that nobody asked for the mix and no promise covers it, so the verdict ignores the cell.
+	exploratory bool
+	// only, if not nil, lists the promises for which the cell was added. It checks no other claims.
+	only []checkers.Claim
 }
 
 // witness is a run that broke a claim.
 type witness struct {
-	run int
-	out *trial.Outcome
+	number int // within its cell
+	run    *judged
+	spec   experiment.Spec
+	out    *trial.Outcome
 }
 
-// noteViolations records the claims that a run is the first of its cell to break, and returns the promises
-// among them.
-func (cl *cell) noteViolations(i int, out *trial.Outcome) (promises []checkers.Claim) {
-	run := &cl.runs[i]
-	for _, r := range run.results {
-		if _, seen := cl.first[r.Claim]; seen || !run.breaks(r.Claim) {
-			continue
-		}
-		cl.first[r.Claim] = witness{i, out}
-		if run.verdict.Verdict(r.Claim) == checkers.Broken {
-			promises = append(promises, r.Claim)
-		}
+// allRuns returns the ordinary runs and the aimed ones.
+func (cl *cell) allRuns() []judged {
+	all := slices.Clone(cl.runs)
+	for _, r := range cl.aimed {
+		all = append(all, r.judged)
 	}
-	return promises
+	return all
 }
 
 // judged is what is kept of one run.
@@ -183,6 +192,9 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	rows, err := c.rows()
 	if err != nil {
 		return nil, err
+	}
+	if c.ExtendMixes {
+		c.addDiskLoss(rows)
 	}
 	if err := c.affordable(rows, c.pool().Workers()); err != nil {
 		return nil, err
@@ -218,11 +230,19 @@ func (c *Config) cells(rows []row) []*cell {
 
 func (c *Config) newCell(r row, m Mix) *cell {
 	cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
-	if s := c.spec(r, m, 0); !s.Unfit() && !c.omits(r, m) {
+	s := c.spec(r, m, 0)
+	if !s.Unfit() && !c.omits(r, m) {
 		cl.runs = make([]judged, c.Runs)
+	}
+	if c.addedDiskLoss(m) {
+		cl.exploratory = c.explores(m, r)
+		cl.runs = cl.runs[:min(len(cl.runs), c.addedRuns())]
 	}
 	return cl
 }
+
+// addedRuns returns the number of runs of a cell that ExtendMixes adds. Four tolerate one undecided run.
+func (c *Config) addedRuns() int { return max(c.Runs/5, min(c.Runs, 4)) }
 
 // tried returns the cells that have runs.
 func tried(cells []*cell) []*cell {
@@ -233,9 +253,22 @@ func tried(cells []*cell) []*cell {
 func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s := r.spec
 	s.Nemesis = m.Nemesis
+	if m == rollbackMix {
+		s.Nemesis = timedRollback(s.During)
+	}
 	s.Seed += uint64(i)
 	s.Adjust(experiment.DropFaults | experiment.AddNodes)
 	s.Claims = c.judged(&r)
+	fitLoad(&s)
+	return s
+}
+
+// cellSpec returns the ordinary run i of a cell, with the claims that it checks.
+func (c *Config) cellSpec(cl *cell, i int) experiment.Spec {
+	s := c.spec(cl.row, cl.mix, i)
+	if cl.only != nil {
+		s.Claims = cl.only
+	}
 	return s
 }
 
@@ -255,7 +288,7 @@ func (r *judged) count(h *history.History) {
 func tested(cells []*cell) string {
 	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
 	for _, cl := range cells {
-		for _, r := range cl.runs {
+		for _, r := range cl.allRuns() {
 			if !r.done {
 				continue
 			}
@@ -282,23 +315,22 @@ func tested(cells []*cell) string {
 	return text
 }
 
-// runCell executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
-func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *trial.Outcome) {
+// runSpec executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
+func (c *Config) runSpec(ctx context.Context, cl *cell, i int, s experiment.Spec) (r judged, out *trial.Outcome) {
 	if !experiment.Simulated(c.Base.World) && c.Out != "" {
 		r.dir, r.err = results.Create(c.Out, cl.name(c, i))
 	}
-	o := experiment.Options{Dir: r.dir, Building: c.Building}
+	o := experiment.Options{Dir: r.dir, Building: c.Building, FailFastOnAll: true}
 	if c.Building != nil { // Notices say why a start is slow.
 		o.Logf = func(format string, args ...any) { c.Building(fmt.Sprintf(format, args...)) }
 	}
-	s := c.spec(cl.row, cl.mix, i)
 	if r.err == nil {
 		out, r.err = c.execute(ctx, s, o)
 	}
 	deployed, _ := s.Deployed() // an invalid spec has no results to count
 	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
 		excused := slices.Contains(cl.row.compared, c) && out.Result(c).Verdict == checkers.Unknown
-		return deployed.Expect(c).Holds && !excused
+		return deployed.Expect(c).Holds && !excused && !cl.exploratory
 	})
 	r.verdict.Series = ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name}
 	r.verdict.Number, r.verdict.Name = i, cl.name(c, i)
@@ -381,6 +413,9 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 			others += fmt.Sprintf("; %s: %d nodes, %d replicas of a key", r.label, s.Nodes, s.N)
 		}
 	}
+	if c.diskLoss != nil && c.addedRuns() < c.Runs {
+		others += fmt.Sprintf("; %s under %s", textfmt.Plural(c.addedRuns(), "run"), c.diskLoss.Name)
+	}
 	others += c.unfelt(cells)
 	seeds := fmt.Sprintf("seeds %d to %d", c.Base.Seed, c.Base.Seed+uint64(c.Runs)-1)
 	if c.Runs == 1 {
@@ -395,6 +430,10 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 			runs, sizes, durations(rows), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
+		if c.explores(mix, rows...) {
+			m.Notes = append(m.Notes, "A node loses data in "+mix.Name+
+				". The verdict and any recommendation ignore that mix unless --nemesis names it.")
+		}
 	}
 	m.World, m.Ledger = c.Base.World, new(ledger.Ledger)
 	for _, r := range rows {
@@ -427,6 +466,12 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 	if err != nil {
 		return e, err
 	}
+	if d, _ := checkers.Define(claim); cl.only != nil && !slices.Contains(cl.only, claim) && d.Always == "" {
+		return e, nil
+	}
+	if x.Holds && cl.exploratory {
+		x = subject.Expectation{Reason: "a promise covers the loss of a node's data only if --nemesis names that mix"}
+	}
 	e.Expected = results.Breaks
 	if x.Holds {
 		e.Expected = results.Holds
@@ -456,6 +501,7 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
 		}
 	}
+	cl.countAimed(&e, claim)
 	if e.Cause != "" && e.Broken == 0 { // otherwise the cause does not explain the cell's verdict
 		e.Note += ". " + e.Cause
 	}
@@ -496,7 +542,7 @@ func ParseMixesIn(of *subject.Subject, zones, list string) ([]Mix, error) {
 	if _, err := spec.FaultList(); err != nil { // the zones are invalid
 		return nil, err
 	}
-	all := Mixes(experiment.Sim)
+	all := append(Mixes(experiment.Sim), rollbackMix)
 	var out []Mix
 	for _, word := range strings.Split(list, ",") {
 		word = strings.TrimSpace(word)

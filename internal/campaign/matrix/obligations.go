@@ -26,11 +26,13 @@ func (c *Config) promises(cl *cell) experiment.Spec {
 // adds a column where a promise needs fewer faults than a mix has. Only the rows that need it have runs there.
 func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*cell) {
 	for own := range slices.Chunk(cells, mixes) {
-		c.omitFaults(m.Ledger, own)
+		given := slices.DeleteFunc(slices.Clone(own), func(cl *cell) bool { return c.addedDiskLoss(cl.mix) })
+		c.omitFaults(m.Ledger, given)
+		c.require(m.Ledger, tried(own))
 		var l ledger.Ledger
-		c.require(&l, tried(own))
-		m.Ledger.Merge(&l)
-		added := c.narrowCells(tried(own), c.wanted(&l, tried(own)))
+		c.require(&l, tried(given))
+		added := c.narrowCells(tried(given), c.wanted(&l, tried(given)))
+		added = append(added, c.supplements(tried(slices.Concat(given, added)), l.Unmet())...)
 		for _, cl := range added {
 			if !slices.Contains(m.Columns, cl.mix.Name) {
 				m.Columns = append(m.Columns, cl.mix.Name)
@@ -53,6 +55,9 @@ func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*ce
 
 func (c *Config) require(l *ledger.Ledger, cells []*cell) {
 	for _, cl := range cells {
+		if cl.exploratory {
+			continue
+		}
 		need := ledger.Default
 		if c.named(cl.row, cl.mix) && !nemesis.IsAll(cl.mix.Nemesis) {
 			need = ledger.Required
@@ -94,6 +99,44 @@ func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added
 	return added
 }
 
+// supplements returns cells for the obligations that a row's cells do not serve; see [Config.ExtendMixes].
+func (c *Config) supplements(cells []*cell, unserved []ledger.Obligation) []*cell {
+	if !c.ExtendMixes || !experiment.Simulated(c.Base.World) {
+		return nil
+	}
+	for _, cl := range cells {
+		unserved = campaign.Unserved(c.promises(cl), unserved)
+	}
+	added := c.narrowCells(cells, unserved)
+	for _, cl := range added {
+		cl.runs = cl.runs[:min(len(cl.runs), c.addedRuns())]
+		rest := campaign.Unserved(c.promises(cl), unserved)
+		for _, o := range unserved {
+			if !slices.Contains(rest, o) {
+				cl.only = checkers.SortClaims(append(cl.only, o.Claim))
+			}
+		}
+	}
+	return added
+}
+
+// dropSupplements removes the columns that have only supplements, if these held. The ledger keeps their evidence.
+func dropSupplements(m *results.Matrix, rows [][]*cell) {
+	for j := len(m.Columns) - 1; j >= 0; j-- {
+		ordinary := func(cells []*cell) bool { return len(cells[j].runs) > 0 && cells[j].only == nil }
+		notable := func(r results.Row) bool {
+			return j >= len(r.Cells) || (r.Cells[j].Tried() && r.Cells[j].Observed() != checkers.Held)
+		}
+		if slices.ContainsFunc(rows, ordinary) || slices.ContainsFunc(m.Rows, notable) {
+			continue
+		}
+		m.Columns = slices.Delete(m.Columns, j, j+1)
+		for i := range m.Rows {
+			m.Rows[i].Cells = slices.Delete(m.Rows[i].Cells, j, j+1)
+		}
+	}
+}
+
 // omitFaults enters the faults that the cells of a row leave out.
 func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 	s := cells[0].row.spec
@@ -122,7 +165,7 @@ func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 // noteGap enters a cell without a promise that shows a defect of the test.
 func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
 	switch {
-	case slices.Contains(cl.row.compared, checkers.Claim(claim)):
+	case cl.exploratory, slices.Contains(cl.row.compared, checkers.Claim(claim)):
 	case e.State() == results.Silent:
 		l.Gap("%s: %s is no longer broken under %s", cl.row.scope(), claim, cl.mix.Name)
 	case e.Tried() && e.Failed == 0 && e.Observed() == checkers.Unknown && e.Expected != results.Holds:

@@ -20,7 +20,7 @@ import (
 
 // sweep is the source of a matrix's runs. It goes through the rows in order, so that each can be
 // shown as soon as possible. A row has three steps: the runs of its cells, further runs while a
-// canary is in doubt, and its counterexamples and prices.
+// canary is in doubt or a counterexample is missing, and its saved counterexamples and prices.
 type sweep struct {
 	*Config
 	m    *results.Matrix
@@ -54,8 +54,11 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 	for i := range rows {
 		r := &rowRuns{cells: cells[i], prices: w.priceRuns(&rows[i])}
 		w.rows, prices = append(w.rows, r), append(prices, r.prices)
-		w.progress.Of += len(tried(r.cells)) * w.Runs
-		w.total += len(tried(r.cells))*(w.Runs+1) + len(r.prices) // about one counterexample per cell
+		for _, cl := range tried(r.cells) {
+			w.progress.Of += len(cl.runs)
+			w.total += len(cl.runs) + 1 // about one counterexample per cell
+		}
+		w.total += len(r.prices)
 	}
 	w.show()
 	pool := w.pool()
@@ -74,6 +77,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 		return !slices.Contains(w.m.Claims, r.Group) &&
 			!slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
+	dropSupplements(w.m, cells)
 	w.noteLeaders()
 	w.m.Tested, w.m.Interrupted = tested(slices.Concat(cells...)), w.m.Ledger.Interrupted
 	w.priceErr = w.enterCosts(w.m, rows, prices)
@@ -132,7 +136,8 @@ func (w *sweep) counted(deliver func()) campaign.Delivery {
 func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 	r.waiting++
 	return func(ctx context.Context) campaign.Delivery {
-		run, out := w.runCell(ctx, cl, i)
+		s := w.cellSpec(cl, i)
+		run, out := w.runSpec(ctx, cl, i, s)
 		if !run.done {
 			return nil
 		}
@@ -146,15 +151,14 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 					w.m.Notes = append(w.m.Notes, note)
 				}
 			}
-			if w.Observe != nil {
-				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
-			}
 			cl.runs[i] = run
-			w.m.Ledger.Add(run.verdict)
-			promises := cl.noteViolations(i, out)
-			if promises != nil {
-				w.announce(ctx, cl, witness{i, out}, promises)
+			if !cl.exploratory {
+				if w.Observe != nil {
+					w.Observe(s, out, run.err)
+				}
+				w.m.Ledger.Add(run.verdict)
 			}
+			w.noteViolations(ctx, cl, witness{i, &run, s, out})
 			if w.err != nil {
 				return
 			}
@@ -170,16 +174,34 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 	}
 }
 
+// noteViolations records the claims that a run is the first of its cell to break, and announces the promises
+// among them.
+func (w *sweep) noteViolations(ctx context.Context, cl *cell, x witness) {
+	var promises []checkers.Claim
+	for _, r := range x.run.results {
+		if _, seen := cl.first[r.Claim]; seen || !x.run.breaks(r.Claim) {
+			continue
+		}
+		cl.first[r.Claim] = x
+		if x.run.verdict.Verdict(r.Claim) == checkers.Broken {
+			promises = append(promises, r.Claim)
+		}
+	}
+	if promises != nil {
+		w.announce(ctx, cl, x, promises)
+	}
+}
+
 // announce saves and reports a run that broke promises, even after an interrupt.
 func (w *sweep) announce(ctx context.Context, cl *cell, x witness, promises []checkers.Claim) {
-	run := &cl.runs[x.run]
+	run := x.run
 	if run.dir == nil && w.Out != "" {
 		var err error
 		run.dir, err = w.saveRun(context.WithoutCancel(ctx), cl, x)
 		w.err = cmp.Or(w.err, err)
 	}
 	line := fmt.Sprintf("BROKEN  %s: %s under %s, seed %d",
-		checkers.ListClaims(promises), cl.row.label, cl.mix.Name, w.Base.Seed+uint64(x.run))
+		checkers.ListClaims(promises), cl.row.label, cl.mix.Name, x.spec.Seed)
 	if run.dir != nil {
 		line += "; see " + run.dir.Path()
 	}
@@ -190,13 +212,13 @@ func (w *sweep) announce(ctx context.Context, cl *cell, x witness, promises []ch
 
 // saveRun repeats a simulated run to write its directory.
 func (w *sweep) saveRun(ctx context.Context, cl *cell, x witness) (*results.Dir, error) {
-	name := cl.name(w.Config, x.run) // the same matrix gives the same table, so its directories keep their names
+	name := cl.name(w.Config, x.number) // the same matrix gives the same table, so its directories keep their names
 	o := campaign.SaveOptions{Root: w.Out, Name: func(*experiment.Spec) string { return name }, Replace: true}
-	complete := cl.runs[x.run].err == nil
+	complete := x.run.err == nil
 	if complete {
 		o.Run.Known = x.out
 	}
-	saved, err := w.save(ctx, w.spec(cl.row, cl.mix, x.run), o)
+	saved, err := w.save(ctx, x.spec, o)
 	failedAsBefore := !complete && saved.Outcome != nil
 	if err != nil && !failedAsBefore {
 		return nil, fmt.Errorf("running %s again for its counterexample: %w", name, err)
@@ -206,13 +228,13 @@ func (w *sweep) saveRun(ctx context.Context, cl *cell, x witness) (*results.Dir,
 
 // advance queues the next step of a row once its runs are delivered.
 func (w *sweep) advance(r *rowRuns) {
-	if r.waiting > 0 {
+	if r.waiting > 0 || w.err != nil {
 		return
 	}
 	for _, cl := range tried(r.cells) {
-		if w.Insist && w.inDoubt(cl) {
-			cl.runs = append(cl.runs, judged{})
-			w.followUps = append(w.followUps, w.cellJob(r, cl, len(cl.runs)-1))
+		job := w.furtherRun(r, cl)
+		if job != nil {
+			w.followUps = append(w.followUps, job)
 			w.progress.Of++
 			w.total++
 		}
@@ -220,6 +242,19 @@ func (w *sweep) advance(r *rowRuns) {
 	if r.waiting == 0 {
 		w.err = w.finish(r)
 	}
+}
+
+// furtherRun returns the next run of a cell whose runs are all delivered, or nil if the cell is complete.
+func (w *sweep) furtherRun(r *rowRuns, cl *cell) campaign.Job {
+	if w.Insist && w.inDoubt(cl) {
+		cl.runs = append(cl.runs, judged{})
+		return w.cellJob(r, cl, len(cl.runs)-1)
+	}
+	aimed := w.nextAimed(cl)
+	if aimed == nil {
+		return nil
+	}
+	return w.aimedJob(r, cl, aimed)
 }
 
 // finish shows a row, and queues its counterexamples and prices.
@@ -292,7 +327,7 @@ func (w *sweep) fill(cells []*cell) (examples []*example, err error) {
 				continue
 			}
 			first := cl.first[checkers.Claim(r.Group)]
-			if dir := cl.runs[first.run].dir; dir != nil {
+			if dir := first.run.dir; dir != nil {
 				r.Cells[j].Path = filepath.ToSlash(dir.Path())
 				continue
 			}

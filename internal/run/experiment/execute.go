@@ -47,6 +47,8 @@ type Options struct {
 	// counts, unless the spec names its claims. Leave it unset if the other claims still matter after a violation, as
 	// in a matrix or beside a known failure.
 	FailFast bool
+	// FailFastOnAll ends those waits once every claim of the run is certainly broken, if one of them is promised.
+	FailFastOnAll bool
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -216,6 +218,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		StopOnViolation: r.spec.StopOnViolation,
 		StopOn:          o.StopOn,
 		FailFast:        r.decisiveClaims(&o),
+		FailFastOnAll:   o.FailFastOnAll,
 	})
 }
 

@@ -113,7 +113,10 @@ func (r *Run) setWaits(t *harness.Test) {
 
 // decisiveClaims returns trial.Options.FailFast. An expected violation must not leave the promises undecided.
 func (r *Run) decisiveClaims(o *Options) []checkers.Claim {
+	promised := func(c checkers.Claim) bool { return r.deployed.Expect(c).Holds }
 	switch {
+	case o.FailFastOnAll && slices.ContainsFunc(r.claims, promised):
+		return r.Claims()
 	case !o.FailFast:
 		return nil
 	case o.StopOn != nil:
@@ -122,5 +125,5 @@ func (r *Run) decisiveClaims(o *Options) []checkers.Claim {
 		return nil
 	}
 	claims := append(r.Claims(), checkers.NoCrash)
-	return slices.DeleteFunc(claims, func(c checkers.Claim) bool { return !r.deployed.Expect(c).Holds })
+	return slices.DeleteFunc(claims, func(c checkers.Claim) bool { return !promised(c) })
 }

@@ -52,6 +52,8 @@ type Options struct {
 	// FailFast lists claims whose certain violation ends the waits of a real run for recovery and for the replicas.
 	// The claims that depend on those waits are then unknown.
 	FailFast []checkers.Claim
+	// FailFastOnAll requires a violation of every claim of FailFast.
+	FailFastOnAll bool
 	// Progress is called periodically while the clients run.
 	Progress func(harness.Snapshot)
 	// Sample is the interval at which the replicas are compared while the clients run; see

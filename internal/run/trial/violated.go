@@ -37,6 +37,13 @@ func (t *trial) failed(w harness.World) func(*history.History, [][]harness.Repli
 	safety := checkers.ClaimsWhere(func(d checkers.Definition) bool {
 		return d.Models != nil && !d.Ending && slices.Contains(decisive, d.Claim)
 	})
+	needed := 1
+	if t.opts.FailFastOnAll {
+		needed = len(decisive)
+		if len(safety) < needed { // some claim depends on the waits
+			return nil
+		}
+	}
 	budget := checkers.Budget{Time: 500 * time.Millisecond} // the clients may be waiting
 	return func(h *history.History, reads [][]harness.Replica, crashed bool) bool {
 		if crashed && slices.Contains(decisive, checkers.NoCrash) {
@@ -45,7 +52,13 @@ func (t *trial) failed(w harness.World) func(*history.History, [][]harness.Repli
 		// The results are those that would remain if every wait were cut short.
 		account := &harness.Account{CutShort: harness.WaitRecovery}
 		in := checkers.Input{History: h, FinalReads: reads, Account: account, Settled: -1}
-		return checkers.Overall(checkers.Check(in, safety, budget, t.opts.Judge)) == checkers.Broken
+		broken := 0
+		for _, r := range checkers.Check(in, safety, budget, t.opts.Judge) {
+			if r.Verdict == checkers.Broken && !r.Informational {
+				broken++
+			}
+		}
+		return broken >= needed
 	}
 }
 

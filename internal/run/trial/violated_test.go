@@ -37,3 +37,15 @@ func TestOnlyACertainViolationEndsTheWaits(t *testing.T) {
 		require.Equal(t, c.want, run.failed(timeMode{})(h, [][]harness.Replica{{c.read}}, c.crashed), name)
 	}
 }
+
+func TestAnOpenClaimKeepsTheWaits(t *testing.T) {
+	write := history.Op{F: history.Write, Arg: 1, Call: 1, Return: 2, Outcome: history.OK}
+	h := &history.History{Keys: []string{"k"}, Ops: []history.Op{write}}
+	for other, want := range map[checkers.Claim]bool{
+		checkers.FreshReads: true, checkers.NoPhantoms: false, checkers.Converges: false,
+	} {
+		run := &trial{opts: Options{FailFast: []checkers.Claim{checkers.Linearizable, other}, FailFastOnAll: true}}
+		failed := run.failed(timeMode{})
+		require.Equal(t, want, failed != nil && failed(h, [][]harness.Replica{{{}}}, false), other)
+	}
+}

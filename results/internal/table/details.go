@@ -16,6 +16,7 @@ func (m *Matrix) details(b *strings.Builder, o TableOptions) {
 		b.WriteString("\n" + textfmt.Wrap(o.Width, "", "", about))
 	}
 	m.rates(b, o)
+	m.aims(b, o)
 	m.reasons(b, o)
 	if m.Prices != nil {
 		m.Prices.print(b, o, m.Label)
@@ -40,8 +41,12 @@ func (m *Matrix) rates(b *strings.Builder, o TableOptions) {
 			c := r.cell(j)
 			text := "-"
 			if c.Tried() {
-				text = fmt.Sprintf("%d/%d", c.Broken, c.Runs)
-				seen[[2]int{c.Runs, c.Broken}] = true
+				broken, runs := c.ordinary()
+				text = fmt.Sprintf("%d/%d", broken, runs)
+				seen[[2]int{runs, broken}] = true
+			}
+			if c.Aim != "" {
+				text += "*"
 			}
 			unsure := c.Unknown + c.Failed
 			if unsure > 0 {
@@ -63,6 +68,25 @@ func (m *Matrix) rates(b *strings.Builder, o TableOptions) {
 		rates = append(rates, fmt.Sprintf("%d/%d: %s", n[1], n[0], Cell{Runs: n[0], Broken: n[1]}.rate()))
 	}
 	b.WriteString("\n" + textfmt.Wrap(o.Width, "", "  ", o.clean("95 % intervals of the rate: "+strings.Join(rates, ", "))))
+}
+
+// aims prints the cells that only an aimed run broke, by its load.
+func (m *Matrix) aims(b *strings.Builder, o TableOptions) {
+	cells := map[string][]string{}
+	m.each(func(row *Row, column string, c *Cell) {
+		if c.Aim != "" {
+			cells[c.Aim] = append(cells[c.Aim], m.where(row, column))
+		}
+	})
+	if len(cells) > 0 {
+		o.heading(b, "* Broken only by an aimed run, with another load")
+	}
+	for _, aim := range slices.Sorted(maps.Keys(cells)) {
+		b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(aim)))
+		for _, where := range cells[aim] {
+			b.WriteString(textfmt.Wrap(o.Width, "      ", "        ", o.clean(where)))
+		}
+	}
 }
 
 // reasons prints why theory expects each claim to hold or to break, and where.

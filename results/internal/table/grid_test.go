@@ -14,10 +14,13 @@ func TestSummaryOfARow(t *testing.T) {
 	unknown, failed, silent := Cell{Runs: 4, Unknown: 4}, Cell{Failed: 1}, Cell{Expected: Breaks, Runs: 4, Enough: 4}
 	for want, cells := range map[string][]Cell{
 		"✓":      {held, held, held, held},
-		"○":      {held, unseen, held, held},
+		"○":      {unseen, unseen, unseen, unseen},
+		"✓ ○p":   {held, unseen, held, unseen},
+		"✗p ○":   {unseen, broken, unseen, unseen},
+		"✗p":     {held, broken, held, unseen},
 		"✗":      {broken, broken, unseen, broken},
 		"✗po":    {held, broken, broken, broken},
-		"✗a":     {held, held, unseen, broken},
+		"✗a ○o":  {held, held, unseen, broken},
 		"✗!o ✗p": {held, broken, alarm, broken},
 		"?p":     {held, unknown, held, held},
 		"Eo ?!p": {held, silent, failed, held},

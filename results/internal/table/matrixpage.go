@@ -103,7 +103,7 @@ const (
 	bandWidth   = 1184
 	bandNames   = 200
 	bandGap     = 10 // before each claim
-	bandColumns = 36
+	bandColumns = 42
 	widestCell  = 56
 )
 
@@ -208,6 +208,8 @@ func (m *Matrix) pageCell(row *Row, j int, column, dir string) *matrixCell {
 	c := &matrixCell{Cell: row.Cells[j], Where: m.where(row, column)}
 	c.look = c.Cell.look()
 	switch {
+	case c.Aim != "":
+		c.Short = fmt.Sprintf("broken by an aimed run with %s, after %s", c.Aim, textfmt.Plural(c.Runs-1, "other run"))
 	case c.Broken > 0:
 		c.Short, c.Rate = fmt.Sprintf("broken in %d of %s", c.Broken, textfmt.Plural(c.Runs, "run")), c.rate()
 	case c.Runs > 0:

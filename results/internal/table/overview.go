@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // overview is the table that terminals and Markdown show: a line per setup, and a column per claim.
@@ -160,8 +162,8 @@ func lettersOf(mixes []string) map[string]string {
 	return letters
 }
 
-// summarize returns the marks of a row, the most urgent first. It shows that a claim held only if
-// every cell that was run held.
+// summarize returns the marks of a row, the most urgent first. A mix that it does not name either
+// kept a promise, or includes a mix that it names.
 func (n *notation) summarize(r *Row) (e entry) {
 	under := map[*mark][]string{}
 	for j, mix := range n.mixes {
@@ -179,10 +181,12 @@ func (n *notation) summarize(r *Row) (e entry) {
 			add(k, n.causes(mixes))
 		}
 	}
-	for _, k := range []*mark{marks[NotSeen], heldMark} {
-		if e.text == "" && under[k] != nil {
-			add(k, nil)
-		}
+	if e.text == "" && under[heldMark] != nil {
+		add(heldMark, nil)
+	}
+	broken := slices.Concat(under[alarmMark], under[brokenMark])
+	if uncaught := notIncluding(under[marks[NotSeen]], broken); len(uncaught) > 0 {
+		add(marks[NotSeen], n.causes(uncaught))
 	}
 	if k := marks[NotTried]; e.text == "" {
 		add(k, nil)
@@ -192,16 +196,41 @@ func (n *notation) summarize(r *Row) (e entry) {
 	return e
 }
 
-// causes drops the mixes that add nothing: every mix if no fault was needed, and all faults together
+// causes drops the mixes that add nothing: every mix if no fault was needed, and a mix of several faults
 // if fewer were enough.
 func (n *notation) causes(mixes []string) []string {
-	switch {
-	case len(n.mixes) == 1 || slices.Contains(mixes, noFaults):
+	if len(n.mixes) == 1 || slices.Contains(mixes, noFaults) {
 		return nil
-	case len(mixes) > 1:
-		return slices.DeleteFunc(slices.Clone(mixes), func(mix string) bool { return mix == allFaults })
 	}
-	return mixes
+	return notIncluding(mixes, mixes)
+}
+
+// notIncluding returns the mixes that include none of the smaller ones.
+func notIncluding(mixes, smaller []string) []string {
+	return slices.DeleteFunc(slices.Clone(mixes), func(mix string) bool {
+		return slices.ContainsFunc(smaller, func(part string) bool { return includes(mix, part) })
+	})
+}
+
+// includes reports whether a mix has the faults of another one, and more.
+func includes(mix, part string) bool {
+	whole, some := faultsOf(mix), faultsOf(part)
+	lacking := func(fault string) bool { return !slices.Contains(whole, fault) }
+	return len(some) < len(whole) && !slices.ContainsFunc(some, lacking)
+}
+
+func faultsOf(mix string) (faults []string) {
+	switch mix {
+	case noFaults:
+		return nil
+	case allFaults:
+		all, _ := nemesis.Parse(allFaults) // a valid list
+		for _, f := range all {
+			faults = append(faults, f.Kind)
+		}
+		return faults
+	}
+	return strings.Split(mix, "+")
 }
 
 func (n *notation) sign(k *mark) string {
@@ -239,6 +268,9 @@ func (n *notation) legend() (signs, mixes []string) {
 	}
 	if len(n.mixes) > 1 && slices.Contains(n.mixes, noFaults) {
 		mixes = append(mixes, n.sign(brokenMark)+" alone: no fault needed")
+		if k := marks[NotSeen]; n.used[k] {
+			mixes = append(mixes, n.sign(k)+" alone: may break without faults")
+		}
 	}
 	return signs, mixes
 }

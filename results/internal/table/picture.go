@@ -22,15 +22,20 @@ type pictureText struct {
 
 // The grid of the picture: a cell with the gap after it, and the names before and above.
 const (
-	pictureCell  = 25
-	pictureRow   = 17
-	pictureNames = 190
-	pictureHead  = 80
+	pictureCell   = 25
+	pictureRow    = 17
+	pictureNames  = 190
+	pictureHead   = 80
+	pictureLetter = 6 // the width of a letter in the name of a mix
 )
 
 // SVG draws the page's heat maps as a standalone picture. The output is deterministic.
 func (m *Matrix) SVG(w io.Writer) error {
 	p := pictureModel{Style: template.CSS(plot.Style), MatrixStyle: template.CSS(matrixStyle)}
+	head := pictureHead
+	for _, mix := range m.Columns {
+		head = max(head, pictureCell+pictureLetter*len(mix))
+	}
 	bands, _ := m.bands("")
 	for _, b := range bands {
 		left := func(claim int) int { return pictureNames + claim*(len(m.Columns)*pictureCell+bandGap) }
@@ -38,10 +43,10 @@ func (m *Matrix) SVG(w io.Writer) error {
 		for k, claim := range b.Claims {
 			p.Texts = append(p.Texts, pictureText{left(k), p.Height + 16, "claim", claim.Name})
 			for j, mix := range m.Columns {
-				p.Turned = append(p.Turned, pictureText{X: left(k) + j*pictureCell + 16, Y: p.Height + pictureHead - 6, Text: mix})
+				p.Turned = append(p.Turned, pictureText{X: left(k) + j*pictureCell + 16, Y: p.Height + head - 6, Text: mix})
 			}
 		}
-		p.Height += pictureHead
+		p.Height += head
 		for _, r := range b.Rows {
 			if r.Again {
 				p.Height += bandGap

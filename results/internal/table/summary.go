@@ -234,7 +234,7 @@ func (c *Cell) happened(s State) string {
 			"look for a fault that no longer takes effect, or a check that no longer detects the violation",
 			c.Runs, c.Enough)
 	case NotSeen:
-		_, hi := checkers.Wilson(c.Broken, c.Runs)
+		_, hi := checkers.Wilson(c.ordinary())
 		return fmt.Sprintf("0 of %s broke it, so fewer than %s %% do (95 %%)", textfmt.Plural(c.Runs, "run"), textfmt.Rate(hi))
 	}
 	return ""

@@ -133,6 +133,10 @@ type Cell struct {
 	// Runs is how many runs were judged, Broken how many of them broke the
 	// claim and Unknown how many could not tell.
 	Runs, Broken, Unknown int
+	// Aimed is how many of Runs had another load, because the others did not break the claim. They end with the
+	// first that does, whose flags are Aim. Rates omit them.
+	Aimed int
+	Aim   string
 	// Ops is how many operations these runs had; 0 where nobody counted.
 	Ops int
 	// Failed is how many further runs failed themselves, with no verdict.
@@ -146,6 +150,14 @@ type Cell struct {
 	Cause string
 	// Path is where the counterexample lies, "" for none.
 	Path string
+}
+
+// ordinary returns the counts of a cell without its aimed runs.
+func (c Cell) ordinary() (broken, runs int) {
+	if c.Aimed > 0 {
+		return 0, c.Runs - c.Aimed
+	}
+	return c.Broken, c.Runs
 }
 
 // Tried reports whether there is anything in the cell.
@@ -203,7 +215,7 @@ func (c Cell) State() State {
 		return Noted
 	case observed == checkers.Broken || c.Expected == Holds:
 		return AsExpected
-	case c.Enough > 0 && c.Runs >= c.Enough:
+	case c.Enough > 0 && c.Runs-c.Aimed >= c.Enough:
 		return Silent
 	}
 	return NotSeen
@@ -259,7 +271,7 @@ func (m *Matrix) where(row *Row, column string) string {
 
 // rate is the share of broken runs with its interval, in percent.
 func (c Cell) rate() string {
-	lo, hi := checkers.Wilson(c.Broken, c.Runs)
+	lo, hi := checkers.Wilson(c.ordinary())
 	return fmt.Sprintf("%s–%s %%", textfmt.Rate(lo), textfmt.Rate(hi))
 }
 
@@ -277,6 +289,8 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Broken   int              `json:"broken"`
 		Unknown  int              `json:"unknown"`
 		Failed   int              `json:"failed"`
+		Aimed    int              `json:"aimed,omitempty"`
+		Aim      string           `json:"aim,omitempty"`
 		Sentinel bool             `json:"sentinel,omitempty"`
 		Rate     *float64         `json:"rate"` // null without runs
 		Low      float64          `json:"rate_low"`
@@ -317,15 +331,15 @@ func (m *Matrix) JSON(w io.Writer) error {
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
 			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0,
-			Note: c.Note, Path: c.Path}
+			Aimed: c.Aimed, Aim: c.Aim, Note: c.Note, Path: c.Path}
 		if c.Expected == NoOpinion {
 			j.Expected = "none"
 		}
-		if c.Runs > 0 {
-			rate := float64(c.Broken) / float64(c.Runs)
+		if broken, runs := c.ordinary(); runs > 0 {
+			rate := float64(broken) / float64(runs)
 			j.Rate = &rate
 		}
-		j.Low, j.High = checkers.Wilson(c.Broken, c.Runs)
+		j.Low, j.High = checkers.Wilson(c.ordinary())
 		out.Cells = append(out.Cells, j)
 	})
 	out.Tested, out.Setups, out.Ledger = m.Tested, m.Setups, m.Ledger

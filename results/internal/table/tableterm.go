@@ -60,7 +60,7 @@ var marks = map[State]*mark{
 	RunFailed: {"E", "a run failed", "E", "E", "a run failed", "1;33"},
 	Undecided: {"?", "undecided", "?", "?", "unknown", "1;33"},
 	Silent:    {"!", "SILENT: most runs used to break it, and now none does", "?!", "?!", "NO LONGER BROKEN", "1;33"},
-	NotSeen:   {"○", "held, but not promised", "○", "~", "held, not promised", "36"},
+	NotSeen:   {"○", "not promised, and no counterexample was found", "○", "~", "not promised, not caught", "36"},
 	NotTried:  {"-", "not run", "-", "-", "not run", "2"},
 }
 

@@ -1,0 +1,70 @@
+package matrix
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+func aimedAt(setting string, claim checkers.Claim, mix string) Config {
+	return Config{Base: Base(sut.Subject()), Settings: []string{setting}, Nodes: []int{5}, Runs: 2, Aim: true,
+		Claims: []checkers.Claim{claim}, Mixes: []Mix{MixOf(mix)}}
+}
+
+func TestAimedRunsSaveCounterexamples(t *testing.T) {
+	for _, c := range []Config{
+		aimedAt("majority-query-tag", checkers.Linearizable, "none"),
+		aimedAt("write-one-read-all", checkers.FreshReads, "partition,replace"),
+		aimedAt("read-repair-only", checkers.Converges, "pause"),
+		aimedAt("one-one", checkers.Available, "pause"),
+		aimedAt("causal-siblings", checkers.Available, "none"),
+	} {
+		c.Out = t.TempDir()
+		m, err := Run(t.Context(), c)
+		require.NoError(t, err)
+		cell := m.Rows[0].Cells[0]
+		require.NotEmpty(t, cell.Aim, c.Settings)
+		require.Equal(t, c.Runs, cell.Runs-cell.Aimed)
+		require.Equal(t, c.Runs*len(m.Columns), m.Ledger.Total().Runs, "aimed runs are no evidence")
+		saved, err := results.Load(cell.Path) // saving has replayed the run
+		require.NoError(t, err)
+		require.Equal(t, c.Claims[0], results.Broken(saved)[0].Claim)
+	}
+}
+
+func TestAimedRunsKeepPinnedFlagsAndReportCrashes(t *testing.T) {
+	c := aimedAt("one-one", checkers.Available, "pause")
+	c.Runs, c.Pinned = 1, []string{"rate"}
+	var rates []float64
+	c.execute = func(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+		rates = append(rates, s.Rate)
+		out, err := blind(checkers.Available)(ctx, s, o)
+		for i := range out.Results {
+			if r := &out.Results[i]; r.Claim == checkers.NoCrash && s.MoveEvery > 0 {
+				r.Verdict = checkers.Broken
+			}
+		}
+		return out, err
+	}
+	m, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	require.Equal(t, []float64{c.Base.Rate, c.Base.Rate, c.Base.Rate}, rates)
+	require.Equal(t, results.NotSeen, cellOf(t, m, checkers.Available, "pause").State())
+	require.Equal(t, results.Surprise, cellOf(t, m, checkers.NoCrash, "pause").State())
+	require.Equal(t, results.ExitBroken, m.ExitStatus())
+}
+
+func TestNoResurrectionGetsDeletes(t *testing.T) {
+	for setting, want := range map[string]checkers.Verdict{"one-one": checkers.Broken, "abd": checkers.Held} {
+		m, err := Run(t.Context(), aimedAt(setting, checkers.NoResurrections, "partition"))
+		require.NoError(t, err)
+		require.Equal(t, want, m.Rows[0].Cells[0].Observed(), setting)
+	}
+}
