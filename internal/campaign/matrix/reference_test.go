@@ -102,3 +102,13 @@ func TestGrid(t *testing.T) {
 	_, err = matrix.Run(t.Context(), cfg)
 	require.ErrorContains(t, err, "--grid")
 }
+
+func TestReferenceBreaksWhatIsNotPromised(t *testing.T) {
+	var uncaught []referenceCell
+	for _, c := range readReference(t).Cells {
+		if c.Expected == "breaks" && c.Broken == 0 {
+			uncaught = append(uncaught, c)
+		}
+	}
+	require.Empty(t, uncaught, "add an aim that breaks these cells, or correct the theory")
+}
