@@ -34,11 +34,15 @@
 //		"!x.replied && x.voters.enough(x.answered, x.w)", "!x.replied && x.voters.enough(x.answered, x.w-1)")},
 //
 // If assay does not find it, improve the load, the faults or the checker. Omit a bug only if no
-// claim can observe it. Two are omitted for that reason:
+// claim can observe it. Four are omitted for that reason:
 //
 //   - A write is first sent to only W replicas. The coordinator's retry reaches the others within
 //     the request's timeout, which is indistinguishable from network delay.
 //   - A compare-and-set that expects no value is rejected on a tombstone. The rejection reports the
 //     current value and is checked as a read, and no claim requires a matching compare-and-set to
 //     succeed.
+//   - The fast path is taken before a majority has promised its ballot. No other node's ballot lies
+//     between that one and the previous one, so the previous promises cover it.
+//   - A lost ballot is retried just above its rival. A conflict names the last ballot that waits for
+//     its turn, so this only lengthens the slowest requests.
 package planted

@@ -46,8 +46,6 @@ var caspaxos = []bug{
 	{"a rejected accept counts as a vote", paxos, in(caspaxosGo,
 		"case m.Type == MsgConflict && x.step != stepQuery:", "case m.Type == MsgConflict && x.step == stepPrepare:",
 		"case m.Type == MsgAccepted && x.step == stepAccept:", "case x.step == stepAccept:")},
-	{"the fast path is taken before a majority has promised it", paxos, in(caspaxosGo,
-		"\tr.round(x, stepAccept,", "r.proposer.held.put(q.Key, next.Ballots.Promise)\nr.round(x, stepAccept,")},
 	{"a compare-and-set that expects no value matches any", paxos, in(batchGo,
 		"return q.ExpectAbsent && rec.Absent()", "return q.ExpectAbsent")},
 	{"a change that is given up blocks its key", breaks{claim: checkers.Recovers, setting: "caspaxos"}, in(caspaxosGo,
@@ -56,6 +54,4 @@ var caspaxos = []bug{
 		"res.of.changed = res.of.changed || res.changes", "x.changed = x.changed || res.changes")},
 	{"a turn never expires", breaks{claim: checkers.Progresses, setting: "caspaxos"}, in(turnsGo,
 		"turnRetries*r.cfg.Retry", "time.Hour")},
-	{"a lost ballot is tried again just above its rival", breaks{claim: checkers.Progresses, setting: "caspaxos"}, in(caspaxosGo,
-		"r.counter += x.lead()", "r.counter++")},
 }
