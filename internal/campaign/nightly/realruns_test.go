@@ -28,3 +28,11 @@ func TestEverySettingRunsInRealTimeBeforeAnyRunsAgain(t *testing.T) {
 	require.Equal(t, want, planned)
 	require.Empty(t, runs.unserved(n.ledger.Unmet()))
 }
+
+func TestOnlyDefaultPowerFaultsBecomeAnOutage(t *testing.T) {
+	n := newNight(config(t))
+	require.Equal(t, "partition,power:all", n.withOutage(abd("partition,power")).Nemesis)
+	require.Equal(t, "kill", n.withOutage(abd("kill")).Nemesis)
+	n.cfg.Overrides.Nemesis = "power"
+	require.Equal(t, "power", n.withOutage(abd("power")).Nemesis)
+}

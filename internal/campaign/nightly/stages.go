@@ -44,6 +44,7 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}
 	case n.simulated() == "":
 		steps = []step{{n.runInRealTime, 100}}
+		n.ledger.Omit("hunts, which need --for %.0fm", (2 * shortestRealHunt).Minutes())
 	case n.realTime() != "" && n.cfg.Budget >= 8*shortestRealHunt:
 		steps = slices.Insert(steps, 0, step{n.runInRealTime, 25}, step{n.huntInRealTime, 20})
 	case n.realTime() != "":
