@@ -59,3 +59,14 @@ func TestLongerRunsGetMoreFaults(t *testing.T) {
 		require.Greater(t, longest, s.During/10, "some fault outlasts timers of minutes")
 	}
 }
+
+func TestOneRealNodeWaitsForNoReplicas(t *testing.T) {
+	s := experiment.Default(subjects[0], experiment.Local)
+	s.Setting, s.RecoverWithin = "abd", time.Minute
+	require.Equal(t, time.Minute, s.WithWaits().Settle)
+	s.Nodes = 1
+	require.Equal(t, 5*time.Second, s.WithWaits().Settle)
+	require.NotContains(t, s.Command(), "--settle")
+	s.Settle = time.Minute
+	require.Contains(t, s.Command(), "--settle")
+}

@@ -114,7 +114,7 @@ func (s *Spec) Command() []string {
 	implied := *s
 	implied.RecoverWithin, implied.StartTimeout = 0, 0
 	usual.RecoverWithin, usual.StartTimeout = implied.WithWaits().RecoverWithin, implied.WithWaits().StartTimeout
-	usual.Settle = max(here.RecoverWithin, leastAutoSettle)
+	usual.Settle = here.autoSettle()
 	implied.Nodes = usual.Nodes
 	usual.Nodes = implied.DefaultNodes()
 	here.Workload, usual.Clients = s.nonDefaultWorkload(), s.UsualClients()

@@ -16,7 +16,7 @@ import (
 )
 
 // AutoSettle, as the Settle of a spec, gives replicas as long to agree as nodes have to recover, and
-// at least 5 s.
+// at least 5 s. A single real node has no replication to wait for, so it gets 5 s.
 const AutoSettle time.Duration = -math.MaxInt64
 
 const leastAutoSettle = 5 * time.Second
@@ -34,7 +34,7 @@ func (s *Spec) waitFlags(f *pflag.FlagSet) {
 	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting,
 		"time for a started node to become ready (default: the setting's, or 5m)")
 	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle",
-		"time for the replicas to converge at the end; auto: --recover-within, at least 5s")
+		"time for the replicas to converge at the end; auto: --recover-within, at least 5s; 5s for one real node")
 }
 
 func (s *Spec) boundSettle() error {
@@ -82,9 +82,17 @@ func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
 		filled.RecoverWithin, filled.StartTimeout = s.waits(d)
 	}
 	if s.Settle == AutoSettle {
-		filled.Settle = max(filled.RecoverWithin, leastAutoSettle)
+		filled.Settle = filled.autoSettle()
 	}
 	return filled
+}
+
+// autoSettle returns the value of [AutoSettle] for a spec that has its RecoverWithin.
+func (s *Spec) autoSettle() time.Duration {
+	if s.Nodes == 1 && !Simulated(s.World) {
+		return leastAutoSettle
+	}
+	return max(s.RecoverWithin, leastAutoSettle)
 }
 
 // waits returns the bounds in force: those of the spec, of the setting, or the defaults. The default
