@@ -51,7 +51,7 @@ type Account struct {
 	Leadership *Leadership `json:"leadership,omitempty"`
 	// Crashes are the process crashes, in time order.
 	Crashes []Crash `json:"crashes,omitempty"`
-	// DeadAnswers lists the nodes that appeared to answer while they were killed.
+	// DeadAnswers lists the nodes that appeared to answer while they were killed or paused.
 	DeadAnswers []DeadAnswer `json:"dead_answers,omitempty"`
 	// Unwatched is why the world can detect no further crashes. It is empty if it can.
 	Unwatched string `json:"unwatched,omitempty"`

@@ -17,7 +17,7 @@ type FailoverSystem interface {
 	ClientsFailOver() bool
 }
 
-// DeadAnswer counts the answers that were attributed to a node while it had no process. They show that requests for
+// DeadAnswer counts the answers that were attributed to a killed or paused node. They show that requests for
 // that node go to a different one, so the run has not tested it.
 type DeadAnswer struct {
 	Node        int `json:"node"`
@@ -31,7 +31,7 @@ func (d DeadAnswer) String() string {
 		return fmt.Sprintf("the replica of node %d was read while the node had no process: "+
 			"inspect must read only the node that it is given", d.Node)
 	}
-	return fmt.Sprintf("node %d answered %s while it had no process: connect each client to the node that it is "+
+	return fmt.Sprintf("node %d answered %s while it was not running: connect each client to the node that it is "+
 		"opened for, or declare failover (in driver.exec.supports, or with harness.FailoverSystem)",
 		d.Node, textfmt.Plural(d.Operations, "operation"))
 }
@@ -111,12 +111,12 @@ func deadAnswers(w World, h *history.History, a *Account, inspections *inspectio
 	return all
 }
 
-// verifiedDowntimes returns, by node, the periods in which it certainly had no process.
+// verifiedDowntimes returns, by node, the periods in which it was certainly not running.
 func verifiedDowntimes(h *history.History, a *Account) map[int][]period {
 	down := map[int][]period{}
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		if !a.Traits(f).Any(Kills) || !f.Effect.OK || !f.InForce.OK {
+		if !stopsProcesses(a, f) || !f.Effect.OK || !f.InForce.OK {
 			continue
 		}
 		for _, node := range f.Nodes {
@@ -124,6 +124,15 @@ func verifiedDowntimes(h *history.History, a *Account) map[int][]period {
 		}
 	}
 	return down
+}
+
+// stopsProcesses reports whether a fault kills or pauses whole processes. A pause at failpoints delays only some tasks.
+func stopsProcesses(a *Account, f *history.Fault) bool {
+	atFailpoints := a != nil && slices.ContainsFunc(a.Planned, func(p PlannedFault) bool {
+		return p.ID != nil && *p.ID == f.ID && p.Variant == string(Failpoint)
+	})
+	traits := a.Traits(f)
+	return traits.Any(Kills) || (traits.Any(Pauses) && !atFailpoints)
 }
 
 // servedWhileDown counts the operations that a node served while it was down. It returns 0 unless they include

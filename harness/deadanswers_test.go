@@ -53,3 +53,11 @@ func TestDeadAnswers(t *testing.T) {
 	kill.InForce.OK = false
 	require.Empty(t, find(false, served), "unverified kill")
 }
+
+func TestPausesStopProcessesExceptAtFailpoints(t *testing.T) {
+	pause := history.Fault{Kind: "pause"}
+	for variant, stops := range map[string]bool{"": true, "sigstop": true, "failpoint": false} {
+		a := &Account{Planned: []PlannedFault{{ID: &pause.ID, Variant: variant, Traits: Pauses}}}
+		require.Equal(t, stops, stopsProcesses(a, &pause), variant)
+	}
+}

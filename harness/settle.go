@@ -38,8 +38,18 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 				return err
 			}
 		}
-		return r.finalReads(ctx, stopped, inspected)
+		err = r.finalReads(ctx, stopped, inspected)
+		if inspected && !anyPresent(r.result.Replicas) && anyPresent(r.result.FinalReads) {
+			r.warn("all replicas appear empty, although clients read values: check the local read")
+		}
+		return err
 	})
+}
+
+// anyPresent reports whether some row has a value.
+func anyPresent(rows [][]Replica) bool {
+	present := func(r Replica) bool { return r.Present && !r.Elsewhere }
+	return slices.ContainsFunc(rows, func(row []Replica) bool { return slices.ContainsFunc(row, present) })
 }
 
 // watch polls the replicas until they agree, or until Test.Settle has passed since from. It returns their last states

@@ -2,6 +2,7 @@ package clientcheck
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,9 +27,11 @@ func (r *reply) malformed() bool {
 	return r.raw.Malformed || errors.Is(r.err, harness.ErrGarbled) || r.has(history.Garbage)
 }
 
-// overlooks reports whether the client returned no value from a reply that contains v.
+// overlooks reports whether the client returned no value from a reply that contains v, as text or in base64.
 func (r *reply) overlooks(v history.Value) bool {
-	return r.has(history.Nil) && strings.Contains(r.raw.Reply, v.String())
+	encoded := base64.RawStdEncoding.EncodeToString([]byte(v.String()))
+	contained := strings.Contains(r.raw.Reply, v.String()) || strings.Contains(r.raw.Reply, encoded)
+	return contained && r.has(history.Nil)
 }
 
 // call calls the user's code with a time limit. A panic is an ordinary error, because the unknown key may cause it.

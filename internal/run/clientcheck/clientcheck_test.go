@@ -107,6 +107,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 		{"no value", func(s *store) { s.Value = "" }, `http.value.*GET /k9000001.*200 OK {"value": "73514001"}`},
 		{"wrong value", func(s *store) { s.Value = "x" }, "http.value"},
 		{"omitted value", func(s *store) { s.Value, s.OmitsEmpty = "x", true }, "http.value"},
+		{"omitted base64", func(s *store) { s.Value, s.OmitsEmpty, s.Base64 = "x", true, true }, "http.value"},
 		{"late quotes", func(s *store) { s.quotes, s.refused, s.stale = true, 3, 3 }, "'73514001'"},
 		{"no swapped", func(s *store) { s.Swapped = "" }, "reported success.*http.swapped"},
 		{"wrong swapped", func(s *store) { s.Swapped = "x" }, "wrong form.*http.swapped"},
