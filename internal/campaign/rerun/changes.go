@@ -31,6 +31,10 @@ func (c *Changes) apply(s experiment.Spec) experiment.Spec {
 		usual.R, usual.W = 0, 0
 		if d, err := usual.Deployed(); err == nil && d.R == s.R && d.W == s.W {
 			s = usual
+			usual.N = 0
+			if d, err := usual.Deployed(); err == nil && d.N == s.N {
+				s = usual
+			}
 		}
 		s.Setting, s.Subject = cmp.Or(c.Setting, s.Setting), cmp.Or(c.Subject, s.Subject)
 	}
