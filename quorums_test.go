@@ -78,7 +78,9 @@ func TestConvergenceWithMoreNodesThanReplicas(t *testing.T) {
 		alter  func(node int, r *harness.Replica)
 	}{
 		{checkers.Held, "3 replicas on", nil},
-		{checkers.Broken, "it is on only 2 nodes", func(node int, r *harness.Replica) { r.Present, r.Value = node < 2, 1 }},
+		{checkers.Broken, "it is on only 2 nodes", func(node int, r *harness.Replica) {
+			r.Present, r.Value = node < 2, 1
+		}},
 		{checkers.Broken, "and node 2 holds 2", func(node int, r *harness.Replica) {
 			r.Present, r.Value, r.Stamp = node < 4, 1, ""
 			if node >= 2 {

@@ -184,7 +184,8 @@ func (c *comparison) compare(replicas [][]harness.Replica, key int32) {
 			holders = append(holders, r)
 		}
 		if difference == "" && !r.Agrees(&first) {
-			difference = fmt.Sprintf("node %d holds %s and node %d holds %s", at, replicaText(first), node, replicaText(r))
+			difference = fmt.Sprintf("node %d holds %s and node %d holds %s",
+				at, replicaText(first), node, replicaText(r))
 		}
 	}
 	if key == c.used[0] || n < c.fewest {

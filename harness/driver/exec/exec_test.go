@@ -49,8 +49,8 @@ func TestOperations(t *testing.T) {
 	require.NoError(t, errors.Join(d.Ready(ctx, cluster, 0), d.Setup(ctx, cluster)))
 	held, err := d.Inspect(ctx, cluster, 0, []string{"a", "b", "c", "d"})
 	require.NoError(t, err)
-	assert.Equal(t, []harness.Replica{{Value: history.Nil}, {Present: true, Values: history.List{1, 2}}, {Present: true, Value: history.Garbage},
-		{Value: history.Nil, Elsewhere: true}}, held)
+	assert.Equal(t, []harness.Replica{{Value: history.Nil}, {Present: true, Values: history.List{1, 2}},
+		{Present: true, Value: history.Garbage}, {Value: history.Nil, Elsewhere: true}}, held)
 	leader, err := d.Leader(ctx, cluster, 0)
 	require.NoError(t, err)
 	assert.Equal(t, 1, leader)
