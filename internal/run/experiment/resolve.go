@@ -91,8 +91,8 @@ func (s *Spec) deploy() (d *deployment, err error) {
 func (d *deployment) choice() subject.Choice {
 	s := &d.given
 	return subject.Choice{Subject: s.Subject.Name, Setting: s.settingName(), Workload: s.Workload, Nemesis: s.Nemesis,
-		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout, With: s.With, Release: s.Release, Programs: !d.world.StateMachines,
-		RoundTrip: s.longestRoundTrip()}
+		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout, With: s.With, Release: s.Release,
+		Programs: !d.world.StateMachines, RoundTrip: s.longestRoundTrip()}
 }
 
 // replicas returns how many replicas a key has. Without an N, every node is one.

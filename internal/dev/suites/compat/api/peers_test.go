@@ -87,7 +87,8 @@ func (c *counter) increment(address string) error {
 		if err != nil {
 			return err
 		}
-		status, body := call(http.MethodPost, address, "cas/counter", fmt.Sprintf(`{"expect":"%d","value":"%d"}`, n, n+1))
+		change := fmt.Sprintf(`{"expect":"%d","value":"%d"}`, n, n+1)
+		status, body := call(http.MethodPost, address, "cas/counter", change)
 		switch status {
 		case http.StatusConflict:
 			continue
