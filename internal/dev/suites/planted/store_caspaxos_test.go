@@ -49,7 +49,7 @@ var caspaxos = []bug{
 	{"a compare-and-set that expects no value matches any", paxos, in(batchGo,
 		"return q.ExpectAbsent && rec.Absent()", "return q.ExpectAbsent")},
 	{"a change that is given up blocks its key", breaks{claim: checkers.Recovers, setting: "caspaxos"}, in(caspaxosGo,
-		"r.failBatch(x, err)\n\tr.finish(x)", "r.failBatch(x, err)\nr.retire(x)")},
+		"x.overdue, x.deadline = true, r.now.Mono+overtime*r.cfg.Timeout", "r.retire(x)")},
 	{"a batched change that timed out is reported as not made", paxos, in(caspaxosGo,
 		"res.of.changed = res.of.changed || res.changes", "x.changed = x.changed || res.changes")},
 	{"a turn never expires", breaks{claim: checkers.Progresses, setting: "caspaxos"}, in(turnsGo,
