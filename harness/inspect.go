@@ -13,13 +13,14 @@ const unusedSample = 16
 // inspector returns a function that reads a node's replicas of all keys.
 //
 // A workload has many unused keys, and a simulated program needs one request per key, so only a sample of them is read.
-// If the node holds none of the sample, the others count as absent too.
+// If the node holds none of the sample, the others count as absent too. The same applies to distant clients.
 func (r *run) inspector() func(ctx context.Context, node int) ([]Replica, error) {
 	keys := r.test.Workload.Keys
 	read := func(ctx context.Context, node int, keys []string) ([]Replica, error) {
 		return r.test.System.Inspect(ctx, r.world, node, keys)
 	}
-	if _, instant := r.world.(Observed); instant || !r.world.Cooperative() {
+	costly := r.world.Cooperative() || r.test.Zones.clientRoundTrip() > 0
+	if _, instant := r.world.(Observed); instant || !costly {
 		return func(ctx context.Context, node int) ([]Replica, error) { return read(ctx, node, keys) }
 	}
 	used := namedKeys(r.rec.History(), len(keys))

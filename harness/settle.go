@@ -61,6 +61,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 	pause := time.Millisecond
 	settled = -1
 	for {
+		began := r.now()
 		replicas, err := r.inspectAll(ctx)
 		switch {
 		case errors.Is(err, errors.ErrUnsupported):
@@ -80,7 +81,11 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		} else if settled < 0 {
 			settled = time.Duration(r.now() - from)
 		}
-		over := r.now() >= end || (err != nil && r.othersSettled(ctx, replicas))
+		expired := r.now() >= end
+		if r.test.Zones.clientRoundTrip() > 0 { // reading is slow, so replicas may have agreed in time since it began
+			expired = began >= end
+		}
+		over := expired || (err != nil && r.othersSettled(ctx, replicas))
 		if over || r.failFast.ends(ctx, WaitReplicas, settled >= 0) {
 			if err != nil {
 				r.warn("some keys could not be read back: %v", err)
@@ -89,7 +94,8 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		}
 		until := min(end, r.failFast.due)
 		for waiting := true; waiting; {
-			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(until-r.now())))); err != nil {
+			left := time.Duration(max(0, until-r.now()))
+			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, left))); err != nil {
 				return nil, -1, err
 			}
 			// Keep the resolution within a twentieth of Test.Settle.
@@ -199,8 +205,10 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 // or serves no clients, every key is Elsewhere.
 func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 	inspect := r.inspector()
+	// A client may need a new connection and a request for each key.
+	limit := r.opts.FaultTimeout + time.Duration(2*len(r.test.Workload.Keys))*r.test.Zones.clientRoundTrip()
 	return r.readAll(r.test.Workload.Keys, func(node int) (row []Replica, err error) {
-		err = r.step(ctx, func(ctx context.Context) (err error) {
+		err = r.stepWithin(ctx, limit, func(ctx context.Context) (err error) {
 			row, err = inspect(ctx, node)
 			return err
 		})

@@ -60,6 +60,16 @@ func (zones Zones) Delays() map[Link]time.Duration {
 	return delays
 }
 
+// clientRoundTrip returns the longest round-trip time from the clients to a zone, or 0.
+func (zones Zones) clientRoundTrip() (longest time.Duration) {
+	if home := zones.Of(Clients); home != nil {
+		for _, roundTrip := range home.RoundTrips {
+			longest = max(longest, roundTrip)
+		}
+	}
+	return longest
+}
+
 // After returns the zones with the nodes that a change adds. A replacement is in the zone of the node that it
 // replaces. Any other node joins the smallest zone that has nodes.
 func (zones Zones) After(c Change) Zones {

@@ -48,6 +48,11 @@ func (c *Config) question() Question {
 	usual := Usual(s.Subject, s.World)
 	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
 	defaults, always := flagsOf(&usual.Base), append(s.DefaultedFlags(), "world")
+	if s.Zones != "" { // as flags, the defaults that follow from zones would be pinned
+		usual.Base.Zones = s.Zones
+		usual.Base.FitZones(c.Pinned...)
+		always = slices.Concat(always, c.Pinned, []string{"zones"})
+	}
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		pins := slices.Contains(c.Pinned, f.Name) && (f.Name == briefFlag || f.Name == stopOnFlag ||

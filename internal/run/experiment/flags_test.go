@@ -22,7 +22,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
 		"log-never": "panic", "log-expect": "elected", "burst": "5", "checker": "assay", "quiet-checks": "true",
-		"stop-on": "linearizable", "brief": "true", "cold-keys": "true",
+		"stop-on": "linearizable", "brief": "true", "cold-keys": "true", "zones": "east,west,rtt=2ms",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)

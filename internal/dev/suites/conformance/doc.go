@@ -10,6 +10,7 @@
 //	TestOverlaps         random faults, healed in any order, leave all as it was
 //	TestHealingGoesFirst healing does not wait for another fault
 //	TestHarnessDies      kill -9 of the harness in the middle of a step leaves nothing behind
+//	TestZones            the delay between zones adds to link faults, and outlasts them and restarts
 //	TestEveryVariant     no variant of nemesis.Kinds lacks a body
 //
 // # Bounds
