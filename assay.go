@@ -55,6 +55,7 @@ type Subject = subject.Subject
 //	Duration      time.Duration  // its default length of a run
 //	OpTimeout     time.Duration  // its default time limit of an operation
 //	Nemesis       string         // its default faults, such as "partition:leader,kill"
+//	Zones         string         // its default zones, such as "east,west,rtt=40ms"
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
 //	NoFailover    bool           // no node replaces a faulty leader

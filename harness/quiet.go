@@ -150,16 +150,18 @@ func (r *run) membersUp(ctx context.Context) bool {
 // pollQuietly polls until met reports true or the time end has come. It reports whether the wait was cut short
 // instead, because the run is ending or a member is down.
 func (r *run) pollQuietly(ctx context.Context, end int64, met func() bool) (cutShort bool) {
+	began := r.now()
 	for pause := quietPoll; !met(); pause = min(pause*5/4, time.Second) {
 		if ctx.Err() != nil || r.lost() != nil || !r.membersUp(ctx) {
 			return true
 		}
-		if r.now() >= end {
+		if r.test.Zones.timeOfPoll(began, r.now()) >= end {
 			break
 		}
 		if r.world.Sleep(ctx, pause) != nil {
 			return true
 		}
+		began = r.now()
 	}
 	return false
 }

@@ -81,11 +81,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		} else if settled < 0 {
 			settled = time.Duration(r.now() - from)
 		}
-		expired := r.now() >= end
-		if r.test.Zones.clientRoundTrip() > 0 { // reading is slow, so replicas may have agreed in time since it began
-			expired = began >= end
-		}
-		over := expired || (err != nil && r.othersSettled(ctx, replicas))
+		over := r.test.Zones.timeOfPoll(began, r.now()) >= end || (err != nil && r.othersSettled(ctx, replicas))
 		if over || r.failFast.ends(ctx, WaitReplicas, settled >= 0) {
 			if err != nil {
 				r.warn("some keys could not be read back: %v", err)

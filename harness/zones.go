@@ -70,6 +70,15 @@ func (zones Zones) clientRoundTrip() (longest time.Duration) {
 	return longest
 }
 
+// timeOfPoll returns the time that counts against a deadline for a poll of the replicas. Distant clients read so
+// slowly that the replicas may have agreed in time after a poll began.
+func (zones Zones) timeOfPoll(began, ended int64) int64 {
+	if zones.clientRoundTrip() > 0 {
+		return began
+	}
+	return ended
+}
+
 // After returns the zones with the nodes that a change adds. A replacement is in the zone of the node that it
 // replaces. Any other node joins the smallest zone that has nodes.
 func (zones Zones) After(c Change) Zones {

@@ -85,7 +85,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 			key := theory.RateKey(set, c, d.Faults)
 			return key, theory.Measured(key)
 		},
-		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d)),
+		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d), checkRoundTrip(d)),
 		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
 	}
 	if d.Workload != nil { // people expect of a quorum store whatever they build on it
@@ -150,6 +150,15 @@ func (p Profile) feels(d subject.Deployment) error {
 func replaceable(d subject.Deployment) error {
 	if d.Nodes < 3 && slices.ContainsFunc(d.Faults, nemesis.Spec.LosesDisk) {
 		return fmt.Errorf("with 1 of %d nodes lost, no majority is left to agree on its replacement: use --nodes 3, or replace:live", d.Nodes)
+	}
+	return nil
+}
+
+// checkRoundTrip refuses a timeout in half of which the store could not complete its rounds between zones.
+func checkRoundTrip(d subject.Deployment) error {
+	if least := 10 * d.RoundTrip; d.OpTimeout < least {
+		return fmt.Errorf("--op-timeout %v is too short for this store in these zones: use at least %v",
+			d.OpTimeout, least)
 	}
 	return nil
 }

@@ -91,6 +91,9 @@
 // request while the agent waits for a processor. The netem path is tested on Linux 6.1 in QEMU,
 // without an engine.
 //
+// The delay between zones always uses queues of its own, and begins once the nodes have started. If the
+// clients have a zone, the harness's own requests are delayed too, which lengthens the reported time to converge.
+//
 // # Processes and resources
 //
 // kill:stop sends the image's STOPSIGNAL, or SIGTERM, to the main process. As process 1, it

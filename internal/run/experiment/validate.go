@@ -39,7 +39,7 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 	if err := cmp.Or(d.checkCluster(), d.checkOverride(), d.checkDelays(), d.checkForks()); err != nil {
 		return nil, nil, err
 	}
-	if _, err := s.placeZones(d.deployed.System); err != nil {
+	if err := s.checkZones(d.deployed.System); err != nil {
 		return nil, nil, err
 	}
 	claims := d.selectClaims()

@@ -73,6 +73,19 @@ func (s *Spec) placeZones(system harness.System) (harness.Zones, error) {
 	return zones, nil
 }
 
+// leastTimeoutRoundTrips allows for a connection, a request and two rounds among the replicas. With a shorter
+// timeout, a healthy store would appear not to recover.
+const leastTimeoutRoundTrips = 5
+
+func (s *Spec) checkZones(system harness.System) error {
+	if s.OpTimeout < leastTimeoutRoundTrips*s.longestRoundTrip() {
+		return fmt.Errorf("--op-timeout %v is too short for these zones: use about %v",
+			s.OpTimeout, timeoutRoundTrips*s.longestRoundTrip())
+	}
+	_, err := s.placeZones(system)
+	return err
+}
+
 // Zones returns the zones of the run, with the nodes that join later. It returns nil if there are none.
 func (r *Run) Zones() harness.Zones {
 	zones, _ := r.spec.placeZones(r.deployed.System) // the run is valid

@@ -79,3 +79,10 @@ func TestZonesAreSavedAndReplayed(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, out.Run.History.Ops, requireHeld(t, stored).Run.History.Ops)
 }
+
+func TestTimeoutMustFitTheZones(t *testing.T) {
+	s := zonedSpec("abd", "east,west,rtt=200ms", "")
+	for _, s.OpTimeout = range []time.Duration{200 * time.Millisecond, time.Second} {
+		require.ErrorContains(t, s.Validate(), "too short")
+	}
+}
