@@ -341,7 +341,8 @@ func (p *Partition) own(
 			wrong = append(wrong, fmt.Sprintf("%d arrived on %s, which is cut", got[i].Delivered, l))
 		case cut:
 			stopped += got[i].Sent
-		case got[i].Delivered == 0 && late[i].Sent >= convincing && !p.silenceExplained(ctx, w, l, now[i].Delivered, due):
+		case got[i].Delivered == 0 && late[i].Sent >= convincing &&
+			!p.silenceExplained(ctx, w, l, now[i].Delivered, due):
 			wrong = append(wrong, fmt.Sprintf("none of %d arrived on %s, which is not cut", late[i].Sent, l))
 		default:
 			arrived += got[i].Delivered

@@ -195,7 +195,9 @@ func (c *Config) validate() error {
 	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
 		return fmt.Errorf("nightly: %w", err)
 	}
-	faults := experiment.Spec{Subject: c.Subject, Plan: results.Plan{Nemesis: c.DockerNemesis, Zones: c.Overrides.Zones}}
+	faults := experiment.Spec{
+		Subject: c.Subject, Plan: results.Plan{Nemesis: c.DockerNemesis, Zones: c.Overrides.Zones},
+	}
 	if len(c.Settings) > 0 {
 		faults.Setting = c.Settings[0]
 	}

@@ -88,7 +88,9 @@ func (n hastyNetwork) SetDelays(ctx context.Context, delays map[harness.Link]tim
 }
 
 func TestZonesWithoutTheirDelayAreUnknown(t *testing.T) {
-	for share, want := range map[float64]checkers.Verdict{0: checkers.Unknown, 0.5: checkers.Unknown, 1: checkers.Held} {
+	for share, want := range map[float64]checkers.Verdict{
+		0: checkers.Unknown, 0.5: checkers.Unknown, 1: checkers.Held,
+	} {
 		w := arms[0].open(t, clusterFor(3, *seed, nil))
 		out, err := trial.Run(t.Context(), harness.Test{
 			Name: t.Name(), Seed: *seed, System: system{}, Zones: twoZones,
