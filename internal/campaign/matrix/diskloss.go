@@ -17,10 +17,11 @@ var (
 )
 
 // timedRollback returns the faults of rollbackMix for a fault phase. A node is cut off, and before the partition
-// heals, its disk reverts to a state from before the partition.
+// heals, its disk reverts to a state from before the partition. The two periods must overlap, or the partition
+// would wait for the node's restart.
 func timedRollback(phase time.Duration) string {
 	step := min(phase/8, time.Second).Truncate(time.Millisecond)
-	return fmt.Sprintf("disk:rollback:one:%v@0s-%v,partition:same@%v-%v", 4*step, step, step, 7*step)
+	return fmt.Sprintf("disk:rollback:one:%v@0s-%v,partition:same@%v-%v", 4*step, 2*step, step, 7*step)
 }
 
 // loseIsolatedNode is the aim of replaceMix: a node is lost while all are isolated.
