@@ -84,7 +84,8 @@ func (r *ZoneRecord) Verify() error {
 		messages += l.Messages
 	}
 	if messages == 0 {
-		return errors.New("no message passed from one zone to another")
+		return errors.New("no message passed from one zone to another: " +
+			"if clients contact the replicas themselves, place them with clients=ZONE")
 	}
 	return nil
 }

@@ -204,7 +204,6 @@ func TestInvalidOptions(t *testing.T) {
 		`topology is "ring"`:       {Topology: "ring"},
 		`reads is "any"`:           {Reads: "any"},
 		"the topology is replicas": {Topology: replicas, Sentinel: Sentinel{Master: "m"}},
-		"without wait.replicas":    {Wait: Wait{Timeout: time.Second}},
 		"neither ROLE nor WAIT":    {Commands: basic, Topology: replicas},
 		"needs a password":         {User: "u"},
 	} {

@@ -124,8 +124,6 @@ func (d Driver) check() error {
 		return fmt.Errorf("sentinel is set, but the topology is %s: omit one of them", d.Topology)
 	case d.Wait.Replicas < 0 || d.Wait.Timeout < 0:
 		return errors.New("wait.replicas and wait.timeout must not be negative")
-	case d.Wait.Replicas == 0 && d.Wait.Timeout > 0:
-		return errors.New("wait.timeout has no effect without wait.replicas")
 	case d.Commands == basic && (d.topology() != standalone || d.Wait.Replicas > 0):
 		return errors.New("a server with basic commands has neither ROLE nor WAIT: use the topology standalone, without wait")
 	case d.User != "" && d.Password == "":

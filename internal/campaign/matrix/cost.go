@@ -39,6 +39,11 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 			}
 			continue
 		}
+		if splitsIdle(own) {
+			own = slices.DeleteFunc(slices.Clone(own), func(p priceRun) bool { return p.kind == split })
+			m.Notes = append(m.Notes, "The availability of "+rows[i].label+" was not measured: "+
+				"no partition stopped a message, as when clients contact the replicas themselves.")
+		}
 		m.Setups[i].Cost = costOf(own)
 		t.Rows = append(t.Rows, priceRow(rows[i].label, own))
 		s := &own[0].spec
@@ -51,6 +56,20 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 		m.Prices = t
 	}
 	return failed
+}
+
+// splitsIdle reports whether a row has splits, and none of them affected the store.
+func splitsIdle(runs []priceRun) (idle bool) {
+	for i := range runs {
+		if runs[i].kind != split {
+			continue
+		}
+		if !runs[i].idle {
+			return false
+		}
+		idle = true
+	}
+	return idle
 }
 
 // needs returns what a recommended setting must keep, or nil.
@@ -120,8 +139,8 @@ func priceRow(name string, runs []priceRun) results.PriceRow {
 		}
 	}
 	r.Cells = []results.Price{noFault, down, majority, minority}
-	if len(runs) == 1 {
-		r.Cells = r.Cells[:1]
+	if r.Splits == nil {
+		r.Cells = r.Cells[:len(runs)]
 	}
 	return r
 }

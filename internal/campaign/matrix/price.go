@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -19,6 +20,7 @@ type priceRun struct {
 	spec experiment.Spec
 
 	done bool // false: not begun, or interrupted
+	idle bool // the partition stopped no message, so it measured nothing
 	err  error
 	// rest and cutOff are the nodes that the fault spares, and the others.
 	rest, cutOff results.Side
@@ -52,6 +54,7 @@ func (p *priceRun) run(ctx context.Context) (*trial.Outcome, error) {
 	err := runErr
 	if err == nil {
 		err = p.measure(out.Run.History)
+		p.idle = slices.ContainsFunc(out.Run.Account.Planned, func(f harness.PlannedFault) bool { return f.Idle })
 	}
 	p.done = ctx.Err() == nil
 	if err != nil {

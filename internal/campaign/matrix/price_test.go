@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
@@ -33,4 +34,14 @@ func TestStaleShareAgreesWithVerdict(t *testing.T) {
 		verdicts[want.Verdict] = true
 	}
 	require.True(t, verdicts[checkers.Held] && verdicts[checkers.Broken])
+}
+
+func TestIdleSplitsMeasureNoAvailability(t *testing.T) {
+	for _, idle := range []bool{false, true} {
+		m := &results.Matrix{Setups: make([]results.Setup, 1)}
+		cut := priceRun{situation: splitOff([]int{2}, 3), done: true, idle: idle, served: estimate{value: 1}}
+		require.NoError(t, new(Config).enterCosts(m, make([]row, 1), [][]priceRun{{{done: true}, cut}}))
+		require.Equal(t, idle, m.Setups[0].Cost.Served == nil)
+		require.Equal(t, idle, len(m.Notes) == 1)
+	}
 }
