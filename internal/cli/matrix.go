@@ -229,7 +229,11 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 	return nil, textfmt.Unknown("format", format, formats)
 }
 
-const quickRuns = 5
+const (
+	quickRuns = 5
+	// mostDefaultRuns is less than a series has, which leaves time for the aimed runs and the added mixes.
+	mostDefaultRuns = 16
+)
 
 // ofRuns lists the flags of run that a matrix applies to all of its runs.
 var ofRuns = append([]string{"n", "r", "w", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
@@ -248,7 +252,7 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	}
 	cfg.Base, cfg.Pinned = base, changedFlags(given)
 	if !given.Changed("runs") {
-		cfg.Runs = u.Runs
+		cfg.Runs = min(u.Runs, mostDefaultRuns)
 	}
 	if !given.Changed("prices") {
 		cfg.Prices = true

@@ -88,7 +88,7 @@ const Local = experiment.Local
 const AllClaims = experiment.AllClaims
 
 // AutoSettle, as the Settle of a spec, gives replicas as long to agree as nodes have to recover, and
-// at least 5 s.
+// at least 5 s. A single real node has no replication to wait for, so it gets 5 s.
 const AutoSettle = experiment.AutoSettle
 
 // MaxNodes is the size of the largest cluster.
@@ -202,6 +202,12 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		InGoTest bool
 //		// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 //		StopOn []checkers.Claim
+//		// FailFast ends the waits of a real run once a claim of StopOn is certainly broken. Without StopOn any promise
+//		// counts, unless the spec names its claims. Leave it unset if the other claims still matter after a violation, as
+//		// in a matrix or beside a known failure.
+//		FailFast bool
+//		// FailFastOnAll ends those waits once every claim of the run is certainly broken, if one of them is promised.
+//		FailFastOnAll bool
 //		// Reach requests trial.Outcome.Reached.
 //		Reach bool
 //		// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -253,6 +259,7 @@ type Options = experiment.Options
 //	func (r *Run) Faults() []nemesis.Spec
 //	func (r *Run) Schedule() []harness.Episode
 //	func (r *Run) Spec() Spec
+//	func (r *Run) Zones() harness.Zones
 type Run = experiment.Run
 
 // ShrinkOptions bound the search for a smaller run.
@@ -361,12 +368,14 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) FaultList() ([]nemesis.Spec, error)
 //	func (s *Spec) Faults() ([]harness.Episode, error)
 //	func (s *Spec) Felt(list string) string
+//	func (s *Spec) FitZones(pinned ...string)
 //	func (s *Spec) FitsMemory(runs int) error
 //	func (s *Spec) Flags(f *pflag.FlagSet)
 //	func (s *Spec) Informational() []checkers.Claim
 //	func (s *Spec) Judged() []checkers.Claim
 //	func (s *Spec) Judging() checkers.JudgeOptions
 //	func (s *Spec) KeyNumber(name string) int
+//	func (s *Spec) LeastDuration() time.Duration
 //	func (s *Spec) MakeRoom()
 //	func (s *Spec) Measured(c checkers.Claim) (key string, r subject.Rate)
 //	func (s *Spec) Memory() float64

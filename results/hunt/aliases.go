@@ -82,7 +82,7 @@ func ThisBuild() Build { return hunt.ThisBuild() }
 //		Pinned []string
 //		Search
 //		Shard Shard
-//		Jobs  int                // runs at a time, up to MostJobs; 0: one per processor, or 1 in real time
+//		Jobs  int                // runs at a time, up to MostJobs; 0: one per processor, or by the load in real time
 //		Known string             // a directory of cases to run first, see [WriteCase]; "": none
 //		Run   experiment.Options // of every run
 //		// Progress is called after each run, never concurrently. It must not keep the report.

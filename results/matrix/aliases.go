@@ -66,8 +66,18 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// further runs, until one does or they are too many for chance; see
 //		// sentinel.go.
 //		Insist bool
+//		// Aim gives a simulated cell further runs with other loads, while a claim that is not promised is unbroken.
+//		Aim bool
+//		// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
+//		// simulator, it also adds runs for each promise and fault that no mix tests together.
+//		ExtendMixes bool
 //		// Prices: measure also what each setting costs, see price.go.
 //		Prices bool
+//		// OptionalPrices means that the user did not ask for costs. A failed measurement is then only noted, and
+//		// a cost run can break a promise only under a fault of the Mixes.
+//		OptionalPrices bool
+//		// Recommend means that Claims are what the user needs, so the matrix names the best settings that keep them.
+//		Recommend bool
 //		// Command is what makes the table again, for its reader.
 //		Command string
 //		// Out takes the run directories of counterexamples; "" for none.
@@ -79,7 +89,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// goes on.
 //		Progress func(Progress)
 //		Show     func(m *results.Matrix, n int)
-//		// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
+//		// Observe receives each run that tests promises, in order and never concurrently. out is nil if the run
 //		// recorded nothing.
 //		Observe func(s experiment.Spec, out *trial.Outcome, err error)
 //		// Announce receives a line for each cell's first run that breaks a promise, once that run is saved.

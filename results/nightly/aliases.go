@@ -78,7 +78,7 @@ type Cell = nightly.Cell
 //		Overrides, DockerOverrides experiment.Overrides
 //		// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
 //		RecoverWithin, StartTimeout time.Duration
-//		Workers                     int // simulated runs at a time; 0: one per processor
+//		Workers                     int // most runs at a time; 0: by the processors and their load
 //		// Progress is told now and then how much of the budget is used up, of 1, and on what;
 //		// never concurrently.
 //		Progress func(used float64, on string)

@@ -63,6 +63,11 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		StopOnViolation bool
 //		// StopOn is like StopOnViolation for some of the claims, as far as they can be checked during a run.
 //		StopOn []checkers.Claim
+//		// FailFast lists claims whose certain violation ends the waits of a real run for recovery and for the replicas.
+//		// The claims that depend on those waits are then unknown.
+//		FailFast []checkers.Claim
+//		// FailFastOnAll requires a violation of every claim of FailFast.
+//		FailFastOnAll bool
 //		// Progress is called periodically while the clients run.
 //		Progress func(harness.Snapshot)
 //		// Sample is the interval at which the replicas are compared while the clients run; see
@@ -83,6 +88,8 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		Secrets []string
 //		// Logs, if not nil, matches the nodes' logs against patterns; see harness.LogWatch.
 //		Logs *harness.LogWatch
+//		// Preflight, if not nil, is called before the load.
+//		Preflight harness.Preflight
 //
 //		// Describe is used if Record is nil. Its empty fields are filled in from the test.
 //		//

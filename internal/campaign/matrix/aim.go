@@ -87,7 +87,7 @@ type aimedRun struct {
 func (c *Config) mostAimed() int {
 	switch world := experiment.WorldNamed(c.Base.World); {
 	case world.StateMachines:
-		return min(2*c.Runs, 100)
+		return min(5*c.Runs/2, 100)
 	case world.Simulated:
 		return min(2*c.Runs/3, 20)
 	}

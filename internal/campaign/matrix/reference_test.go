@@ -51,8 +51,9 @@ func TestReference(t *testing.T) {
 		require.True(t, rows[p.Name], "the setting %s is not in the committed matrix: make it again (%s)", p.Name, ref.Command)
 	}
 
-	cfg := matrix.Config{Base: matrix.Base(sut.Subject()), Settings: []string{"majority-lww", "abd", "caspaxos"}, Nodes: []int{3, 5}, Claims: checkers.UsualClaims(), Runs: 20}
+	cfg := matrix.Config{Base: matrix.Base(sut.Subject()), Settings: []string{"majority-lww", "abd", "caspaxos"}, Nodes: []int{3, 5}, Claims: checkers.UsualClaims(), Runs: 16}
 	cfg.Settings = testsize.Pick(cfg.Settings[:1], cfg.Settings)
+	cfg.Aim, cfg.Insist = true, true
 	cfg.Base.Seed = 1
 	var err error
 	cfg.Mixes, err = matrix.ParseMixes("none,clock")
