@@ -5,6 +5,7 @@ package examples
 import (
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -34,7 +35,7 @@ func TestEveryCommandOverAStoreInContainers(t *testing.T) {
 
 	table := p.call(t, results.ExitBroken,
 		"matrix -q --world docker --nemesis partition --duration 12s --settle 1s --seed 1 --prices=false")
-	require.Contains(t, table, "linearizable: failover under partition: 1 of 1 run")
+	require.Regexp(t, `linearizable[^:]*: failover under partition: 1 of 1 run`, strings.Join(strings.Fields(table), " "))
 	require.Contains(t, p.call(t, results.ExitBroken, "nightly -q --world docker --date 2026-12-17 --budget 60s --recover-within 5s --docker-duration 12s --docker-nemesis partition"), ": broken")
 	require.Contains(t, p.serve(t), "failover")
 }

@@ -137,7 +137,7 @@ func TestMatrixIsTheSameToTheByte(t *testing.T) {
 	args := strings.Fields("matrix --nodes 3 --prices=false --settings one-one,majority-lww,abd --nemesis none,clock --runs 3 --seed 5")
 	first, stderr, code := assay(t, dir, append(args, "--workers", "1")...)
 	require.Equal(t, results.ExitHeld, code, stderr)
-	require.Contains(t, first, "18 runs")
+	require.Contains(t, first, "19 runs", "18 ordinary runs and an aimed one")
 	second, _, _ := assay(t, dir, append(args, "--workers", "3")...)
 	require.Equal(t, first, second)
 
@@ -145,13 +145,13 @@ func TestMatrixIsTheSameToTheByte(t *testing.T) {
 	var m struct {
 		Cells []struct {
 			Group, Row, Column, Expected, Observed, Path string
-			Runs, Broken                                 int
+			Runs, Aimed, Broken                          int
 		}
 	}
 	require.NoError(t, json.Unmarshal([]byte(asJSON), &m))
 	require.Len(t, m.Cells, 3*2*6)
 	for _, c := range m.Cells {
-		require.Equal(t, 3, c.Runs)
+		require.Equal(t, 3, c.Runs-c.Aimed)
 		switch {
 		case c.Broken > 0:
 			require.FileExists(t, filepath.Join(dir, filepath.FromSlash(c.Path), "index.html"))

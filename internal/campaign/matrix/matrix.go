@@ -288,13 +288,17 @@ func (r *judged) count(h *history.History) {
 func tested(cells []*cell) string {
 	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
 	for _, cl := range cells {
-		for _, r := range cl.allRuns() {
+		isUndecided := func(x checkers.Result) bool {
+			return x.Verdict == checkers.Unknown && !slices.Contains(cl.row.compared, x.Claim)
+		}
+		for i, r := range cl.allRuns() {
 			if !r.done {
 				continue
 			}
 			runs++
 			ops += r.ops
-			if slices.ContainsFunc(r.results, func(x checkers.Result) bool { return x.Verdict == checkers.Unknown }) {
+			ordinary := i < len(cl.runs) // no verdict rests on an aimed run
+			if ordinary && slices.ContainsFunc(r.results, isUndecided) {
 				undecided++
 			}
 			for _, kind := range r.proved {

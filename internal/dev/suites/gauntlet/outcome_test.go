@@ -42,7 +42,8 @@ func (o outcome) requireVerdict(d replica.Defect) {
 	switch {
 	case d == replica.None:
 		o.requireStatus(results.ExitHeld)
-		require.Empty(o, o.savedViolations())
+		// A matrix also saves counterexamples to available, which the store does not promise.
+		require.Subset(o, []checkers.Claim{checkers.Available}, o.savedViolations())
 	case d == replica.NoAnswers, excused:
 		o.requireStatus(results.ExitBroken, results.ExitUnknown)
 	default:
