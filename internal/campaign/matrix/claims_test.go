@@ -34,6 +34,6 @@ func TestUnmentionedClaimsAreShownAndDecideNothing(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, checkers.Broken, cellOf(t, m, checkers.FreshReads, "partition").Observed())
 	require.Equal(t, results.NotSeen, cellOf(t, m, checkers.Recovers, "partition").State())
-	require.Equal(t, results.Undecided, cellOf(t, m, checkers.Converges, "partition").State())
+	require.Equal(t, checkers.Unknown, cellOf(t, m, checkers.Converges, "partition").Observed())
 	require.Equal(t, results.ExitHeld, m.ExitStatus())
 }

@@ -51,7 +51,7 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 func (d *deployment) checkCluster() error {
 	if _, err := harness.RolesOf(d.deployed.System, d.given.Nodes); err != nil {
 		if d.setting.Quorums != "" && d.given.Nodes == d.deployed.Nodes {
-			return fmt.Errorf("N = %d needs %d nodes: %w", d.deployed.N, d.given.Nodes, err)
+			return fmt.Errorf("%d replicas need %d nodes: %w", d.deployed.N, d.given.Nodes, err)
 		}
 		return fmt.Errorf("--nodes: %w", err)
 	}
