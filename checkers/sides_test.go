@@ -123,3 +123,13 @@ func TestServesBySideRestsOnProvedCuts(t *testing.T) {
 		})
 	}
 }
+
+func TestServesBySideIgnoresTheTimeOfARestart(t *testing.T) {
+	check := system.ServesBySideWith(SideOptions{Read: 2, Write: 2})
+	in := Input{History: apart(0.5, 0), Account: &harness.Account{}}
+	cut := &in.History.Faults[0]
+	cut.InForce = history.Proof{OK: true, At: cut.End}
+	require.Equal(t, Broken, check(in, Budget{}).Verdict)
+	in.Account.Rejoins = []harness.Rejoin{{Node: 1, From: cut.Start, To: cut.End}}
+	require.Equal(t, Unknown, check(in, Budget{}).Verdict)
+}

@@ -34,7 +34,7 @@ func AvailabilityBySide(in verdict.Input) []Side {
 			continue
 		}
 		from, to := f.Effect.At, f.End
-		calm := calmWithin(h, i, from, to)
+		calm := calmWithin(in, i, from, to)
 		for _, nodes := range sides {
 			of := func(reads bool) Availability {
 				a := AvailabilityOf(h, func(o *history.Op) bool {
@@ -50,10 +50,16 @@ func AvailabilityBySide(in verdict.Input) []Side {
 }
 
 // calmWithin reports whether no fault but one was in force at any time of an
-// interval.
-func calmWithin(h *history.History, but int, from, to int64) func(a, b int64) bool {
+// interval. A fault lasts until the nodes that it restarted are ready.
+func calmWithin(in verdict.Input, but int, from, to int64) func(a, b int64) bool {
 	type during struct{ start, end int64 }
 	var others []during
+	if in.Account != nil {
+		for _, j := range in.Account.Rejoins {
+			others = append(others, during{j.From, j.To})
+		}
+	}
+	h := in.History
 	for i := range h.Faults {
 		if f := &h.Faults[i]; i != but && f.Start <= to && f.End >= from {
 			others = append(others, during{f.Start, f.End})
