@@ -132,6 +132,8 @@ func (r *Run) sampleInterval(o *Options) time.Duration {
 	const samples = 200
 	switch every := r.spec.Duration() / samples; {
 	case o.Dir == nil: // only the page shows the samples
+	case r.world.StateMachines && r.spec.InSeries: // a matrix saves hundreds of runs
+		return 4 * every
 	case r.world.StateMachines:
 		return every
 	case !r.world.Simulated: // requests to a simulated program would change its run
