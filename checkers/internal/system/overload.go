@@ -125,7 +125,7 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 			return r
 		}
 		whole, rest, timeout := in.History, *in.History, in.Account.OpTimeout
-		calm := calmWithin(in, -1, view.Beginning, history.Never)
+		calm := calmWithin(verdict.Input{History: whole}, -1, view.Beginning, history.Never) // overload also slows restarts
 		var longest time.Duration
 		rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), func(o history.Op) bool {
 			end := min(o.Return, o.Call+int64(timeout))
