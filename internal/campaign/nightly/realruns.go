@@ -14,7 +14,6 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -157,25 +156,6 @@ func (t *realTimeRuns) strongest(s experiment.Spec) experiment.Spec {
 		}
 	}
 	return s
-}
-
-// withOutage makes a run's default power faults affect all nodes at once. In a smaller outage, the other replicas
-// hide a missing sync.
-func (n *night) withOutage(s experiment.Spec) experiment.Spec {
-	faults, _ := s.FaultList()
-	i := slices.Index(faults, nemesis.Spec{Kind: "power"})
-	named := n.cfg.namedFaults(s.World) != "" || s.SettingDefaults().Nemesis != ""
-	if i < 0 || named || s.Nodes == 1 {
-		return s
-	}
-	faults = slices.Clone(faults)
-	faults[i].Variant = "all"
-	outage := s
-	outage.Nemesis = nemesis.List(faults)
-	if outage.Validate() != nil || !slices.Equal(outage.Judged(), s.Judged()) {
-		return s
-	}
-	return outage
 }
 
 // unserved removes the obligations that a run in progress may meet.

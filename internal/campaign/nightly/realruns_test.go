@@ -36,3 +36,13 @@ func TestOnlyDefaultPowerFaultsBecomeAnOutage(t *testing.T) {
 	n.cfg.Overrides.Nemesis = "power"
 	require.Equal(t, "power", n.withOutage(abd("power")).Nemesis)
 }
+
+func TestAnOutageHidesLittleOfOtherFaults(t *testing.T) {
+	s := abd("partition,clock,power:all")
+	drawn, err := s.Resolve()
+	require.NoError(t, err)
+	s = withLeastOverlap(s)
+	chosen, err := s.Resolve()
+	require.NoError(t, err)
+	require.Less(t, overlapWithOutages(chosen.Schedule()), overlapWithOutages(drawn.Schedule()))
+}
