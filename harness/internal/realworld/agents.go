@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strconv"
+	"time"
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
@@ -16,7 +16,17 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/prebuilt"
 	"github.com/assay-chaos/assay/internal/base/sources"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
+
+// agents starts the containers that do privileged work, and records their loss.
+type agents struct {
+	*cluster
+	losses *losses
+
+	image string
+	host  *channel // on the engine's machine
+}
 
 // AgentPath is the path of the program in the agents' image.
 const AgentPath = "/assay-agent"
@@ -50,8 +60,18 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 		))
 }
 
+// prepareImage finds or builds the agents' image.
+func (ag *agents) prepareImage(ctx context.Context) error {
+	image, err := AgentImage(ctx, ag.traits.Arch)
+	if err != nil {
+		return err
+	}
+	ag.image, err = ag.runtime.EnsureImage(ctx, backend.AgentImage, image, ag.cfg.Logf)
+	return err
+}
+
 // startAgent makes and starts an agent's container, and waits for its greeting.
-func (w *World) startAgent(ctx context.Context, s backend.Spec, role string, hello any) (*channel, *backend.Container, error) {
+func (ag *agents) startAgent(ctx context.Context, s backend.Spec, role string, hello any) (*channel, *backend.Container, error) {
 	s.Agent = true
 	s.Env = maps.Clone(s.Env)
 	if s.Env == nil {
@@ -59,11 +79,11 @@ func (w *World) startAgent(ctx context.Context, s backend.Spec, role string, hel
 	}
 	s.Env[agent.EnvRole] = role
 	s.Env[supervisor.EnvProc] = supervisor.NoProc
-	c, err := w.runtime.Create(ctx, s)
+	c, err := ag.runtime.Create(ctx, s)
 	if err != nil {
 		return nil, nil, err
 	}
-	ch, err := w.openChannel(ctx, s.Name, c.ID)
+	ch, err := ag.openChannel(ctx, s.Name, c.ID)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -83,9 +103,62 @@ func labels(run, role string) map[string]string {
 	return map[string]string{agent.LabelRun: run, agent.LabelRole: role}
 }
 
-// nodeLabels returns the labels of a resource that serves one node.
-func (w *World) nodeLabels(role string, n *member) map[string]string {
-	l := labels(w.run, role)
-	l[agent.LabelNode] = strconv.Itoa(n.number)
-	return l
+// startHost starts the agent on the engine's machine.
+func (ag *agents) startHost(ctx context.Context) (hello agent.HostHello, err error) {
+	ag.host, _, err = ag.startAgent(ctx, backend.Spec{
+		Name: ag.prefix + "-host", Image: ag.image, Labels: labels(ag.run, agent.RoleHost),
+		Env:     map[string]string{agent.EnvTable: "assay_" + ag.run, agent.EnvNetwork: ag.bridge.Subnet.String()},
+		Network: backend.Host, PID: backend.Host, HostUsers: true, Caps: []string{"NET_ADMIN"},
+	}, agent.RoleHost, &hello)
+	if err == nil {
+		go ag.mind(ag.host, agent.RoleHost, "")
+	}
+	return hello, err
+}
+
+const (
+	// explainSoon is how long recording a loss waits for its cause, so that the first report includes it.
+	explainSoon = 100 * time.Millisecond
+	// explainTimeout bounds the query for that cause.
+	explainTimeout = 2 * time.Second
+)
+
+// mind records a loss if an agent exits unexpectedly.
+func (ag *agents) mind(c *channel, role, node string) {
+	what, fatal := duty(role, node)
+	<-c.closed
+	if c.released.Load() || ag.closing.Load() {
+		return
+	}
+	reason := make(chan string, 1)
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
+		defer cancel()
+		reason <- fmt.Sprintf("%s was lost: %s", what, ag.endOf(ctx, c))
+	}()
+	select {
+	case told := <-reason:
+		ag.losses.add(fatal, told)
+	case <-time.After(explainSoon):
+		replace := ag.losses.add(fatal, what+" was lost")
+		replace(<-reason)
+	}
+}
+
+// endOf describes how an agent exited.
+func (ag *agents) endOf(ctx context.Context, c *channel) string {
+	if c.parted.Load() {
+		return fmt.Sprintf("it received no heartbeat from the harness for %s and is removing the cluster",
+			textfmt.Span(agent.RunLease))
+	}
+	s, err := ag.runtime.Inspect(ctx, c.name)
+	switch {
+	case errors.Is(err, backend.ErrNotFound):
+		return "its container no longer exists"
+	case err != nil:
+		return fmt.Sprintf("the container engine does not respond: %v", err)
+	case s.Running:
+		return "the connection to it was lost"
+	}
+	return "it " + ending(s) + c.stderr.note()
 }

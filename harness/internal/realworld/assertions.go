@@ -7,12 +7,21 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
+
+// assertions collects what the nodes report through Antithesis SDKs.
+type assertions struct {
+	*cluster
+	logs *logs
+
+	lost []atomic.Pointer[error] // by node: why its assertions were not read before a start
+}
 
 // assertionsDir is where the nodes and their holders mount the volume for the output of Antithesis
 // SDKs. It is outside the data directory, so that no fault affects it. Each holder reads its node's
@@ -21,10 +30,10 @@ const assertionsDir = "/.assay-assertions"
 
 var _ harness.AssertionReporter = (*World)(nil)
 
-func (w *World) assertionsVolume() string { return w.prefix + "-assertions" }
+func (as *assertions) assertionsVolume() string { return as.prefix + "-assertions" }
 
-func (w *World) createAssertionsVolume(ctx context.Context) error {
-	if err := w.runtime.CreateVolume(ctx, w.assertionsVolume(), labels(w.run, backend.RoleNode)); err != nil {
+func (as *assertions) createAssertionsVolume(ctx context.Context) error {
+	if err := as.runtime.CreateVolume(ctx, as.assertionsVolume(), labels(as.run, backend.RoleNode)); err != nil {
 		return fmt.Errorf("volume for assertions: %w", err)
 	}
 	return nil
@@ -32,21 +41,21 @@ func (w *World) createAssertionsVolume(ctx context.Context) error {
 
 // withAssertions mounts the volume, and names the node's file in an environment variable, unless
 // that is set already.
-func (w *World) withAssertions(s backend.Spec, n *member, variable string) backend.Spec {
+func (as *assertions) withAssertions(s backend.Spec, n *member, variable string) backend.Spec {
 	if _, own := s.Env[variable]; own {
 		return s
 	}
 	env := map[string]string{variable: fmt.Sprintf("%s/node%d/output.jsonl", assertionsDir, n.number)}
 	maps.Copy(env, s.Env)
 	s.Env, s.Binds = env, append(slices.Clip(s.Binds),
-		backend.Bind{Source: w.assertionsVolume(), Target: assertionsDir})
+		backend.Bind{Source: as.assertionsVolume(), Target: assertionsDir})
 	return s
 }
 
 // keepAssertions makes the holder read the node's file before a new process may truncate it.
-func (w *World) keepAssertions(ctx context.Context, n *member) {
+func (as *assertions) keepAssertions(ctx context.Context, n *member) {
 	if err := askHolder(ctx, n, agent.OpKeepAssertions, nil); err != nil {
-		n.assertionsLost.CompareAndSwap(nil, &err)
+		as.lost[n.number].CompareAndSwap(nil, &err)
 	}
 }
 
@@ -60,13 +69,13 @@ func askHolder(ctx context.Context, n *member, op string, into any) error {
 }
 
 // Assertions implements [harness.AssertionReporter]. The time of an assertion is up to 100 ms late.
-func (w *World) Assertions(ctx context.Context) *harness.AssertionScan {
+func (as *assertions) Assertions(ctx context.Context) *harness.AssertionScan {
 	var c antithesis.Collector
 	var unread error
-	for _, n := range w.nodes {
+	for _, n := range as.nodes {
 		var r agent.AssertionsResult
 		err := askHolder(ctx, n, agent.OpAssertions, &r)
-		if lost := n.assertionsLost.Load(); lost != nil {
+		if lost := as.lost[n.number].Load(); lost != nil {
 			err = *lost
 		}
 		if r.Unread != "" {
@@ -76,7 +85,7 @@ func (w *World) Assertions(ctx context.Context) *harness.AssertionScan {
 			unread = fmt.Errorf("node %d: %w", n.number, err)
 		}
 		for _, line := range r.Lines {
-			c.Line(n.number, line.UnixNano+w.runtimeDelta(ctx), line.Text)
+			c.Line(n.number, line.UnixNano+as.logs.runtimeDelta(ctx), line.Text)
 		}
 	}
 	// Without any sign of an SDK, a lost holder is only a loss of the world.

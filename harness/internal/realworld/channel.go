@@ -37,8 +37,8 @@ type channel struct {
 }
 
 // openChannel must come before the container's start, so that nothing is missed.
-func (w *World) openChannel(ctx context.Context, name, id string) (*channel, error) {
-	conn, copyOutputs, err := w.runtime.Attach(ctx, id)
+func (ag *agents) openChannel(ctx context.Context, name, id string) (*channel, error) {
+	conn, copyOutputs, err := ag.runtime.Attach(ctx, id)
 	if err != nil {
 		return nil, fmt.Errorf("attach to %s: %w", name, err)
 	}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -14,6 +16,18 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
+
+// clocks changes the nodes' wall clocks.
+type clocks struct {
+	*cluster
+	agents *agents
+	losses *losses
+
+	perNode[clock]
+	clockAgents atomic.Int64 // numbers them
+	trial       clockTrial
+	preparing   sync.WaitGroup // clock agents that nobody waits for yet
+}
 
 // clock is the clock fault of one node. Its agent shares the node's PID namespace, so it exits with the
 // node and must be restarted. The agent is kept after healing, because starting a container on a busy
@@ -23,7 +37,11 @@ type clock struct {
 	since int64 // when it was set, on the executor's clock
 	until int64 // when its lease is over
 	agent *channel
+	clockReadings
+}
 
+// clockReadings describes how a node has read its clock.
+type clockReadings struct {
 	watched    bool          // an agent was asked for the node's own readings
 	reads      uint64        // the number of readings, across restarts
 	readOffset time.Duration // how far the latest was from the true time
@@ -48,16 +66,16 @@ var errTimers = errors.New("the monotonic clock of a real process cannot be chan
 
 // SetClock implements [harness.World]. It changes what programs read through the
 // vDSO or by system calls; see package agent for how.
-func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
-	if c == (harness.Clock{}) && w.healAhead(ctx, number, undoClock) {
+func (ck *clocks) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
+	if c == (harness.Clock{}) && ck.healAhead(ctx, number, ck.undoClock) {
 		return nil
 	}
-	n, unlock, err := w.lock(number)
+	n, unlock, err := ck.lock(number)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if err := w.clockable(); err != nil {
+	if err := ck.clockable(); err != nil {
 		return err
 	}
 	if c.Monotonic {
@@ -72,38 +90,39 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 		return fmt.Errorf("clock of node %d: %w", number, err)
 	}
 	if c == (harness.Clock{}) {
-		return w.restoreClock(ctx, n)
+		return ck.restoreClock(ctx, n)
 	}
 	if err := checkLease(lease); err != nil {
 		return fmt.Errorf("clock of node %d: %w", number, err)
 	}
-	before := n.clock
-	now := w.Now()
-	n.clock.set, n.clock.since, n.clock.until = c, now, now+int64(lease)
-	status, _, err := w.inspect(ctx, n)
+	own := ck.of(n)
+	before := *own
+	now := ck.exec.Now()
+	own.set, own.since, own.until = c, now, now+int64(lease)
+	status, _, err := ck.inspect(ctx, n)
 	if err != nil {
 		return err
 	}
 	if !status.Up || status.Paused {
 		return nil // Start or Resume does it
 	}
-	if err := w.applyClock(ctx, n); err != nil {
-		n.clock.set, n.clock.since, n.clock.until = before.set, before.since, before.until
+	if err := ck.applyClock(ctx, n); err != nil {
+		own.set, own.since, own.until = before.set, before.since, before.until
 		return fmt.Errorf("clock of node %d: %w", number, err)
 	}
 	return nil
 }
 
-func (w *World) restoreClock(ctx context.Context, n *member) error {
-	n.clock.set, n.clock.until = harness.Clock{}, 0
-	if n.clock.agent == nil {
+func (ck *clocks) restoreClock(ctx context.Context, n *member) error {
+	ck.of(n).set, ck.of(n).until = harness.Clock{}, 0
+	if ck.of(n).agent == nil {
 		return nil
 	}
-	err := n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil)
+	err := ck.of(n).agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil)
 	if errors.Is(err, errAgentGone) {
 		// The agent was killed, possibly before it restored the clock.
-		n.clock.drop()
-		err = w.setTrueTime(ctx, n, 0)
+		ck.of(n).drop()
+		err = ck.setTrueTime(ctx, n, 0)
 	}
 	if err != nil {
 		return fmt.Errorf("clock of node %d: %w", n.number, err)
@@ -113,86 +132,87 @@ func (w *World) restoreClock(ctx context.Context, n *member) error {
 
 // setTrueTime sets a running node's clock to the true time. With a lease, it uses the same mechanism as a
 // fault.
-func (w *World) setTrueTime(ctx context.Context, n *member, lease time.Duration) error {
-	if s, _, err := w.inspect(ctx, n); err != nil || !s.Up {
+func (ck *clocks) setTrueTime(ctx context.Context, n *member, lease time.Duration) error {
+	if s, _, err := ck.inspect(ctx, n); err != nil || !s.Up {
 		return err
 	}
-	return w.withClockAgent(ctx, n, func() error {
-		return n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{MS: lease.Milliseconds()}, nil)
+	return ck.withClockAgent(ctx, n, func() error {
+		return ck.of(n).agent.call(ctx, agent.OpSet, agent.SetArgs{MS: lease.Milliseconds()}, nil)
 	})
 }
 
 // reapplyClock applies the active clock fault to a restarted or resumed node.
-func (w *World) reapplyClock(ctx context.Context, n *member) error {
-	if n.clock.set == (harness.Clock{}) || n.clock.until <= w.Now() {
+func (ck *clocks) reapplyClock(ctx context.Context, n *member) error {
+	if ck.of(n).set == (harness.Clock{}) || ck.of(n).until <= ck.exec.Now() {
 		return nil
 	}
-	return w.applyClock(ctx, n)
+	return ck.applyClock(ctx, n)
 }
 
 // applyClock applies the active clock fault to a running node.
-func (w *World) applyClock(ctx context.Context, n *member) error {
-	return w.withClockAgent(ctx, n, func() error { return w.tellClock(ctx, n) })
+func (ck *clocks) applyClock(ctx context.Context, n *member) error {
+	return ck.withClockAgent(ctx, n, func() error { return ck.tellClock(ctx, n) })
 }
 
 // withClockAgent calls f, after starting the node's clock agent if necessary.
-func (w *World) withClockAgent(ctx context.Context, n *member, f func() error) error {
-	if n.clock.agent != nil {
+func (ck *clocks) withClockAgent(ctx context.Context, n *member, f func() error) error {
+	if ck.of(n).agent != nil {
 		if err := f(); !errors.Is(err, errAgentGone) {
 			return err
 		}
-		n.clock.drop()
+		ck.of(n).drop()
 	}
-	if err := w.startClock(ctx, n); err != nil {
+	if err := ck.startClock(ctx, n); err != nil {
 		return err
 	}
 	return f()
 }
 
-func (w *World) startClock(ctx context.Context, n *member) error {
+func (ck *clocks) startClock(ctx context.Context, n *member) error {
 	var started *channel
 	err := n.mu.waiting(func() (err error) {
-		started, err = w.clockAgent(ctx, n)
+		started, err = ck.clockAgent(ctx, n)
 		return err
 	})
-	n.clock.agent = started
+	ck.of(n).agent = started
 	return err
 }
 
 // clockAgent starts an agent in the process namespace of a node that runs.
-func (w *World) clockAgent(ctx context.Context, n *member) (*channel, error) {
-	process, _, err := w.inspect(ctx, n)
+func (ck *clocks) clockAgent(ctx context.Context, n *member) (*channel, error) {
+	process, _, err := ck.inspect(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	l := w.nodeLabels(agent.RoleClock, n)
-	a, _, err := w.startAgent(ctx, backend.Spec{
-		Name: fmt.Sprintf("%s-clock%d-%d", w.prefix, n.number, w.clockAgents.Add(1)), Image: w.agentImage, Labels: l,
+	l := ck.nodeLabels(agent.RoleClock, n)
+	a, _, err := ck.agents.startAgent(ctx, backend.Spec{
+		Name:  fmt.Sprintf("%s-clock%d-%d", ck.prefix, n.number, ck.clockAgents.Add(1)),
+		Image: ck.agents.image, Labels: l,
 		PID: backend.Namespace(n.id()), Caps: []string{"SYS_PTRACE", "DAC_OVERRIDE"}, AutoRemove: true,
 	}, agent.RoleClock, nil)
 	if err == nil {
-		go w.mindClock(n, process.Incarnation, a)
+		go ck.mindClock(n, process.Incarnation, a)
 	}
 	return a, err
 }
 
 // mindClock records a loss if a clock agent exits, unless it exited together with the node's process.
-func (w *World) mindClock(n *member, incarnation uint64, a *channel) {
+func (ck *clocks) mindClock(n *member, incarnation uint64, a *channel) {
 	<-a.closed
 	if a.released.Load() {
 		return
 	}
 	what, fatal := duty(agent.RoleClock, strconv.Itoa(n.number))
-	replace := w.losses.add(fatal, what+" was lost")
+	replace := ck.losses.add(fatal, what+" was lost")
 	ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
 	defer cancel()
 	for {
-		now, _, err := w.inspect(ctx, n)
+		now, _, err := ck.inspect(ctx, n)
 		if err == nil && (!now.Up || now.Incarnation != incarnation) {
 			replace("")
 			return
 		}
-		if err != nil || w.Sleep(ctx, eventsPoll) != nil {
+		if err != nil || ck.exec.Sleep(ctx, eventsPoll) != nil {
 			return
 		}
 	}
@@ -200,79 +220,56 @@ func (w *World) mindClock(n *member, incarnation uint64, a *channel) {
 
 // prepareClock starts a restarted node's clock agent in the background, ahead of the next clock fault.
 // Errors are ignored, because that fault starts the agent if it is missing.
-func (w *World) prepareClock(n *member) {
-	if !w.clockTrial.passed.Load() {
+func (ck *clocks) prepareClock(n *member) {
+	if ck.of(n).agent != nil || !ck.trial.passed.Load() {
 		return
 	}
-	w.preparing.Go(func() {
+	ck.preparing.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), healTimeout)
 		defer cancel()
-		a, err := w.clockAgent(ctx, n)
+		a, err := ck.clockAgent(ctx, n)
 		if err != nil {
 			return
 		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if n.clock.agent != nil || w.closing.Load() {
+		if ck.of(n).agent != nil || ck.closing.Load() {
 			a.close()
 			return
 		}
-		n.clock.agent = a
+		ck.of(n).agent = a
 	})
 }
 
-func (w *World) tellClock(ctx context.Context, n *member) error {
-	now := w.Now()
-	c := n.clock.set
-	left := max(time.Duration(n.clock.until-now), time.Millisecond)
-	return n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{
+func (ck *clocks) tellClock(ctx context.Context, n *member) error {
+	now := ck.exec.Now()
+	c := ck.of(n).set
+	left := max(time.Duration(ck.of(n).until-now), time.Millisecond)
+	return ck.of(n).agent.call(ctx, agent.OpSet, agent.SetArgs{
 		OffsetNS: int64(c.Offset), Drift: c.Drift, Period: c.Period, MS: left.Milliseconds(),
-		Age: time.Duration(now - n.clock.since), Trace: n.run.ClockSyscalls,
+		Age: time.Duration(now - ck.of(n).since), Trace: n.run.ClockSyscalls,
 	}, nil)
 }
 
 // ClockOffset implements [harness.World]. It reads the exact offset from the memory of the node's
 // processes. [World.Felt] reports whether they use that clock.
-func (w *World) ClockOffset(ctx context.Context, number int) (offset, within time.Duration, err error) {
-	if err := w.losses.err(); err != nil {
+func (ck *clocks) ClockOffset(ctx context.Context, number int) (offset, within time.Duration, err error) {
+	if err := ck.losses.err(); err != nil {
 		return 0, 0, err
 	}
-	n, unlock, err := w.lock(number)
+	n, unlock, err := ck.lock(number)
 	if err != nil {
 		return 0, 0, err
 	}
 	defer unlock()
-	err = w.withClockAgent(ctx, n, func() (err error) {
-		offset, err = n.clock.read(ctx)
+	err = ck.withClockAgent(ctx, n, func() (err error) {
+		offset, err = ck.of(n).read(ctx)
 		return err
 	})
 	if err != nil {
 		return 0, 0, fmt.Errorf("clock of node %d: %w", number, err)
 	}
 	return offset, 0, nil
-}
-
-// Felt implements [harness.World]. It counts disk calls if [Config.FaultyDisks] is set, and wall clock
-// reads by processes whose clock was set, once [World.ClockOffset] has been called.
-func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
-	n, err := w.node(number)
-	if err != nil {
-		return harness.Felt{}, err
-	}
-	n.mu.state.Lock() // healing calls Felt, and must not wait for another change
-	defer n.mu.state.Unlock()
-	if !n.clock.watched && !w.cfg.FaultyDisks {
-		return harness.Felt{}, fmt.Errorf("reading a node's fault counters: %w", errors.ErrUnsupported)
-	}
-	if n.clock.watched && n.clock.agent != nil && !n.clock.agent.released.Load() {
-		// An agent ends with its node, which reads no clock from then on.
-		if _, err := n.clock.read(ctx); err != nil && !errors.Is(err, errAgentGone) {
-			return harness.Felt{}, fmt.Errorf("clock of node %d: %w", number, err)
-		}
-	}
-	felt, err := w.disks.felt(ctx, n)
-	felt.ClockReads, felt.ClockOffset = n.clock.reads, n.clock.readOffset
-	return felt, err
 }
 
 // read returns how far the clock is from the true time, and notes the node's own readings.
@@ -287,4 +284,47 @@ func (c *clock) read(ctx context.Context) (time.Duration, error) {
 		c.readOffset = r.ReadOffset
 	}
 	return r.Offset, nil
+}
+
+func (ck *clocks) undoClock(ctx context.Context, n *member) bool {
+	ck.of(n).set, ck.of(n).until = harness.Clock{}, 0
+	return ck.of(n).agent == nil || ck.of(n).agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil) == nil
+}
+
+// removeDependents removes the containers that have joined a node's process namespace. Podman
+// refuses to remove the node while one of them exists.
+func (ck *clocks) removeDependents(ctx context.Context, n *member) error {
+	if ck.daemon == nil || !ck.traits.StrictOwners {
+		return nil
+	}
+	return ck.daemon.RemoveLabelled(ctx, ck.nodeLabels(agent.RoleClock, n))
+}
+
+// releaseAgent expects the exit of a node's agent, which shares the node's process namespace and dies with it.
+func (ck *clocks) releaseAgent(n *member) {
+	if a := ck.of(n).agent; a != nil {
+		a.released.Store(true)
+	}
+}
+
+// dropAgent stops a node's agent, if it has one.
+func (ck *clocks) dropAgent(n *member) {
+	ck.of(n).drop()
+}
+
+// readings updates and returns a node's readings of its clock.
+func (ck *clocks) readings(ctx context.Context, n *member) (clockReadings, error) {
+	c := ck.of(n)
+	if c.watched && c.agent != nil && !c.agent.released.Load() {
+		// An agent ends with its node, which reads no clock from then on.
+		if _, err := c.read(ctx); err != nil && !errors.Is(err, errAgentGone) {
+			return clockReadings{}, err
+		}
+	}
+	return c.clockReadings, nil
+}
+
+// awaitPrepared waits for the agents that are starting in the background.
+func (ck *clocks) awaitPrepared() {
+	ck.preparing.Wait()
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// clockTrial caches the result of [World.tryClocks].
+// clockTrial caches the result of [clocks.tryClocks].
 type clockTrial struct {
 	mu   sync.Mutex
 	done bool
@@ -24,10 +24,10 @@ type clockTrial struct {
 const trialTime = 30 * time.Second
 
 // clockable returns an error if the architecture does not support clock faults.
-func (w *World) clockable() error {
-	if w.traits.Arch != "amd64" && w.traits.Arch != "arm64" {
+func (ck *clocks) clockable() error {
+	if ck.traits.Arch != "amd64" && ck.traits.Arch != "arm64" {
 		return fmt.Errorf("clock faults are not tested: they require amd64 or arm64, but the engine runs %s",
-			w.traits.Arch)
+			ck.traits.Arch)
 	}
 	return nil
 }
@@ -35,8 +35,8 @@ func (w *World) clockable() error {
 // tryClocks sets every running node's clock to the true time with the mechanism of a fault, which detects
 // an unsupported program or kernel before the first operation. It runs once, and only if the test has
 // clock faults.
-func (w *World) tryClocks() error {
-	t := &w.clockTrial
+func (ck *clocks) tryClocks() error {
+	t := &ck.trial
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.done {
@@ -44,11 +44,11 @@ func (w *World) tryClocks() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), trialTime)
 	defer cancel()
-	tasks := make([]func() error, w.cfg.Nodes)
-	errs := make([]error, w.cfg.Nodes)
+	tasks := make([]func() error, ck.cfg.Nodes)
+	errs := make([]error, ck.cfg.Nodes)
 	for i := range tasks {
 		tasks[i] = func() error {
-			errs[i] = w.tryClockOf(ctx, i)
+			errs[i] = ck.tryClockOf(ctx, i)
 			return nil
 		}
 	}
@@ -63,17 +63,17 @@ func (w *World) tryClocks() error {
 	return t.err
 }
 
-func (w *World) tryClockOf(ctx context.Context, number int) error {
-	n, unlock, err := w.lock(number)
+func (ck *clocks) tryClockOf(ctx context.Context, number int) error {
+	n, unlock, err := ck.lock(number)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if n.clock.until > w.Now() {
+	if ck.of(n).until > ck.exec.Now() {
 		return nil // it is changed already
 	}
-	if err := w.setTrueTime(ctx, n, trialTime); err != nil {
+	if err := ck.setTrueTime(ctx, n, trialTime); err != nil {
 		return err
 	}
-	return w.restoreClock(ctx, n)
+	return ck.restoreClock(ctx, n)
 }

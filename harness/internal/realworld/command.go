@@ -19,15 +19,15 @@ var _ harness.CommandRunner = (*World)(nil)
 
 // RunCommand implements [harness.CommandRunner]. It returns when ctx is done. The local world then
 // kills the command; an engine cannot, so there it runs until it ends or the node stops.
-func (w *World) RunCommand(ctx context.Context, number int, argv []string) (string, error) {
-	n, err := w.node(number)
+func (ps *processes) RunCommand(ctx context.Context, number int, argv []string) (string, error) {
+	n, err := ps.node(number)
 	if err != nil {
 		return "", err
 	}
 	if len(argv) == 0 {
 		return "", fmt.Errorf("command on node %d: it is empty", number)
 	}
-	out, err := w.runCommand(ctx, n, argv)
+	out, err := ps.runCommand(ctx, n, argv)
 	if err != nil {
 		// The arguments are omitted, since they may contain a password.
 		return out, fmt.Errorf("command %s on node %d: %w", argv[0], number, err)
@@ -35,8 +35,8 @@ func (w *World) RunCommand(ctx context.Context, number int, argv []string) (stri
 	return out, nil
 }
 
-func (w *World) runCommand(ctx context.Context, n *member, argv []string) (string, error) {
-	switch s, _, err := w.inspect(ctx, n); {
+func (ps *processes) runCommand(ctx context.Context, n *member, argv []string) (string, error) {
+	switch s, _, err := ps.inspect(ctx, n); {
 	case err != nil:
 		return "", err
 	case !s.Up:
@@ -46,7 +46,7 @@ func (w *World) runCommand(ctx context.Context, n *member, argv []string) (strin
 	}
 	var stdout boundedOutput
 	var stderr tail
-	status, err := w.runtime.Exec(ctx, n.id(), argv, &stdout, &stderr)
+	status, err := ps.runtime.Exec(ctx, n.id(), argv, &stdout, &stderr)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = context.Cause(ctx)

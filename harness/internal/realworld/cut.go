@@ -5,7 +5,6 @@ package realworld
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"sort"
 	"sync"
 	"time"
@@ -54,30 +53,30 @@ func (c *cuts) union(now int64) ([]harness.Link, []time.Duration) {
 }
 
 // Cut implements [harness.World].
-func (w *World) Cut(ctx context.Context, id string, links []harness.Link, lease time.Duration) error {
-	if err := w.Supports(harness.CanCut); err != nil {
-		return err
+func (nw *network) Cut(ctx context.Context, id string, links []harness.Link, lease time.Duration) error {
+	if nw.cutErr != nil {
+		return nw.cutErr
 	}
 	if err := checkLease(lease); err != nil {
 		return fmt.Errorf("cut %s: %w", id, err)
 	}
 	for _, l := range links {
-		if err := w.checkEnds(l); err != nil {
+		if err := nw.checkEnds(l); err != nil {
 			return fmt.Errorf("cut %s: %w", id, err)
 		}
 	}
-	w.cuts.mu.Lock()
-	defer w.cuts.mu.Unlock()
-	before, had := w.cuts.byID[id]
-	w.cuts.byID[id] = cut{append([]harness.Link(nil), links...), w.Now() + int64(lease)}
-	if err := w.applyCuts(ctx); err != nil {
+	nw.cuts.mu.Lock()
+	defer nw.cuts.mu.Unlock()
+	before, had := nw.cuts.byID[id]
+	nw.cuts.byID[id] = cut{append([]harness.Link(nil), links...), nw.exec.Now() + int64(lease)}
+	if err := nw.applyCuts(ctx); err != nil {
 		// A cut that failed must not come back with the next one.
-		delete(w.cuts.byID, id)
+		delete(nw.cuts.byID, id)
 		if had {
-			w.cuts.byID[id] = before
+			nw.cuts.byID[id] = before
 		}
-		if w.filters != nil {
-			_ = w.applyCuts(ctx) // some of them may have succeeded; if this fails too, the lease ends the cut
+		if nw.filters != nil {
+			_ = nw.applyCuts(ctx) // some of them may have succeeded; if this fails too, the lease ends the cut
 		}
 		return fmt.Errorf("cut %s: %w", id, err)
 	}
@@ -85,56 +84,31 @@ func (w *World) Cut(ctx context.Context, id string, links []harness.Link, lease 
 }
 
 // Restore implements [harness.World].
-func (w *World) Restore(ctx context.Context, id string) error {
-	w.cuts.mu.Lock()
-	defer w.cuts.mu.Unlock()
-	if _, known := w.cuts.byID[id]; !known {
+func (nw *network) Restore(ctx context.Context, id string) error {
+	nw.cuts.mu.Lock()
+	defer nw.cuts.mu.Unlock()
+	if _, known := nw.cuts.byID[id]; !known {
 		return nil
 	}
-	delete(w.cuts.byID, id)
-	if err := w.applyCuts(ctx); err != nil {
+	delete(nw.cuts.byID, id)
+	if err := nw.applyCuts(ctx); err != nil {
 		return fmt.Errorf("restore %s: %w", id, err)
 	}
 	return nil
 }
 
-func (w *World) applyCuts(ctx context.Context) error {
-	links, left := w.cuts.union(w.Now())
-	return w.onFilters(links, func(filter *channel, own []int) error {
+func (nw *network) applyCuts(ctx context.Context) error {
+	links, left := nw.cuts.union(nw.exec.Now())
+	return nw.onFilters(links, func(filter *channel, own []int) error {
 		var args agent.CutArgs
 		for _, i := range own {
 			args.Links = append(args.Links, agent.CutLink{
-				From: w.endAddr(links[i].From).String(),
-				To:   w.endAddr(links[i].To).String(),
+				From: nw.endAddr(links[i].From).String(),
+				To:   nw.endAddr(links[i].To).String(),
 				// Rounded up: a lease of less than a millisecond is one.
 				MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
 			})
 		}
 		return filter.call(ctx, agent.OpCut, args, nil)
 	})
-}
-
-// checkEnds refuses a link with an end that is neither a node nor the clients.
-func (w *World) checkEnds(l harness.Link) error {
-	for _, end := range []int{l.From, l.To} {
-		if err := w.check(end); err != nil && end != harness.Clients {
-			return err
-		}
-	}
-	return nil
-}
-
-// endAddr is the address by which agents know one end of a link.
-func (w *World) endAddr(end int) netip.Addr {
-	if end == harness.Clients {
-		return agent.ClientsAddr(w.network.Subnet)
-	}
-	return w.NodeAddr(end)
-}
-
-func checkLease(d time.Duration) error {
-	if d <= 0 {
-		return fmt.Errorf("the lease is %v: use a positive duration, because every fault must expire", d)
-	}
-	return nil
 }

@@ -27,14 +27,14 @@ func grant(m node.DiskMechanism, s backend.Spec) backend.Spec {
 }
 
 // chooseDisks starts the agent with the first mechanism that works.
-func (w *World) chooseDisks(ctx context.Context, s backend.Spec) (disks, error) {
+func (ds *disks) chooseDisks(ctx context.Context, s backend.Spec) (diskAgent, error) {
 	candidates := diskMechanisms
-	if w.cfg.DiskMechanism != "" {
-		candidates = []node.DiskMechanism{w.cfg.DiskMechanism}
+	if ds.cfg.DiskMechanism != "" {
+		candidates = []node.DiskMechanism{ds.cfg.DiskMechanism}
 	}
 	var failures []string
 	for _, m := range candidates {
-		d, err := w.tryDisks(ctx, m, s)
+		d, err := ds.tryDisks(ctx, m, s)
 		if err != nil {
 			failures = append(failures, fmt.Sprintf("%s: %v", m, err))
 			continue
@@ -43,40 +43,41 @@ func (w *World) chooseDisks(ctx context.Context, s backend.Spec) (disks, error) 
 			limit := "with " + string(m) +
 				" the only disk fault is a power loss with random data loss; all others require FUSE"
 			d.limited = errors.New(strings.Join(append([]string{limit}, failures...), "; "))
-			w.cfg.Logf("%v", d.limited)
+			ds.cfg.Logf("%v", d.limited)
 		}
 		return d, nil
 	}
-	return disks{}, fmt.Errorf("power and disk faults require /dev/fuse and permission to create and share mounts; "+
+	return diskAgent{}, fmt.Errorf("power and disk faults require /dev/fuse "+
+		"and permission to create and share mounts; "+
 		"power also works with a loop device, or with Go programs that assay can rebuild (omit these faults, "+
 		"or use a simulated world): %s", strings.Join(failures, "; "))
 }
 
 // tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.
-func (w *World) tryDisks(ctx context.Context, m node.DiskMechanism, s backend.Spec) (d disks, err error) {
+func (ds *disks) tryDisks(ctx context.Context, m node.DiskMechanism, s backend.Spec) (d diskAgent, err error) {
 	s.Name, s.Env = s.Name+"-"+strings.ToLower(string(m)), map[string]string{agent.EnvDisks: string(m)}
 	var binds []backend.Bind
 	if m == node.UndoLog {
-		binds, err = w.prepareUndoLog(ctx)
+		binds, err = ds.prepareUndoLog(ctx)
 	} else {
 		s.Caps = append(slices.Clone(s.Caps), "SYS_ADMIN")
 		s = grant(m, s)
-		d.mounts, binds, err = w.shareMounts(ctx, m)
+		d.mounts, binds, err = ds.shareMounts(ctx, m)
 	}
 	if err != nil {
 		return d, err
 	}
 	s.Binds = append(binds, s.Binds...)
-	probe := w.daemon != nil && m != node.UndoLog
+	probe := ds.daemon != nil && m != node.UndoLog
 	if probe {
 		s.Env[agent.EnvProbeMount] = "1"
 	}
-	ctx, cancel := w.withStartTimeout(ctx)
+	ctx, cancel := ds.withStartTimeout(ctx)
 	defer cancel()
-	if d.agent, _, err = w.startAgent(ctx, s, agent.RoleDisks, nil); err != nil || !probe {
+	if d.agent, _, err = ds.agents.startAgent(ctx, s, agent.RoleDisks, nil); err != nil || !probe {
 		return d, err
 	}
-	if err = w.probePropagation(ctx, s.Name+"-probe", d.mounts); err != nil {
+	if err = ds.probePropagation(ctx, s.Name+"-probe", d.mounts); err != nil {
 		d.agent.close()
 	}
 	return d, err
@@ -84,9 +85,9 @@ func (w *World) tryDisks(ctx context.Context, m node.DiskMechanism, s backend.Sp
 
 // probePropagation checks that another container sees what the agent mounts in dir. An engine may
 // accept a shared bind and not propagate, and the nodes would then write past their disks.
-func (w *World) probePropagation(ctx context.Context, name, dir string) error {
-	probe, _, err := w.startAgent(ctx, backend.Spec{
-		Name: name, Image: w.agentImage, Labels: labels(w.run, agent.RoleMountProbe), AutoRemove: true,
+func (ds *disks) probePropagation(ctx context.Context, name, dir string) error {
+	probe, _, err := ds.agents.startAgent(ctx, backend.Spec{
+		Name: name, Image: ds.agents.image, Labels: labels(ds.run, agent.RoleMountProbe), AutoRemove: true,
 		Binds: []backend.Bind{{
 			Source: path.Join(dir, agent.ProbeMount), Target: path.Join(agent.DiskMounts, agent.ProbeMount),
 		}},
@@ -99,9 +100,9 @@ func (w *World) probePropagation(ctx context.Context, name, dir string) error {
 
 // shareMounts makes the volume in which the agent mounts the disks. It returns where that is on
 // the engine's machine, and the agent's binds.
-func (w *World) shareMounts(ctx context.Context, m node.DiskMechanism) (dir string, binds []backend.Bind, err error) {
-	name := w.prefix + "-mounts-" + string(m)
-	dir, err = w.runtime.CreateSharedVolume(ctx, name, labels(w.run, agent.RoleDisks))
+func (ds *disks) shareMounts(ctx context.Context, m node.DiskMechanism) (dir string, binds []backend.Bind, err error) {
+	name := ds.prefix + "-mounts-" + string(m)
+	dir, err = ds.runtime.CreateSharedVolume(ctx, name, labels(ds.run, agent.RoleDisks))
 	if err != nil {
 		return "", nil, fmt.Errorf("creating the volume for the disk mounts: %w", err)
 	}
@@ -113,7 +114,7 @@ func (w *World) shareMounts(ctx context.Context, m node.DiskMechanism) (dir stri
 }
 
 // supports returns why the disks lack a capability, if they do.
-func (d *disks) supports(c harness.Capability) error {
+func (d *diskAgent) supports(c harness.Capability) error {
 	if err := d.usable(); err != nil || c == harness.CanLosePower {
 		return err
 	}
@@ -121,7 +122,7 @@ func (d *disks) supports(c harness.Capability) error {
 }
 
 // canLose returns an error if the disks do not support this kind of power loss.
-func (d *disks) canLose(loss harness.PowerLoss) error {
+func (d *diskAgent) canLose(loss harness.PowerLoss) error {
 	if loss == harness.LoseAny {
 		return d.supports(harness.CanLosePower)
 	}

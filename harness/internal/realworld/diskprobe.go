@@ -18,7 +18,7 @@ func ProbeDisks(ctx context.Context, name string, open backend.Open) error {
 	for _, m := range []node.DiskMechanism{node.FUSE, node.Ext4} {
 		w, err := newWorld(ctx, name, Config{
 			Name: "assay-probe", StartTimeout: harness.DefaultStartTimeout, FaultyDisks: true, DiskMechanism: m,
-			Logf: func(string, ...any) {},
+			Nodes: 1, Logf: func(string, ...any) {},
 		}, open)
 		if err != nil {
 			return err
@@ -35,19 +35,14 @@ func ProbeDisks(ctx context.Context, name string, open backend.Open) error {
 
 // mountTrialDisk starts the disk agent of a new world, with one empty volume.
 func mountTrialDisk(ctx context.Context, w *World) error {
-	agents, err := AgentImage(ctx, w.traits.Arch)
-	if err != nil {
-		return err
-	}
-	w.agentImage, err = w.runtime.EnsureImage(ctx, backend.AgentImage, agents, w.cfg.Logf)
-	if err != nil {
+	if err := w.agents.prepareImage(ctx); err != nil {
 		return err
 	}
 	ctx, cancel := w.withStartTimeout(ctx)
 	defer cancel()
-	if err := w.startReaper(ctx); err != nil {
+	if err := w.reaper.startReaper(ctx); err != nil {
 		return err
 	}
 	w.nodes = []*member{{name: w.prefix + "-node0", run: node.Container{DataDir: "/data"}}}
-	return w.startDisks(ctx)
+	return w.disks.startDisks(ctx)
 }

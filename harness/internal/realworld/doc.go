@@ -21,6 +21,16 @@
 // lists the requirements of each fault. The rest of this comment describes the mechanisms and their
 // limits.
 //
+// # Structure
+//
+// A [World] consists of parts, which compose.go connects. Each part owns its state, also for each node, and
+// has a field for every other part that it uses. All share the cluster: the runtime, the nodes and their locks.
+//
+//   - network, clocks, processes, limits and diskFaults inject faults.
+//   - events, watcher, losses, logs, assertions, files and readiness observe the run.
+//   - agents, processAgents, reaper, images, disks and containers provide resources.
+//   - startup brings the cluster up, and [World.Close] removes it.
+//
 // # Starting nodes
 //
 // Every image that a node or a [node.Variant] names is prepared first, and then all holders start, so

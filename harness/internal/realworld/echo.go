@@ -55,10 +55,10 @@ func (t *turns) echo(paused bool, at time.Time) bool {
 }
 
 // turn has the engine pause a node, or resume it.
-func (w *World) turn(ctx context.Context, n *member, paused bool) error {
-	ask := w.runtime.Resume
+func (ps *processes) turn(ctx context.Context, n *member, paused bool) error {
+	ask := ps.runtime.Resume
 	if paused {
-		ask = w.runtime.Pause
+		ask = ps.runtime.Pause
 	}
 	for {
 		asked := time.Now()
@@ -70,29 +70,15 @@ func (w *World) turn(ctx context.Context, n *member, paused bool) error {
 		if n.turns.last() == paused || !n.turns.echo(paused, asked) {
 			return err
 		}
-		if s, stateErr := w.state(ctx, n); stateErr != nil || !s.Running || w.Sleep(ctx, echoPoll) != nil {
+		if s, stateErr := ps.state(ctx, n); stateErr != nil || !s.Running || ps.exec.Sleep(ctx, echoPoll) != nil {
 			return err
 		}
 	}
 }
 
-// state returns the state of a node's container, corrected for a possible echo. It does not wait for the
-// echo to end: a real change shows in the node's CPU time.
-func (w *World) state(ctx context.Context, n *member) (backend.State, error) {
-	asked := time.Now()
-	c, err := w.runtime.Inspect(ctx, n.id())
-	if err != nil {
-		return c, err
-	}
-	if c.Running && n.turns.echo(c.Paused, asked) {
-		c.Paused = n.turns.last()
-	}
-	return c, nil
-}
-
 // wasEcho reports whether an unrequested pause or resumption, reported at told, was an echo: one was
 // possible then, and the engine has reverted it.
-func (w *World) wasEcho(n *member, paused bool, told time.Time) bool {
+func (ev *events) wasEcho(n *member, paused bool, told time.Time) bool {
 	n.mu.Lock() // the echo of a turn may overtake the engine's answer
 	may := n.turns.echo(paused, told)
 	n.mu.Unlock()
@@ -100,14 +86,14 @@ func (w *World) wasEcho(n *member, paused bool, told time.Time) bool {
 	defer cancel()
 	for may {
 		asked := time.Now()
-		c, err := w.runtime.Inspect(ctx, n.id())
+		c, err := ev.runtime.Inspect(ctx, n.id())
 		if err != nil {
 			return errors.Is(err, backend.ErrNotFound) // a removal has an event of its own
 		}
 		if !c.Running || c.Paused != paused || n.turns.last() == paused {
 			return true
 		}
-		may = n.turns.echo(paused, asked) && w.Sleep(ctx, echoPoll) == nil
+		may = n.turns.echo(paused, asked) && ev.exec.Sleep(ctx, echoPoll) == nil
 	}
 	return false
 }

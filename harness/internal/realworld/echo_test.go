@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
@@ -43,6 +42,8 @@ func (e *echoing) flip(paused bool) error {
 	e.w.seeNode(backend.Event{Action: act, Labels: map[string]string{agent.LabelNode: "0"}})
 	return nil
 }
+
+func (e *echoing) Traits() backend.Traits { return backend.Traits{} }
 
 func (e *echoing) Pause(context.Context, string) error {
 	defer e.turned()
@@ -159,8 +160,9 @@ func TestEchoesAreToldFromInterference(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &echoing{turned: func() {}}
-				w := &World{RealExecutor: harness.NewRealExecutor(), cfg: Config{Nodes: 1}, runtime: e, nodes: []*member{{}}, watcher: watcher{nodes: map[int]*asked{}}}
-				e.w, w.losses.now, w.losses.closed = w, w.Now, &w.closing
+				w := compose("docker", "a", Config{Nodes: 1}, e)
+				w.nodes = []*member{{}}
+				e.w = w
 				c.run(script{
 					echoing: e,
 					t:       t,

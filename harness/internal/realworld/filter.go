@@ -16,26 +16,13 @@ import (
 // Links are cut and counted by filters. Normally the only one is the host's agent, on the bridge.
 // Where that cannot work, each holder's network namespace gets a filter of its own.
 
-// startHost starts the agent on the engine's machine.
-func (w *World) startHost(ctx context.Context) (hello agent.HostHello, err error) {
-	w.host, _, err = w.startAgent(ctx, backend.Spec{
-		Name: w.prefix + "-host", Image: w.agentImage, Labels: labels(w.run, agent.RoleHost),
-		Env:     map[string]string{agent.EnvTable: "assay_" + w.run, agent.EnvNetwork: w.network.Subnet.String()},
-		Network: backend.Host, PID: backend.Host, HostUsers: true, Caps: []string{"NET_ADMIN"},
-	}, agent.RoleHost, &hello)
-	if err == nil {
-		go w.mind(w.host, agent.RoleHost, "")
-	}
-	return hello, err
-}
-
 // chooseFilters decides where links are cut. The holders must be running, since Podman creates
 // a bridge only for its first container. A cluster without partitions is still useful, so only
 // a test that asks for them gets the error.
-func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error {
+func (nw *network) chooseFilters(ctx context.Context, hello agent.HostHello) error {
 	if hello.CutError == "" {
 		var onBridge bool
-		if err := w.host.call(ctx, agent.OpOnBridge, nil, &onBridge); err != nil {
+		if err := nw.agents.host.call(ctx, agent.OpOnBridge, nil, &onBridge); err != nil {
 			return err
 		}
 		if !onBridge {
@@ -44,36 +31,36 @@ func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error 
 	}
 	if reason := hello.CutError; reason != "" {
 		var err error
-		if hello, err = w.startFilters(ctx); err != nil {
+		if hello, err = nw.startFilters(ctx); err != nil {
 			if ctx.Err() != nil {
 				return err
 			}
-			w.cutErr = fmt.Errorf("partitions are not tested because links cannot be cut here: %s; "+
+			nw.cutErr = fmt.Errorf("partitions are not tested because links cannot be cut here: %s; "+
 				"cutting them in the nodes' namespaces also failed: %w", reason, err)
-			w.cfg.Logf("%v", w.cutErr)
+			nw.cfg.Logf("%v", nw.cutErr)
 			hello.CountError = reason
 		} else {
-			w.cfg.Logf("links are cut in each node's network namespace: %s", reason)
+			nw.cfg.Logf("links are cut in each node's network namespace: %s", reason)
 		}
 	}
 	if hello.CountError != "" {
-		w.countErr = noCount(hello.CountError)
+		nw.countErr = noCount(hello.CountError)
 	}
 	return nil
 }
 
 // startFilters starts a filter for each node.
-func (w *World) startFilters(ctx context.Context) (hello agent.HostHello, err error) {
-	w.filters = make([]*channel, len(w.nodes))
-	hellos, errs := make([]agent.HostHello, len(w.nodes)), make([]error, len(w.nodes))
-	tasks := make([]func() error, len(w.nodes))
-	for i, n := range w.nodes {
+func (nw *network) startFilters(ctx context.Context) (hello agent.HostHello, err error) {
+	nw.filters = make([]*channel, len(nw.nodes))
+	hellos, errs := make([]agent.HostHello, len(nw.nodes)), make([]error, len(nw.nodes))
+	tasks := make([]func() error, len(nw.nodes))
+	for i, n := range nw.nodes {
 		tasks[i] = func() error {
-			l := w.nodeLabels(agent.RoleFilter, n)
-			w.filters[i], _, errs[i] = w.startAgent(ctx, backend.Spec{
-				Name: fmt.Sprintf("%s-filter%d", w.prefix, i), Image: w.agentImage, Labels: l,
-				Env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: w.network.Subnet.String()},
-				Network: backend.Namespace(w.holderName(n)), Caps: []string{"NET_ADMIN"},
+			l := nw.nodeLabels(agent.RoleFilter, n)
+			nw.filters[i], _, errs[i] = nw.agents.startAgent(ctx, backend.Spec{
+				Name: fmt.Sprintf("%s-filter%d", nw.prefix, i), Image: nw.agents.image, Labels: l,
+				Env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: nw.bridge.Subnet.String()},
+				Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN"},
 			}, agent.RoleFilter, &hellos[i])
 			return nil
 		}
@@ -82,28 +69,28 @@ func (w *World) startFilters(ctx context.Context) (hello agent.HostHello, err er
 	if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
 		return hello, err
 	}
-	for i, c := range w.filters {
-		go w.mind(c, agent.RoleFilter, strconv.Itoa(i))
+	for i, c := range nw.filters {
+		go nw.agents.mind(c, agent.RoleFilter, strconv.Itoa(i))
 		hello.CountError = cmp.Or(hello.CountError, hellos[i].CountError)
 	}
 	return hello, nil
 }
 
 // filterOf returns the agent that filters the packets of a node.
-func (w *World) filterOf(node int) *channel {
-	if w.filters == nil {
-		return w.host
+func (nw *network) filterOf(node int) *channel {
+	if nw.filters == nil {
+		return nw.agents.host
 	}
-	return w.filters[node]
+	return nw.filters[node]
 }
 
 // onFilters calls f for every filter concurrently, with the indices of the links that are its
 // own. A link belongs to its receiver, because a sender would see a dropped packet as an error.
 // The clients have no filter, so a link to them belongs to its sender.
-func (w *World) onFilters(links []harness.Link, f func(filter *channel, own []int) error) error {
+func (nw *network) onFilters(links []harness.Link, f func(filter *channel, own []int) error) error {
 	shares := map[*channel][]int{}
-	for i := range w.nodes {
-		shares[w.filterOf(i)] = nil
+	for i := range nw.nodes {
+		shares[nw.filterOf(i)] = nil
 	}
 	for i, l := range links {
 		owner := l.To
@@ -113,7 +100,7 @@ func (w *World) onFilters(links []harness.Link, f func(filter *channel, own []in
 		if owner == harness.Clients { // no packet takes this link, so any filter will do
 			owner = 0
 		}
-		filter := w.filterOf(owner)
+		filter := nw.filterOf(owner)
 		shares[filter] = append(shares[filter], i)
 	}
 	var tasks []func() error
@@ -121,4 +108,12 @@ func (w *World) onFilters(links []harness.Link, f func(filter *channel, own []in
 		tasks = append(tasks, func() error { return f(filter, own) })
 	}
 	return all(tasks...)
+}
+
+func (nw *network) closeFilters() {
+	for _, c := range nw.filters {
+		if c != nil {
+			c.close()
+		}
+	}
 }

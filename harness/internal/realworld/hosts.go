@@ -26,16 +26,17 @@ func hostNames(nodes []node.Container, number int) []string {
 
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these
 // from the owner of the network namespace, which is the holder; the local runtime from each container.
-func (w *World) named(s backend.Spec, n *member) backend.Spec {
-	nodes := make([]node.Container, len(w.nodes))
-	for i, peer := range w.nodes {
+func (ct *containers) named(s backend.Spec, n *member) backend.Spec {
+	nodes := make([]node.Container, len(ct.nodes))
+	for i, peer := range ct.nodes {
 		nodes[i] = peer.run
 	}
 	s.Names, s.OwnNamesOnly = hostNames(nodes, n.number), n.run.Hostname != ""
-	for _, peer := range w.nodes {
+	for _, peer := range ct.nodes {
 		s.Hosts = append(s.Hosts, backend.HostEntry{Addr: peer.addr, Names: hostNames(nodes, peer.number)})
 	}
 	// Servers look up the name of each client, and an unknown address can take a second.
-	s.Hosts = append(s.Hosts, backend.HostEntry{Addr: agent.ClientsAddr(w.network.Subnet), Names: []string{"clients.invalid"}})
+	clients := agent.ClientsAddr(ct.bridge.Subnet)
+	s.Hosts = append(s.Hosts, backend.HostEntry{Addr: clients, Names: []string{"clients.invalid"}})
 	return s
 }

@@ -20,20 +20,20 @@ const (
 )
 
 // runJob returns when a job has succeeded, or has failed for good.
-func (w *World) runJob(ctx context.Context, number int) error {
-	job := w.jobs[number]
-	s := w.nodeSpec(w.nodes[0], job.Container)
-	s.Name, s.Labels[agent.LabelRole], s.Binds = fmt.Sprintf("%s-job%d", w.prefix, number), roleInit, nil
+func (su *startup) runJob(ctx context.Context, number int) error {
+	job := su.jobs[number]
+	s := su.containers.nodeSpec(su.nodes[0], job.Container)
+	s.Name, s.Labels[agent.LabelRole], s.Binds = fmt.Sprintf("%s-job%d", su.prefix, number), roleInit, nil
 	for _, dir := range job.Container.DataDirs() {
 		s.Files = append([]node.File{{Path: dir, Mode: fs.ModeDir | 0o777}}, s.Files...)
 	}
 	notice := time.AfterFunc(firstNotice, func() {
-		w.cfg.Logf(`waiting for the job %s to succeed; if it is a server, give its role "job: false"`, job.Name)
+		su.cfg.Logf(`waiting for the job %s to succeed; if it is a server, give its role "job: false"`, job.Name)
 	})
 	defer notice.Stop()
 	var last []byte // the timeout may end an attempt before it has any output
 	for {
-		output, err := w.runToEnd(ctx, s)
+		output, err := su.containers.runToEnd(ctx, s)
 		if err == nil {
 			return nil
 		}
@@ -44,7 +44,7 @@ func (w *World) runJob(ctx context.Context, number int) error {
 			select {
 			case <-time.After(jobPause):
 				continue
-			case <-w.failed:
+			case <-su.containers.failed:
 			case <-ctx.Done():
 			}
 		}
@@ -56,11 +56,11 @@ func (w *World) runJob(ctx context.Context, number int) error {
 }
 
 // suggestJob adds a remedy to the error of a node that exited with status 0 before it was ready.
-func (w *World) suggestJob(ctx context.Context, n *member, err error) error {
-	if _, supported := w.cfg.System.(node.JobSystem); err == nil || !supported || w.cfg.Nodes == 1 {
+func (su *startup) suggestJob(ctx context.Context, n *member, err error) error {
+	if _, supported := su.cfg.System.(node.JobSystem); err == nil || !supported || su.cfg.Nodes == 1 {
 		return err
 	}
-	c, statusErr := w.runtime.Inspect(ctx, n.id())
+	c, statusErr := su.runtime.Inspect(ctx, n.id())
 	if statusErr != nil || c.Running || c.ExitCode != 0 {
 		return err
 	}
@@ -69,12 +69,12 @@ func (w *World) suggestJob(ctx context.Context, n *member, err error) error {
 
 // excuseJob turns a crash into a loss if the node may be a job that was not declared: it has no port,
 // and its first process exited with status 0.
-func (w *World) excuseJob(c *crash, status int) bool {
-	run := w.nodes[c.Node].run
+func (ev *events) excuseJob(c *crash, status int) bool {
+	run := ev.nodes[c.Node].run
 	if status != 0 || c.since != 0 || len(run.Ports) != 1 || run.Ports[0] != node.NoPort {
 		return false
 	}
-	w.losses.add(true, fmt.Sprintf("%s exited with status 0: %s; if it is a server, list its ports",
+	ev.losses.add(true, fmt.Sprintf("%s exited with status 0: %s; if it is a server, list its ports",
 		run.Hostname, declareJob))
 	return true
 }

@@ -12,11 +12,12 @@ import (
 func TestLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &member{}
+		var killed lease
 		var healed atomic.Int32
 		set := func(d time.Duration) {
 			n.mu.Lock()
 			defer n.mu.Unlock()
-			n.killed.set(n, d, func() { healed.Add(1) })
+			killed.set(n, d, func() { healed.Add(1) })
 		}
 		set(time.Second)
 		time.Sleep(999 * time.Millisecond)
@@ -29,7 +30,7 @@ func TestLease(t *testing.T) {
 
 		set(time.Second)
 		n.mu.Lock()
-		n.killed.end()
+		killed.end()
 		n.mu.Unlock()
 		time.Sleep(time.Minute)
 		require.EqualValues(t, 1, healed.Load(), "a lease that ended heals nothing")
@@ -41,11 +42,12 @@ func TestLease(t *testing.T) {
 // that it blocks, so this takes real time.
 func TestLeaseEndsWhileItsHealingWaits(t *testing.T) {
 	n := &member{}
+	var killed lease
 	healed := make(chan bool, 1)
 	n.mu.Lock()
-	n.killed.set(n, time.Millisecond, func() { healed <- true })
+	killed.set(n, time.Millisecond, func() { healed <- true })
 	time.Sleep(20 * time.Millisecond)
-	n.killed.end()
+	killed.end()
 	n.mu.Unlock()
 	select {
 	case <-healed:

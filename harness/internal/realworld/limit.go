@@ -14,6 +14,15 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
+// limits restricts the nodes' CPU time, memory and file descriptors.
+type limits struct {
+	*cluster
+	processAgents *processAgents
+	processes     *processes
+
+	perNode[limit]
+}
+
 // limit is the latest limit of one node, under the node's lock.
 type limit struct {
 	args         agent.ProcessArgs
@@ -24,31 +33,21 @@ type limit struct {
 	ended        bool  // the node exited because of it, and must be restarted
 }
 
-// tryLimit checks that the agent can limit a resource, using the first running node.
-func (w *World) tryLimit(ctx context.Context, a *channel, r harness.Resource) error {
-	for _, n := range w.nodes {
-		if pid, err := w.mainProcess(ctx, n); err == nil {
-			return a.call(ctx, agent.OpTryLimit, agent.ProcessArgs{PID: pid, Limit: harness.Limit{Of: r}}, nil)
-		}
-	}
-	return errors.New("no node is running")
-}
-
 // SetLimit implements [harness.World]. Memory is that of the node's control group, with its
 // share of the page cache.
-func (w *World) SetLimit(ctx context.Context, number int, l harness.Limit, lease time.Duration) error {
-	if l == (harness.Limit{}) && w.healAhead(ctx, number, w.undoLimit) {
+func (lm *limits) SetLimit(ctx context.Context, number int, l harness.Limit, lease time.Duration) error {
+	if l == (harness.Limit{}) && lm.healAhead(ctx, number, lm.undoLimit) {
 		return nil
 	}
-	n, unlock, err := w.lock(number)
+	n, unlock, err := lm.lock(number)
 	if err != nil {
 		return err
 	}
 	defer unlock()
 	if l == (harness.Limit{}) {
-		err = w.healLimit(ctx, n)
+		err = lm.healLimit(ctx, n)
 	} else if err = errors.Join(l.Validate(), checkLease(lease)); err == nil {
-		err = w.setLimit(ctx, n, l, lease)
+		err = lm.setLimit(ctx, n, l, lease)
 	}
 	if err != nil {
 		return fmt.Errorf("limit of node %d: %w", number, err)
@@ -56,21 +55,22 @@ func (w *World) SetLimit(ctx context.Context, number int, l harness.Limit, lease
 	return nil
 }
 
-func (w *World) setLimit(ctx context.Context, n *member, l harness.Limit, lease time.Duration) error {
-	pid, err := w.mainProcess(ctx, n)
+func (lm *limits) setLimit(ctx context.Context, n *member, l harness.Limit, lease time.Duration) error {
+	pid, err := lm.mainProcess(ctx, n)
 	if err != nil {
 		return err
 	}
-	a, err := w.processAgent(l.Of.Capability())
+	a, err := lm.processAgents.processAgent(l.Of.Capability())
 	if err != nil {
 		return err
 	}
-	if err := w.lift(ctx, n); err != nil {
+	if err := lm.lift(ctx, n); err != nil {
 		return err
 	}
-	n.limit = limit{args: agent.ProcessArgs{PID: pid, Limit: l}, agent: a, since: w.Now()}
-	n.limit.lease.set(n, lease, w.heal(n, "lift its limit", func(ctx context.Context) error { return w.healLimit(ctx, n) }))
-	if err := a.call(ctx, agent.OpLimit, n.limit.args, nil); err != nil {
+	*lm.of(n) = limit{args: agent.ProcessArgs{PID: pid, Limit: l}, agent: a, since: lm.exec.Now()}
+	undo := func(ctx context.Context) error { return lm.healLimit(ctx, n) }
+	lm.of(n).lease.set(n, lease, lm.heal(n, "lift its limit", undo))
+	if err := a.call(ctx, agent.OpLimit, lm.of(n).args, nil); err != nil {
 		return err
 	}
 	if l.Of == harness.Descriptors {
@@ -88,8 +88,8 @@ func knock(ctx context.Context, addr string) {
 }
 
 // lift restores a node's original limits.
-func (w *World) lift(ctx context.Context, n *member) error {
-	l := &n.limit
+func (lm *limits) lift(ctx context.Context, n *member) error {
+	l := lm.of(n)
 	if l.agent == nil {
 		return nil
 	}
@@ -98,40 +98,40 @@ func (w *World) lift(ctx context.Context, n *member) error {
 		return err
 	}
 	l.lease.end()
-	l.agent, l.until, l.hit = nil, w.Now(), met.Hits > 0
+	l.agent, l.until, l.hit = nil, lm.exec.Now(), met.Hits > 0
 	return nil
 }
 
 // healLimit lifts a limit, and restarts a node that exited because of it. A node that was killed or wiped
 // since stays down.
-func (w *World) healLimit(ctx context.Context, n *member) error {
-	if err := w.lift(ctx, n); err != nil || !n.limit.ended || n.killed.timer != nil || n.container.Load() == nil {
+func (lm *limits) healLimit(ctx context.Context, n *member) error {
+	if err := lm.lift(ctx, n); err != nil || !lm.of(n).ended || lm.processes.keptDown(n) {
 		return err
 	}
-	return w.start(ctx, n)
+	return lm.processes.start(ctx, n)
 }
 
 // forgetLimit ends the limit of a process that is gone, before the next one starts.
-func (w *World) forgetLimit(ctx context.Context, n *member) error {
-	if n.limit.args.PID == 0 {
+func (lm *limits) forgetLimit(ctx context.Context, n *member) error {
+	if lm.of(n).args.PID == 0 {
 		return nil
 	}
-	if s, _, err := w.inspect(ctx, n); err != nil || s.Up {
+	if s, _, err := lm.inspect(ctx, n); err != nil || s.Up {
 		return err
 	}
-	err := w.lift(ctx, n)
-	n.limit.args.PID, n.limit.ended = 0, false
+	err := lm.lift(ctx, n)
+	lm.of(n).args.PID, lm.of(n).ended = 0, false
 	return err
 }
 
 // Pressure implements [harness.World]. It fails if the kernel has another limit than was set.
-func (w *World) Pressure(ctx context.Context, number int) (harness.Pressure, error) {
-	n, unlock, err := w.lock(number)
+func (lm *limits) Pressure(ctx context.Context, number int) (harness.Pressure, error) {
+	n, unlock, err := lm.lock(number)
 	if err != nil {
 		return harness.Pressure{}, err
 	}
 	defer unlock()
-	return n.limit.pressure(ctx)
+	return lm.of(n).pressure(ctx)
 }
 
 func (l *limit) pressure(ctx context.Context) (p harness.Pressure, err error) {
@@ -142,13 +142,13 @@ func (l *limit) pressure(ctx context.Context) (p harness.Pressure, err error) {
 }
 
 // blameLimit attributes a crash to a resource limit, if one explains it.
-func (w *World) blameLimit(c *crash, status int) {
-	n := w.nodes[c.Node]
+func (lm *limits) blameLimit(c *crash, status int) {
+	n := lm.nodes[c.Node]
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), healTimeout)
 	defer cancel()
-	l := &n.limit
+	l := lm.of(n)
 	present := l.args.PID != 0 // no other process was started since
 	if !l.covers(c.At, present, status) || !l.explains(ctx, c, status) {
 		return
@@ -157,7 +157,7 @@ func (w *World) blameLimit(c *crash, status int) {
 		c.How = harness.OOMKilled // an engine may miss it
 	}
 	if l.ended = present; l.agent == nil {
-		w.heal(n, "start", func(ctx context.Context) error { return w.healLimit(ctx, n) })()
+		lm.heal(n, "start", func(ctx context.Context) error { return lm.healLimit(ctx, n) })()
 	}
 }
 
@@ -187,4 +187,12 @@ func (l *limit) explains(ctx context.Context, c *crash, status int) bool {
 		return (l.hit || met.Hits > 0) && gaveUp(status, c.Log)
 	}
 	return false
+}
+
+func (lm *limits) undoLimit(ctx context.Context, n *member) bool {
+	return lm.lift(ctx, n) == nil && !lm.of(n).ended
+}
+
+func (lm *limits) endLease(n *member) {
+	lm.of(n).lease.end()
 }

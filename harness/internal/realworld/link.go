@@ -35,16 +35,16 @@ func (l *linkAgents) close() {
 
 // startLinks starts the agents on its first call. Each sets up its queue and rules before its greeting, so
 // missing kernel features are detected here.
-func (w *World) startLinks() error {
-	l := &w.links
+func (nw *network) startLinks() error {
+	l := &nw.links
 	l.start.Do(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), w.cfg.StartTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), nw.cfg.StartTimeout)
 		defer cancel()
-		l.byNode = make([]*channel, len(w.nodes))
-		errs := make([]error, len(w.nodes))
+		l.byNode = make([]*channel, len(nw.nodes))
+		errs := make([]error, len(nw.nodes))
 		var wg sync.WaitGroup
-		for i, n := range w.nodes {
-			wg.Go(func() { l.byNode[i], errs[i] = w.startLink(ctx, n) })
+		for i, n := range nw.nodes {
+			wg.Go(func() { l.byNode[i], errs[i] = nw.startLink(ctx, n) })
 		}
 		wg.Wait()
 		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
@@ -54,53 +54,54 @@ func (w *World) startLinks() error {
 	return l.err
 }
 
-func (w *World) startLink(ctx context.Context, n *member) (*channel, error) {
-	l := w.nodeLabels(agent.RoleLink, n)
-	c, _, err := w.startAgent(ctx, backend.Spec{
-		Name: fmt.Sprintf("%s-link%d", w.prefix, n.number), Image: w.agentImage, Labels: l,
-		Env:     map[string]string{agent.EnvNetwork: w.network.Subnet.String()},
-		Network: backend.Namespace(w.holderName(n)), Caps: []string{"NET_ADMIN", "NET_RAW"},
+func (nw *network) startLink(ctx context.Context, n *member) (*channel, error) {
+	l := nw.nodeLabels(agent.RoleLink, n)
+	c, _, err := nw.agents.startAgent(ctx, backend.Spec{
+		Name: fmt.Sprintf("%s-link%d", nw.prefix, n.number), Image: nw.agents.image, Labels: l,
+		Env:     map[string]string{agent.EnvNetwork: nw.bridge.Subnet.String()},
+		Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN", "NET_RAW"},
 	}, agent.RoleLink, nil)
 	if err != nil {
 		return nil, err
 	}
-	go w.mind(c, agent.RoleLink, l[agent.LabelNode])
+	go nw.agents.mind(c, agent.RoleLink, l[agent.LabelNode])
 	return c, nil
 }
 
 // receiver returns the agent at the end of a link.
-func (w *World) receiver(l harness.Link) (*channel, error) {
-	if err := cmp.Or(refuse.Link(l, len(w.nodes)), w.check(l.To)); err != nil {
+func (nw *network) receiver(l harness.Link) (*channel, error) {
+	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(l.To)); err != nil {
 		return nil, err
 	}
-	if w.closing.Load() {
+	if nw.closing.Load() {
 		return nil, harness.ErrClosed
 	}
-	if err := w.startLinks(); err != nil {
+	if err := nw.startLinks(); err != nil {
 		return nil, err
 	}
-	return w.links.byNode[l.To], nil
+	return nw.links.byNode[l.To], nil
 }
 
 // SetLink implements [harness.World]. A message is an IPv4 packet.
-func (w *World) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
+func (nw *network) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
 	if err := refuse.Impairment(l, i, lease); err != nil {
 		return err
 	}
-	c, err := w.receiver(l)
+	c, err := nw.receiver(l)
 	if err != nil {
 		return err
 	}
-	return c.call(ctx, agent.OpImpair, agent.ImpairArgs{From: w.endAddr(l.From), Impairment: i, Now: w.Now(), Lease: lease}, nil)
+	args := agent.ImpairArgs{From: nw.endAddr(l.From), Impairment: i, Now: nw.exec.Now(), Lease: lease}
+	return c.call(ctx, agent.OpImpair, args, nil)
 }
 
 // Carried implements [harness.World]. Packets are counted at the receiver, so those that met
 // a cut are left out. Transit is how long they were held there, and Resets and Rejected are those that the
 // receiver's kernel has acted on.
-func (w *World) Carried(ctx context.Context, l harness.Link) (carried harness.Carried, err error) {
-	c, err := w.receiver(l)
+func (nw *network) Carried(ctx context.Context, l harness.Link) (carried harness.Carried, err error) {
+	c, err := nw.receiver(l)
 	if err == nil {
-		err = c.call(ctx, agent.OpCarried, w.endAddr(l.From), &carried)
+		err = c.call(ctx, agent.OpCarried, nw.endAddr(l.From), &carried)
 	}
 	return carried, err
 }

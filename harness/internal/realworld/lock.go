@@ -5,9 +5,6 @@ package realworld
 import (
 	"context"
 	"sync"
-
-	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // nodeLock serializes the changes to a node, but lets healing overtake a change that is waiting.
@@ -36,30 +33,12 @@ func (l *nodeLock) waiting(f func() error) error {
 
 // healAhead undoes a fault without waiting for a pending change to the node. It returns false if that
 // failed or a process must be started; the caller then heals under the full lock.
-func (w *World) healAhead(ctx context.Context, number int, undo func(context.Context, *member) (done bool)) bool {
-	n, err := w.node(number)
+func (cl *cluster) healAhead(ctx context.Context, number int, undo func(context.Context, *member) (done bool)) bool {
+	n, err := cl.node(number)
 	if err != nil {
 		return false
 	}
 	n.mu.state.Lock()
 	defer n.mu.state.Unlock()
 	return undo(ctx, n)
-}
-
-func (w *World) undoDisk(ctx context.Context, n *member) bool {
-	if w.disks.call(ctx, agent.OpSetDisk, n, agent.DiskArgs{}, nil) != nil {
-		return false
-	}
-	n.disk.lease.end()
-	n.disk.fault = harness.Disk{}
-	return !n.disk.gaveUp
-}
-
-func undoClock(ctx context.Context, n *member) bool {
-	n.clock.set, n.clock.until = harness.Clock{}, 0
-	return n.clock.agent == nil || n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil) == nil
-}
-
-func (w *World) undoLimit(ctx context.Context, n *member) bool {
-	return w.lift(ctx, n) == nil && !n.limit.ended
 }

@@ -3,15 +3,12 @@
 package realworld
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -125,67 +122,6 @@ func (l *losses) watch(closed <-chan struct{}) {
 	}
 }
 
-// Losses implements [harness.World].
-func (w *World) Losses() []harness.Loss { return w.losses.all() }
-
-// Workers implements [harness.Executor]. An operation begins only while the reaper and the address
-// holders are attached to this process. After the cluster is removed, its addresses may belong to a
-// different run, whose data a client would read and write.
-func (w *World) Workers(n int, do func(ctx context.Context, worker int, op *history.Op) error) {
-	w.RealExecutor.Workers(n, func(ctx context.Context, worker int, op *history.Op) error {
-		if err := w.losses.err(); err != nil {
-			return harness.Definite(err) // nothing was sent
-		}
-		return do(ctx, worker, op)
-	})
-}
-
-const (
-	// explainSoon is how long recording a loss waits for its cause, so that the first report includes it.
-	explainSoon = 100 * time.Millisecond
-	// explainTimeout bounds the query for that cause.
-	explainTimeout = 2 * time.Second
-)
-
-// mind records a loss if an agent exits unexpectedly.
-func (w *World) mind(c *channel, role, node string) {
-	what, fatal := duty(role, node)
-	<-c.closed
-	if c.released.Load() || w.closing.Load() {
-		return
-	}
-	reason := make(chan string, 1)
-	go func() {
-		ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
-		defer cancel()
-		reason <- fmt.Sprintf("%s was lost: %s", what, w.endOf(ctx, c))
-	}()
-	select {
-	case told := <-reason:
-		w.losses.add(fatal, told)
-	case <-time.After(explainSoon):
-		replace := w.losses.add(fatal, what+" was lost")
-		replace(<-reason)
-	}
-}
-
-// tellDisconnected records a loss if a running container was disconnected from the cluster's network. An
-// exit also disconnects a container, but [World.mind] reports that.
-func (w *World) tellDisconnected(id string) {
-	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
-	defer cancel()
-	c, err := w.runtime.Inspect(ctx, id)
-	switch {
-	case errors.Is(err, backend.ErrNotFound):
-	case err != nil:
-		w.losses.add(true, fmt.Sprintf("a container left the cluster's network, "+
-			"but the container engine did not report which one: %v", err))
-	case c.Running && c.Labels[agent.LabelRun] == w.run:
-		what, _ := duty(c.Labels[agent.LabelRole], c.Labels[agent.LabelNode])
-		w.losses.add(true, what+" was disconnected externally (docker network disconnect)")
-	}
-}
-
 // duty describes an agent's purpose, and reports whether its loss is fatal.
 func duty(role, node string) (what string, vital bool) {
 	switch role {
@@ -203,24 +139,6 @@ func duty(role, node string) (what string, vital bool) {
 		return "the agent that sets the clock of node " + node, false
 	}
 	return "the agent that cuts links between nodes", false
-}
-
-// endOf describes how an agent exited.
-func (w *World) endOf(ctx context.Context, c *channel) string {
-	if c.parted.Load() {
-		return fmt.Sprintf("it received no heartbeat from the harness for %s and is removing the cluster",
-			textfmt.Span(agent.RunLease))
-	}
-	s, err := w.runtime.Inspect(ctx, c.name)
-	switch {
-	case errors.Is(err, backend.ErrNotFound):
-		return "its container no longer exists"
-	case err != nil:
-		return fmt.Sprintf("the container engine does not respond: %v", err)
-	case s.Running:
-		return "the connection to it was lost"
-	}
-	return "it " + ending(s) + c.stderr.note()
 }
 
 // ending describes how a container's main process exited.

@@ -83,7 +83,7 @@ func TestWatcher(t *testing.T) {
 		"removed by another": {{"+started", ""}, {"!started", own}, {"!signalled", "killed"}, {"!exited", own}, {"!removed", "removed"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := watcher{nodes: map[int]*asked{}}
+			w := watcher{byNode: map[int]*asked{}}
 			var last int64 // when a process ended last
 			for i, s := range steps {
 				act := backend.Action(s.step[1:])
@@ -128,13 +128,12 @@ func TestAgentsAreHeldUp(t *testing.T) {
 		{"a", agent.RoleHolder, backend.Started, 0, nil},
 		{"another", agent.RoleHolder, backend.Paused, 0, nil},
 	} {
-		w := &World{run: "a"}
-		l, _, closed := newLosses()
-		w.losses.now, w.losses.closed = l.now, closed
-		w.see(backend.Event{Action: c.act, Signal: c.signal, Labels: map[string]string{
+		l, _, _ := newLosses()
+		ev := &events{cluster: &cluster{run: "a"}, losses: l}
+		ev.see(backend.Event{Action: c.act, Signal: c.signal, Labels: map[string]string{
 			agent.LabelRun: c.run, agent.LabelRole: c.role, agent.LabelNode: "1",
 		}})
-		require.Equal(t, c.want, w.losses.all(), "%s %s %d", c.role, c.act, c.signal)
+		require.Equal(t, c.want, l.all(), "%s %s %d", c.role, c.act, c.signal)
 	}
 }
 

@@ -21,6 +21,13 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 )
 
+// images prepares the images of the nodes and the jobs.
+type images struct {
+	*cluster
+
+	byName map[string]nodeImage // by the names in [node.Container.Image] and [node.Variant.Image]
+}
+
 // A nodeImage is an image that the runtime has.
 type nodeImage struct {
 	node.Image
@@ -42,17 +49,17 @@ func imageNames(nodes ...*member) (names []string) {
 }
 
 // askImages asks the system for each image that the nodes name and that is not in known.
-func (w *World) askImages(ctx context.Context, known map[string]node.Image) (map[string]node.Image, error) {
+func (im *images) askImages(ctx context.Context, known map[string]node.Image) (map[string]node.Image, error) {
 	images := map[string]node.Image{}
-	names := imageNames(w.nodes...)
-	for _, job := range w.jobs {
+	names := imageNames(im.nodes...)
+	for _, job := range im.jobs {
 		names = append(names, job.Container.Image)
 	}
 	for _, name := range names {
 		img, ok := known[name]
 		if !ok {
 			var err error
-			if img, err = w.askImage(ctx, name); err != nil {
+			if img, err = im.askImage(ctx, name); err != nil {
 				return nil, err
 			}
 		}
@@ -61,10 +68,10 @@ func (w *World) askImages(ctx context.Context, known map[string]node.Image) (map
 	return images, nil
 }
 
-func (w *World) askImage(ctx context.Context, name string) (img node.Image, err error) {
-	system := w.cfg.System
+func (im *images) askImage(ctx context.Context, name string) (img node.Image, err error) {
+	system := im.cfg.System
 	if name == "" {
-		if img, err = system.Image(ctx, w.traits.Arch); err != nil {
+		if img, err = system.Image(ctx, im.traits.Arch); err != nil {
 			return img, fmt.Errorf("image of %s: %w", system.Name(), err)
 		}
 		return img, nil
@@ -74,18 +81,18 @@ func (w *World) askImage(ctx context.Context, name string) (img node.Image, err 
 		return img, fmt.Errorf("%s: a node uses the image %q, but the system does not implement docker.ImageSet",
 			system.Name(), name)
 	}
-	if img, err = set.NamedImage(ctx, w.traits.Arch, name); err != nil {
+	if img, err = set.NamedImage(ctx, im.traits.Arch, name); err != nil {
 		return img, fmt.Errorf("image %q of %s: %w", name, system.Name(), err)
 	}
 	return img, nil
 }
 
 // useImages finds or builds the nodes' images.
-func (w *World) useImages(ctx context.Context, images map[string]node.Image) error {
+func (im *images) useImages(ctx context.Context, images map[string]node.Image) error {
 	prepared := map[string]nodeImage{}
 	for i, name := range slices.Sorted(maps.Keys(images)) {
 		var users []node.Container
-		for _, n := range w.nodes {
+		for _, n := range im.nodes {
 			if slices.Contains(imageNames(n), name) {
 				users = append(users, n.run)
 			}
@@ -94,16 +101,16 @@ func (w *World) useImages(ctx context.Context, images map[string]node.Image) err
 		if name != "" {
 			repository += strconv.Itoa(i) // the name itself may not be valid in a reference
 		}
-		ref, err := w.runtime.EnsureImage(ctx, repository, img, w.cfg.Logf)
+		ref, err := im.runtime.EnsureImage(ctx, repository, img, im.cfg.Logf)
 		if err != nil {
 			if name != "" {
-				err = fmt.Errorf("image %q of %s: %w", name, w.cfg.System.Name(), err)
+				err = fmt.Errorf("image %q of %s: %w", name, im.cfg.System.Name(), err)
 			}
 			return err
 		}
 		prepared[name] = nodeImage{img, ref}
 	}
-	w.images = prepared
+	im.byName = prepared
 	return nil
 }
 

@@ -21,20 +21,20 @@ const (
 )
 
 // dataOutside returns the field Outside of a [harness.DiskUse]. startUp is how long the node takes to start.
-func (w *World) dataOutside(ctx context.Context, n *member, startUp time.Duration) ([]string, error) {
+func (fl *files) dataOutside(ctx context.Context, n *member, startUp time.Duration) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	status, _, err := w.inspect(ctx, n)
+	status, _, err := fl.inspect(ctx, n)
 	if err != nil || n.container.Load() == nil {
 		return nil, err
 	}
-	onRuntime := func(at int64) time.Time { return time.Unix(0, at-w.runtimeDelta(ctx)) }
+	onRuntime := func(at int64) time.Time { return time.Unix(0, at-fl.logs.runtimeDelta(ctx)) }
 	started := time.Unix(0, int64(status.Incarnation))
-	found, err := w.runtime.FindData(ctx, n.id(), stray.Search{
+	found, err := fl.runtime.FindData(ctx, n.id(), stray.Search{
 		Covered: append(n.run.DataDirs(), assertionsDir, gobuild.UndoDir), Ignored: n.run.NotData,
-		Since: onRuntime(w.loadBegan.Load()),
+		Since: onRuntime(fl.loadBegan.Load()),
 		// A slow first start must not turn the whole life of the latest process into start-up.
-		Started: started, Running: started.Add(min(startUp, onRuntime(w.Now()).Sub(started)/2)),
+		Started: started, Running: started.Add(min(startUp, onRuntime(fl.exec.Now()).Sub(started)/2)),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("search node %d outside its data directories (the key not-data excludes paths): %w",

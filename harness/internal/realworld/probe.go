@@ -23,15 +23,15 @@ const (
 
 // Probe implements [harness.World]. The sender's holder sends a packet, and the receiver's reports whether
 // it arrived. Both use the nodes' interfaces; no reply crosses the link.
-func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
+func (nw *network) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
 	arrived := make([]bool, len(links))
 	tasks := make([]func() error, len(links))
 	for i, l := range links {
-		from, err := w.node(l.From)
+		from, err := nw.node(l.From)
 		if err != nil {
 			return nil, err
 		}
-		to, err := w.node(l.To)
+		to, err := nw.node(l.To)
 		if err != nil {
 			return nil, err
 		}

@@ -10,8 +10,17 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
+
+// readiness asks the system whether its nodes are ready.
+type readiness struct {
+	*cluster
+	logs *logs
+
+	world harness.World // only passed to the system
+}
 
 const (
 	// readyPoll is the time between two checks during a node's first second. After that it is a
@@ -32,13 +41,13 @@ const (
 func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*last) }
 
 // awaitReady polls a node until it is ready. An error includes the node's last answer.
-func (w *World) awaitReady(ctx context.Context, n *member) error {
+func (rd *readiness) awaitReady(ctx context.Context, n *member) error {
 	var said error // the last real answer
 	began := time.Now()
 	limit, silent, asked := firstAttempt, 0, began
 	notice := nextNotice(0)
 	for {
-		err := w.askReady(ctx, n, limit)
+		err := rd.askReady(ctx, n, limit)
 		if err == nil {
 			return nil
 		}
@@ -49,15 +58,15 @@ func (w *World) awaitReady(ctx context.Context, n *member) error {
 		}
 		dead := false
 		if time.Since(asked) >= aliveness {
-			s, _, statusErr := w.inspect(ctx, n)
+			s, _, statusErr := rd.inspect(ctx, n)
 			dead, asked = statusErr == nil && !s.Up, time.Now()
 		}
 		if dead || ctx.Err() != nil {
-			return w.notReady(ctx, n, dead, said, silent)
+			return rd.notReady(ctx, n, dead, said, silent)
 		}
 		if waited := time.Since(began); waited >= notice {
-			w.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
-				textfmt.Span(waited.Round(time.Second)), textfmt.Span(w.cfg.StartTimeout), lastAnswer(said,
+			rd.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
+				textfmt.Span(waited.Round(time.Second)), textfmt.Span(rd.cfg.StartTimeout), lastAnswer(said,
 					silent), n.portHint())
 			notice = nextNotice(waited)
 		}
@@ -79,15 +88,15 @@ func pollInterval(waited time.Duration) time.Duration {
 var errSilent = errors.New("no answer")
 
 // askReady checks readiness once. It returns after limit even if the system ignores its context.
-func (w *World) askReady(ctx context.Context, n *member, limit time.Duration) error {
+func (rd *readiness) askReady(ctx context.Context, n *member, limit time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
 	answer := make(chan error, 1)
 	go func() {
-		if system, ok := w.cfg.System.(harness.NodeReadier); ok {
-			answer <- system.NodeReady(ctx, w, n.number)
+		if system, ok := rd.cfg.System.(harness.NodeReadier); ok {
+			answer <- system.NodeReady(ctx, rd.world, n.number)
 		} else {
-			answer <- w.cfg.System.Ready(ctx, n.first)
+			answer <- rd.cfg.System.Ready(ctx, n.first)
 		}
 	}()
 	select {
@@ -101,16 +110,16 @@ func (w *World) askReady(ctx context.Context, n *member, limit time.Duration) er
 	}
 }
 
-func (w *World) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {
+func (rd *readiness) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {
 	why := context.Cause(ctx)
 	if dead {
 		why = errors.New("its process has exited")
 	}
 	last := lastAnswer(said, silent)
 	if !dead {
-		last += n.portHint() + w.routeHint(context.WithoutCancel(ctx), n)
+		last += n.portHint() + rd.routeHint(context.WithoutCancel(ctx), n)
 	}
-	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
+	logs, _ := rd.logs.Log(context.WithoutCancel(ctx), n.number)
 	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s",
 		n.number, why, last, lastBytes(logs, 2000))
 }
@@ -134,17 +143,17 @@ func (n *member) portHint() string {
 var _ harness.ReadyChecker = (*World)(nil)
 
 // Ready implements [harness.ReadyChecker].
-func (w *World) Ready(ctx context.Context, number int) error {
-	n, err := w.node(number)
+func (rd *readiness) Ready(ctx context.Context, number int) error {
+	n, err := rd.node(number)
 	if err != nil {
 		return err
 	}
-	return w.askReady(ctx, n, w.cfg.StartTimeout)
+	return rd.askReady(ctx, n, rd.cfg.StartTimeout)
 }
 
 // routeHint names the route as a possible cause when a running node was never reached.
-func (w *World) routeHint(ctx context.Context, n *member) string {
-	if w.network.Direct || w.network.Remedy == "" {
+func (rd *readiness) routeHint(ctx context.Context, n *member) string {
+	if rd.bridge.Direct || rd.bridge.Remedy == "" {
 		return ""
 	}
 	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first)
@@ -152,5 +161,16 @@ func (w *World) routeHint(ctx context.Context, n *member) string {
 		conn.Close()
 		return ""
 	}
-	return fmt.Sprintf("; its published port %s accepts no connections: %s", n.first, w.network.Remedy)
+	return fmt.Sprintf("; its published port %s accepts no connections: %s", n.first, rd.bridge.Remedy)
+}
+
+// healthTimeout bounds one health check, as it does by default in Compose.
+const healthTimeout = 30 * time.Second
+
+// healthy reports whether an initial node passes the system's health check.
+func (rd *readiness) healthy(ctx context.Context, number int) bool {
+	system, checks := rd.cfg.System.(node.HealthChecker)
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	return checks && number < rd.cfg.Nodes && system.NodeHealthy(ctx, rd.world, number) == nil
 }

@@ -20,31 +20,33 @@ const statusKilled = 128 + int(backend.SigKill)
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.
 // That is process 1 of its namespace, which gets only the signals that it has asked for.
 // If ctx is done first, the grace period is cut short.
-func (w *World) Terminate(ctx context.Context, number int, grace, lease time.Duration) (harness.Ending, error) {
-	n, unlock, err := w.lock(number)
+func (ps *processes) Terminate(ctx context.Context, number int, grace, lease time.Duration) (harness.Ending, error) {
+	n, unlock, err := ps.lock(number)
 	if err != nil {
 		return harness.Ending{}, err
 	}
 	defer unlock()
-	e, err := w.terminate(ctx, n, grace, lease)
+	e, err := ps.terminate(ctx, n, grace, lease)
 	if err != nil {
 		return e, fmt.Errorf("stop node %d: %w", number, err)
 	}
 	return e, nil
 }
 
-func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Duration) (e harness.Ending, err error) {
+func (ps *processes) terminate(
+	ctx context.Context, n *member, grace, lease time.Duration,
+) (e harness.Ending, err error) {
 	if err := checkLease(lease); err != nil {
 		return e, err
 	}
-	s, pid, err := w.inspect(ctx, n)
+	s, pid, err := ps.inspect(ctx, n)
 	if err != nil {
 		return e, err
 	}
 	if !s.Up {
 		return e, errors.New("it has no process")
 	}
-	c, err := w.runtime.Inspect(ctx, n.id())
+	c, err := ps.runtime.Inspect(ctx, n.id())
 	if err != nil {
 		return e, err
 	}
@@ -54,17 +56,18 @@ func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Dura
 	}
 	// The handler must be queried while the process runs, but matters only if it does not exit.
 	var heeds bool
-	heedsErr := w.host.call(ctx, agent.OpHeeds, agent.HeedsArgs{PID: pid, Signal: int(signal)}, &heeds)
+	heedsErr := ps.agents.host.call(ctx, agent.OpHeeds, agent.HeedsArgs{PID: pid, Signal: int(signal)}, &heeds)
 
-	n.paused.end()
-	defer n.killed.set(n, lease, w.heal(n, "start", func(ctx context.Context) error { return w.start(ctx, n) }))
-	asked := w.askToEnd(ctx, n, signal, grace)
+	ps.of(n).paused.end()
+	restart := func(ctx context.Context) error { return ps.start(ctx, n) }
+	defer ps.of(n).killed.set(n, lease, ps.heal(n, "start", restart))
+	asked := ps.askToEnd(ctx, n, signal, grace)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
 	defer cancel()
-	if err := errors.Join(asked, w.kill(ctx, n)); err != nil {
+	if err := errors.Join(asked, ps.kill(ctx, n)); err != nil {
 		return e, err
 	}
-	if c, err = w.runtime.Inspect(ctx, n.id()); err != nil {
+	if c, err = ps.runtime.Inspect(ctx, n.id()); err != nil {
 		return e, err
 	}
 	if signal != backend.SigTerm {
@@ -82,14 +85,14 @@ func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Dura
 }
 
 // askToEnd sends the signal, and waits until the process is gone or the grace period is over.
-func (w *World) askToEnd(ctx context.Context, n *member, signal backend.Signal, grace time.Duration) error {
-	w.watcher.expectStop(n.number)
-	if err := w.signal(ctx, n, signal); err != nil {
+func (ps *processes) askToEnd(ctx context.Context, n *member, signal backend.Signal, grace time.Duration) error {
+	ps.watcher.expectStop(n.number)
+	if err := ps.signal(ctx, n, signal); err != nil {
 		return err
 	}
 	period, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
-	err := w.awaitEnd(period, n)
+	err := ps.awaitEnd(period, n)
 	if err != nil && period.Err() != nil {
 		return ctx.Err()
 	}

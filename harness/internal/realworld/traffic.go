@@ -13,23 +13,25 @@ import (
 
 // Traffic implements [harness.World]. It counts the IPv4 packets that enter and leave the bridge between
 // the nodes, including TCP control packets and retransmissions over a cut link.
-func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Traffic, error) {
-	if w.countErr != nil {
-		return nil, w.countErr
+func (nw *network) Traffic(ctx context.Context, links []harness.Link) ([]harness.Traffic, error) {
+	if nw.countErr != nil {
+		return nil, nw.countErr
 	}
 	for _, l := range links {
-		if err := w.checkEnds(l); err != nil {
+		if err := nw.checkEnds(l); err != nil {
 			return nil, fmt.Errorf("traffic: %w", err)
 		}
 	}
-	if w.closing.Load() {
+	if nw.closing.Load() {
 		return nil, harness.ErrClosed
 	}
 	counts := make([]harness.Traffic, len(links))
-	err := w.onFilters(links, func(filter *channel, own []int) error {
+	err := nw.onFilters(links, func(filter *channel, own []int) error {
 		var args agent.TrafficArgs
 		for _, i := range own {
-			args.Links = append(args.Links, agent.TrafficLink{From: w.endAddr(links[i].From).String(), To: w.endAddr(links[i].To).String()})
+			from := nw.endAddr(links[i].From).String()
+			to := nw.endAddr(links[i].To).String()
+			args.Links = append(args.Links, agent.TrafficLink{From: from, To: to})
 		}
 		var r agent.TrafficResult
 		if err := filter.call(ctx, agent.OpCount, args, &r); err != nil {

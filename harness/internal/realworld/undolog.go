@@ -16,16 +16,16 @@ import (
 
 // prepareUndoLog makes the nodes' images anew, and the volumes for their logs. It returns the
 // agent's binds for those.
-func (w *World) prepareUndoLog(ctx context.Context) (binds []backend.Bind, err error) {
-	if arch := w.traits.Arch; arch != "amd64" && arch != "arm64" {
+func (ds *disks) prepareUndoLog(ctx context.Context) (binds []backend.Bind, err error) {
+	if arch := ds.traits.Arch; arch != "amd64" && arch != "arm64" {
 		return nil, fmt.Errorf("the engine runs %s, but only amd64 and arm64 are supported", arch)
 	}
-	w.cfg.Logf("building %s with an undo log", w.cfg.System.Name())
-	images, err := w.askImages(gobuild.WithUndoLog(ctx), nil)
+	ds.cfg.Logf("building %s with an undo log", ds.cfg.System.Name())
+	images, err := ds.images.askImages(gobuild.WithUndoLog(ctx), nil)
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range w.nodes {
+	for _, n := range ds.nodes {
 		for _, name := range imageNames(n) {
 			image := images[name]
 			if image.Ref != "" {
@@ -35,13 +35,13 @@ func (w *World) prepareUndoLog(ctx context.Context) (binds []backend.Bind, err e
 				return nil, err
 			}
 		}
-		name := w.undoVolumeName(n)
-		if err := w.runtime.CreateVolume(ctx, name, labels(w.run, agent.RoleDisks)); err != nil {
+		name := ds.undoVolumeName(n)
+		if err := ds.runtime.CreateVolume(ctx, name, labels(ds.run, agent.RoleDisks)); err != nil {
 			return nil, err
 		}
 		binds = append(binds, backend.Bind{Source: name, Target: path.Join(agent.DiskLogs, strconv.Itoa(n.number))})
 	}
-	return binds, w.useImages(ctx, images)
+	return binds, ds.images.useImages(ctx, images)
 }
 
-func (w *World) undoVolumeName(n *member) string { return w.volumeName(n) + "-undo" }
+func (ds *disks) undoVolumeName(n *member) string { return ds.volumeName(n) + "-undo" }

@@ -14,17 +14,17 @@ import (
 var _ harness.VariantStarter = (*World)(nil)
 
 // HasVariant implements [harness.VariantStarter].
-func (w *World) HasVariant(node int, variant string) bool {
-	if w.check(node) != nil {
+func (ps *processes) HasVariant(node int, variant string) bool {
+	if ps.check(node) != nil {
 		return false
 	}
-	_, ok := w.nodes[node].run.Variants[variant]
+	_, ok := ps.nodes[node].run.Variants[variant]
 	return ok
 }
 
 // StartVariant implements [harness.VariantStarter]. It replaces the node's container.
-func (w *World) StartVariant(ctx context.Context, number int, variant string) error {
-	n, unlock, err := w.lock(number)
+func (ps *processes) StartVariant(ctx context.Context, number int, variant string) error {
+	n, unlock, err := ps.lock(number)
 	if err != nil {
 		return err
 	}
@@ -33,13 +33,13 @@ func (w *World) StartVariant(ctx context.Context, number int, variant string) er
 		return fmt.Errorf("start node %d: it has no variant %q (its variants are %q)",
 			number, variant, slices.Sorted(maps.Keys(n.run.Variants)))
 	}
-	switch s, _, err := w.inspect(ctx, n); {
+	switch s, _, err := ps.inspect(ctx, n); {
 	case err != nil:
 		return err
 	case s.Up:
 		return fmt.Errorf("start node %d with the variant %q: it is running: stop it first", number, variant)
 	}
-	return w.startWith(ctx, n, variant)
+	return ps.startWith(ctx, n, variant)
 }
 
 // nextVariants returns the variants of a node's next start. The requested one may be empty.

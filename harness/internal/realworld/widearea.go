@@ -23,7 +23,7 @@ type wideArea struct {
 }
 
 // WideArea implements [harness.ZoneWorld].
-func (w *World) WideArea() harness.WideArea { return &w.wideArea }
+func (nw *network) WideArea() harness.WideArea { return &nw.wideArea }
 
 func (a *wideArea) SetDelays(ctx context.Context, delays map[harness.Link]time.Duration) error {
 	a.links = map[*channel][]harness.Link{}
