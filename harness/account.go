@@ -1,10 +1,7 @@
 package harness
 
 import (
-	"cmp"
-	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -93,13 +90,6 @@ type Abort struct {
 	At    int64  `json:"at"`    // nanoseconds on the history's clock
 	// Crashed reports that the cause was a crash that no fault can excuse.
 	Crashed bool `json:"crashed,omitempty"`
-}
-
-// noteAbort records the point of the run's first error.
-func (r *run) noteAbort(err error) {
-	if err != nil && r.aborted == nil {
-		r.aborted = &Abort{Phase: r.progress.phase, At: r.now()}
-	}
 }
 
 // Serving returns the final members that serve clients, in ascending order.
@@ -225,118 +215,6 @@ type Loss struct {
 // ErrWorldLost means that a run ended early because its world is gone or unreachable. It does not
 // indicate a bug in the system under test.
 var ErrWorldLost = errors.New("the world was lost")
-
-// lost returns an error for the world's first fatal loss, or nil.
-func (r *run) lost() error {
-	for _, l := range r.world.Losses() {
-		if l.Fatal {
-			return fmt.Errorf("%w: %s", ErrWorldLost, l.What)
-		}
-	}
-	return nil
-}
-
-// noteStall records a loss if the harness woke long after the time due, as on a suspended laptop. The system was not
-// observed during the stall, and the leases of faults may have expired.
-func (r *run) noteStall(due int64) {
-	now := r.now()
-	if late := time.Duration(now - due); late > max(2*time.Second, 2*r.test.OpTimeout) {
-		r.stalls = append(r.stalls, Loss{At: now, What: fmt.Sprintf("the harness itself stalled for %s", textfmt.Span(late))})
-	}
-}
-
-// account builds the run manifest, converting times to the history's clock.
-func (r *run) account(ctx context.Context, interrupted bool) *Account {
-	a := &Account{
-		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
-		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
-		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
-		Aborted: r.aborted, EndedEarly: r.stopping.reason, Overloads: r.overloads, Settle: r.test.Settle,
-		CutShort: r.failFast.cut,
-	}
-	for i := range r.test.Faults {
-		a.Planned = append(a.Planned, r.plannedFault(i))
-	}
-	for i := range r.faults.episodes {
-		if e := &r.faults.episodes[i]; e.ended.Load() && e.hitsErr != nil {
-			a.Warnings = append(a.Warnings, "the files that a disk fault hit could not be read: "+r.errorText(e.hitsErr))
-		}
-	}
-	a.Planned, a.Upgradable = append(a.Planned, r.outage.performed()...), r.upgradable()
-	crashes, err := r.crashes(ctx)
-	if err != nil {
-		a.Unwatched = errorText(err)
-	}
-	for _, c := range crashes {
-		c.At -= r.start
-		a.Crashes = append(a.Crashes, c)
-	}
-	a.Disks = r.diskUse(ctx)
-	a.Sites, a.QuietWaits = r.sites(), r.quiet.recorded()
-	a.Leadership = r.leaders.summary()
-	if r.ownership.inferred.Load() {
-		a.InferredReplicas = r.test.Replicas
-	}
-	a.Losses = r.stalls
-	for _, l := range r.world.Losses() {
-		l.At -= r.start
-		a.Losses = append(a.Losses, l)
-	}
-	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
-	a.Versions, a.Logs, a.Invariants = r.knownVersions(), r.scanLogs(ctx), r.invariantRecords()
-	a.Assertions = r.scanAssertions(ctx)
-	r.redactAccount(a)
-	return a
-}
-
-// upgradable returns [Account.Upgradable].
-func (r *run) upgradable() (nodes []int) {
-	w, ok := r.world.(VariantStarter)
-	if !ok || !slices.ContainsFunc(r.test.Faults, func(e Episode) bool { return e.Traits.Any(Upgrades) }) {
-		return nil
-	}
-	for n := range r.world.Nodes() {
-		if w.HasVariant(n, Upgraded) {
-			nodes = append(nodes, n)
-		}
-	}
-	return nodes
-}
-
-func (r *run) plannedFault(i int) PlannedFault {
-	e := r.test.Faults[i]
-	f, detail := r.aimed(i)
-	p := PlannedFault{
-		Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry, Detail: detail,
-		At: e.At, For: min(e.For, r.test.During-e.At),
-	}
-	if r.faults.ids != nil {
-		if t := r.faults.episodes[i].triggered.Load(); t != nil {
-			f, p.Detail, p.At, p.For = t.Fault, r.secrets.Text(t.Fault.String()), t.At, t.For
-		}
-	}
-	if f != nil {
-		p.Nodes = f.Nodes()
-	} else {
-		p.Idle = r.faults.placed.of(i).replaced || e.Aim != nil && e.Aim.Optional
-	}
-	if f != nil && e.Aim != nil {
-		p.Leader, p.State = &r.faults.election(i).leader, e.Aim.State
-	}
-	if r.faults.ids != nil { // the fault phase began
-		p.ID = r.faults.ids[i].Load()
-		p.Extended = time.Duration(r.faults.episodes[i].extended.Load())
-		p.Late = r.faults.lateness(r.now())
-		if late := r.faults.episodes[i].late.Load(); late != nil {
-			p.Late = time.Duration(*late)
-		}
-	}
-	if p.ID != nil && r.faults.episodes[i].ended.Load() {
-		p.Lost, p.Idle = dataLossOf(f), r.faults.episodes[i].idle.Load()
-		p.Hits = r.faults.episodes[i].hits
-	}
-	return p
-}
 
 // planned returns the test's phases, without those of zero length.
 func (t *Test) planned() []PlannedPhase {

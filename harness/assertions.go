@@ -109,19 +109,19 @@ func assertionsOf(ctx context.Context, w World) *AssertionScan {
 const maxAssertionText = 4000
 
 // scanAssertions returns [Account.Assertions].
-func (r *run) scanAssertions(ctx context.Context) *AssertionScan {
-	s := assertionsOf(ctx, r.world)
+func (m *manifest) scanAssertions(ctx context.Context) *AssertionScan {
+	s := assertionsOf(ctx, m.world)
 	if s == nil {
 		return nil
 	}
-	clean := func(text string) string { return textfmt.Clip(r.secrets.Text(text), maxAssertionText) }
+	clean := func(text string) string { return textfmt.Clip(m.secrets.Text(text), maxAssertionText) }
 	s.Unread = clean(s.Unread)
 	for i := range s.All {
 		a := &s.All[i]
 		a.Message, a.File = clean(a.Message), clean(a.File)
 		for _, e := range []*Evaluation{a.Passed, a.Failed} {
 			if e != nil {
-				e.At, e.Details = e.At-r.start, clean(e.Details)
+				e.At, e.Details = e.At-m.start, clean(e.Details)
 			}
 		}
 	}

@@ -67,40 +67,38 @@ type InterruptedBoot struct {
 var ErrNoBootFaults = errors.New("only a simulated world can interrupt a first start: use --world program or sim, " +
 	"or the fault kill:loop for restarts")
 
-func atBoot(e Episode) bool {
+func atBoot(e *episode) bool {
 	_, ok := e.Fault.(BootFault)
 	return ok
 }
 
 // recordBootFaults verifies the faults of the first start, and adds them to the history at time 0.
-func (r *run) recordBootFaults(ctx context.Context) error {
-	for i, e := range r.test.Faults {
+func (s *startup) recordBootFaults(ctx context.Context) error {
+	for _, e := range s.episodes.all() {
 		if !atBoot(e) {
 			continue
 		}
-		r.faults.prepare(len(r.test.Faults))
-		f, state := e.Fault, &r.faults.episodes[i]
-		id := r.rec.FaultStart(history.Fault{Kind: f.Kind(), Detail: f.String(), Nodes: f.Nodes()})
-		err := r.world.Await(ctx, func(ctx context.Context) error {
-			applied := f.Apply(ctx, r.world, r.opts.LeaseMargin)
+		f := e.Fault
+		id := s.rec.FaultStart(history.Fault{Kind: f.Kind(), Detail: f.String(), Nodes: f.Nodes()})
+		err := s.world.Await(ctx, func(ctx context.Context) error {
+			applied := f.Apply(ctx, s.world, s.opts.LeaseMargin)
 			prove := func(step func(context.Context, World) (string, error)) history.Proof {
-				evidence, err := step(ctx, r.world)
-				p := r.proof(evidence, errors.Join(applied, err))
+				evidence, err := step(ctx, s.world)
+				p := s.proof(evidence, errors.Join(applied, err))
 				p.At = 0
 				return p
 			}
-			r.rec.FaultEffect(id, prove(f.ProveApplied))
-			r.rec.FaultInForce(id, prove(f.ProveInForce))
-			r.rec.FaultRecovery(id, prove(f.ProveHealed), 0)
+			s.rec.FaultEffect(id, prove(f.ProveApplied))
+			s.rec.FaultInForce(id, prove(f.ProveInForce))
+			s.rec.FaultRecovery(id, prove(f.ProveHealed), 0)
 			return nil
 		})
 		if err != nil {
 			return err
 		}
-		r.faults.ids[i].Store(&id)
-		state.late.Store(new(int64))
-		state.ended.Store(true)
-		state.done.Store(true)
+		e.id.Store(&id)
+		e.late.Store(new(int64))
+		e.finish()
 	}
 	return nil
 }
@@ -115,8 +113,8 @@ func (e notReady) Error() string { return fmt.Sprintf("node %d %v", e.node, e.wh
 func (e notReady) Unwrap() error { return e.why }
 
 // failedBoot returns the world's [BootInterrupter.FailedBoot] as an error, or nil.
-func (r *run) failedBoot() error {
-	if w, ok := r.world.(BootInterrupter); ok {
+func (s *startup) failedBoot() error {
+	if w, ok := s.world.(BootInterrupter); ok {
 		if node, err := w.FailedBoot(); err != nil {
 			return notReady{node, err}
 		}
@@ -125,42 +123,38 @@ func (r *run) failedBoot() error {
 }
 
 // blameBoot returns the episode that a failed start is attributed to: the one that interrupted the
-// node that is not ready, or else any that interrupted a node. It returns -1 if there is none.
-func (r *run) blameBoot(node int) int {
-	w, ok := r.world.(BootInterrupter)
-	blamed := -1
-	for i, e := range r.test.Faults {
+// node that is not ready, or else any that interrupted a node. It returns nil if there is none.
+func (s *startup) blameBoot(node int) (blamed *episode) {
+	w, ok := s.world.(BootInterrupter)
+	for _, e := range s.episodes.all() {
 		if !ok || !atBoot(e) {
 			continue
 		}
 		hit := slices.DeleteFunc(slices.Clone(e.Fault.Nodes()), func(n int) bool { return w.InterruptedBoot(n).Step == 0 })
-		if slices.Contains(hit, node) || len(hit) > 0 && blamed < 0 {
-			blamed = i
+		if slices.Contains(hit, node) || (len(hit) > 0 && blamed == nil) {
+			blamed = e
 		}
 	}
 	return blamed
 }
 
-// brokenBoot returns the result of a run in which a node did not become ready after a fault of the first
-// start. That is the system's failure, which the claims report. It returns nil for any other failed start.
-func (r *run) brokenBoot(ctx context.Context, cause error) (*Result, error) {
+// recordBrokenBoot records that a node did not become ready after a fault of the first start. That is the
+// system's failure, which the claims report. It reports false for any other failed start.
+func (s *startup) recordBrokenBoot(ctx context.Context, cause error) (bool, error) {
 	failed, ok := errors.AsType[notReady](cause)
-	if !ok || ctx.Err() != nil || r.lost() != nil {
-		return nil, nil
+	if !ok || ctx.Err() != nil || s.lost() != nil {
+		return false, nil
 	}
-	blamed := r.blameBoot(failed.node)
-	if blamed < 0 {
-		return nil, nil
+	blamed := s.blameBoot(failed.node)
+	if blamed == nil {
+		return false, nil
 	}
-	if err := r.recordBootFaults(ctx); err != nil {
-		return nil, err
+	if err := s.recordBootFaults(ctx); err != nil {
+		return false, err
 	}
-	r.ready.record(Rejoin{
-		Node: failed.node, Fault: *r.faults.ids[blamed].Load(),
-		To: history.Never, Until: r.now(), Error: r.errorText(failed.why),
+	s.ready.record(Rejoin{
+		Node: failed.node, Fault: blamed.faultID(),
+		To: history.Never, Until: s.now(), Error: s.errorText(failed.why),
 	})
-	err := r.rec.Close(r.now())
-	r.result.Account = r.account(ctx, false)
-	r.result.Warnings, r.result.History = r.result.Account.Warnings, r.rec.History()
-	return r.result, err
+	return true, nil
 }

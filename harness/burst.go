@@ -35,10 +35,10 @@ func (b *bursts) at(now int64) float64 {
 }
 
 // burstBeforeFault starts a burst, and returns when the fault is due.
-func (r *run) burstBeforeFault(ctx context.Context) error {
-	if !r.bursts.enabled() {
+func (t *timetable) burstBeforeFault(ctx context.Context) error {
+	if !t.bursts.enabled() {
 		return nil
 	}
-	r.bursts.begin(r.now())
-	return r.world.Sleep(ctx, burstLead)
+	t.bursts.begin(t.now())
+	return t.world.Sleep(ctx, burstLead)
 }

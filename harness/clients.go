@@ -2,14 +2,30 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
+
+// clients performs operations in slots, records them, and reports them to the observers. Its caller chooses the
+// operations. The goroutine of Run owns it, but a worker owns its slot while an operation is in flight.
+type clients struct {
+	*env
+	roster   *roster
+	leaders  *leaders
+	sampler  *sampler
+	quiet    *quiet
+	stopping *stopping
+	recovery *recovery
+	conns    *connector
+
+	slots    []slot // by worker
+	inFlight int
+	invoked  uint64
+	buf      []Completion
+}
 
 // slot is the state of one worker.
 type slot struct {
@@ -34,6 +50,23 @@ type slot struct {
 	goroutine string // of the worker, in a simulated world
 }
 
+// newSlots returns a slot at each of the given nodes.
+func newSlots(nodes []int) []slot {
+	slots := make([]slot, len(nodes))
+	for i, node := range nodes {
+		slots[i].node, slots[i].process = node, int32(i)
+	}
+	return slots
+}
+
+// moveTo selects the node of the slot's next operation.
+func (s *slot) moveTo(node int) {
+	if s.node != node {
+		s.node = node
+		s.broken, s.fails = true, 0 // it needs another client
+	}
+}
+
 // clientBug is an error of the test's own code. It ends the run.
 type clientBug struct{ err error }
 
@@ -41,32 +74,32 @@ func (b clientBug) Error() string { return b.err.Error() }
 func (b clientBug) Unwrap() error { return b.err }
 
 // do performs one operation. It runs on the worker's goroutine or coroutine.
-func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
-	s := &r.slots[worker]
+func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
+	s := &cs.slots[worker]
 	if s.goroutine == "" {
 		s.goroutine = goroutine()
 	}
-	r.steps.Add(1)
-	r.beginTranscript(ctx, s)
+	cs.steps.Add(1)
+	cs.conns.beginTranscript(ctx, s)
 	if s.broken {
-		r.closeClient(s)
+		s.closeClient()
 	}
 	if s.client == nil {
-		if err := r.openClient(ctx, s); err != nil {
+		if err := cs.conns.open(ctx, s); err != nil {
 			return Definite(err) // nothing was sent
 		}
 	}
-	ctx = WithOpOptions(WithDataType(ctx, r.test.Workload.Type), s.options)
+	ctx = WithOpOptions(WithDataType(ctx, cs.test.Workload.Type), s.options)
 	if op.F == history.Transact {
-		return r.transact(ctx, s, op)
+		return cs.transact(ctx, s, op)
 	}
 	if op.F.Open() {
-		return r.doOpen(ctx, s, op)
+		return cs.doOpen(ctx, s, op)
 	}
-	return r.invokeClient(ctx, s.client, r.test.Workload.Keys[op.Key], op)
+	return cs.invokeClient(ctx, s.client, cs.test.Workload.Keys[op.Key], op)
 }
 
-func (r *run) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
+func (cs *clients) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
 	if !op.F.ReturnsList() {
 		return guard("Client.Invoke", func() error { return c.Invoke(ctx, key, op) })
 	}
@@ -80,32 +113,14 @@ func (r *run) invokeClient(ctx context.Context, c Client, key string, op *histor
 		return err
 	})
 	if err == nil && list != nil {
-		op.Out = r.rec.List(list)
+		op.Out = cs.rec.List(list)
 	}
 	return err
 }
 
-func (r *run) openClient(ctx context.Context, s *slot) error {
-	var c Client
-	r.steps.Add(1)
-	conn := connection{epoch: r.faults.epochs[s.node].Load()}
-	err := guard("System.Open", func() (err error) {
-		c, err = r.test.System.Open(ctx, r.world, s.node)
-		return err
-	})
-	switch {
-	case err != nil:
-		return fmt.Errorf("open a client to node %d: %w", s.node, err)
-	case c == nil:
-		return clientBug{fmt.Errorf("System.Open for node %d returned neither a client nor an error", s.node)}
-	}
-	s.client, s.broken, s.conn = c, false, conn
-	return nil
-}
-
 // closeClient closes the slot's client, if any. It ignores errors, because every request has either been answered or
 // recorded as unknown.
-func (r *run) closeClient(s *slot) {
+func (s *slot) closeClient() {
 	c := s.client
 	s.client = nil
 	if c != nil {
@@ -113,22 +128,13 @@ func (r *run) closeClient(s *slot) {
 	}
 }
 
-// openClients waits for the cluster, sets it up and connects all clients. It retries while nodes are starting.
-func (r *run) openClients(ctx context.Context) error {
-	if err := r.failedBoot(); err != nil {
-		return err
-	}
-	if err := r.awaitCluster(ctx); err != nil {
-		return err
-	}
-	if err := r.prepare(ctx); err != nil {
-		return err
-	}
-	return r.world.Await(ctx, func(ctx context.Context) error {
-		ctx, cancel := r.world.Timeout(ctx, r.opts.OpenTimeout)
+// open connects all clients. It retries while nodes are starting.
+func (cs *clients) open(ctx context.Context) error {
+	return cs.world.Await(ctx, func(ctx context.Context) error {
+		ctx, cancel := cs.world.Timeout(ctx, cs.opts.OpenTimeout)
 		defer cancel()
-		for i := range r.slots {
-			if err := r.openPatiently(ctx, &r.slots[i]); err != nil {
+		for i := range cs.slots {
+			if err := cs.conns.openPatiently(ctx, &cs.slots[i]); err != nil {
 				return err
 			}
 		}
@@ -136,25 +142,12 @@ func (r *run) openClients(ctx context.Context) error {
 	})
 }
 
-func (r *run) openPatiently(ctx context.Context, s *slot) error {
-	for {
-		err := r.openClient(ctx, s)
-		var bug clientBug
-		if err == nil || errors.As(err, &bug) || errors.Is(err, errors.ErrUnsupported) {
-			return err
-		}
-		if stop := r.world.Sleep(ctx, 50*time.Millisecond); stop != nil {
-			return fmt.Errorf("before any fault, within %s (--start-timeout): %w (%w)", textfmt.Span(r.opts.OpenTimeout), err, stop)
-		}
-	}
-}
-
-// closeClients closes all clients except those with an operation still in flight.
-func (r *run) closeClients(ctx context.Context) {
-	_ = r.world.Await(context.WithoutCancel(ctx), func(context.Context) error {
-		for i := range r.slots {
-			if s := &r.slots[i]; !s.inFlight {
-				r.closeClient(s)
+// close closes all clients except those with an operation still in flight.
+func (cs *clients) close(ctx context.Context) {
+	_ = cs.world.Await(context.WithoutCancel(ctx), func(context.Context) error {
+		for i := range cs.slots {
+			if s := &cs.slots[i]; !s.inFlight {
+				s.closeClient()
 			}
 		}
 		return nil

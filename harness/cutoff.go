@@ -12,4 +12,4 @@ type Cutoff struct {
 }
 
 // reached reports whether a time of a [Cutoff] has come.
-func (r *run) reached(cutoff time.Duration) bool { return cutoff > 0 && r.now() >= int64(cutoff) }
+func (e *env) reached(cutoff time.Duration) bool { return cutoff > 0 && e.now() >= int64(cutoff) }

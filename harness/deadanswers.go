@@ -43,26 +43,30 @@ func (p period) within(outer period) bool { return outer.from < p.from && p.to <
 
 // inspectionLog records when the replicas of killed nodes returned data. It is safe for concurrent use.
 type inspectionLog struct {
+	*env
+	roster   *roster
+	replicas *replicaReader
+
 	mu     sync.Mutex
 	byNode map[int][]period
 }
 
 // probe starts to read the first keys from nodes that were just killed. It leaves a simulated run alone, whose history
 // would change.
-func (l *inspectionLog) probe(ctx context.Context, r *run, killed []int) {
+func (l *inspectionLog) probe(ctx context.Context, killed []int) {
 	const mostKeys = 8
-	if r.world.Cooperative() {
+	if l.world.Cooperative() {
 		return
 	}
-	keys := r.test.Workload.Keys
+	keys := l.test.Workload.Keys
 	keys = keys[:min(len(keys), mostKeys)]
-	for _, node := range Serving(r.roster.roles, killed) {
-		r.world.Go(ctx, func(ctx context.Context) {
-			ctx, cancel := r.world.Timeout(ctx, sampleTimeout)
+	for _, node := range Serving(l.roster.roles, killed) {
+		l.world.Go(ctx, func(ctx context.Context) {
+			ctx, cancel := l.world.Timeout(ctx, sampleTimeout)
 			defer cancel()
-			began := r.now()
-			if row, err := r.inspectNode(ctx, node, keys); err == nil {
-				l.add(node, period{began, r.now()}, row)
+			began := l.now()
+			if row, err := l.replicas.inspectNode(ctx, node, keys); err == nil {
+				l.add(node, period{began, l.now()}, row)
 			}
 		})
 	}

@@ -71,8 +71,8 @@ func (c DiskCall) Hang() DiskEffect { return [diskCalls]DiskEffect{ReadHung, Wri
 const hitsFiles = SlowsDisk | FailsDisk | IgnoresSyncs | Corrupts | Zeroes | Truncates | RollsBack
 
 // takeDiskHits returns where a healed fault has acted, or nil. It takes no simulated time.
-func (r *run) takeDiskHits(ctx context.Context, f Fault, traits Traits) (*DiskHits, error) {
-	w, ok := r.world.(DiskHitter)
+func (in *injector) takeDiskHits(ctx context.Context, f Fault, traits Traits) (*DiskHits, error) {
+	w, ok := in.world.(DiskHitter)
 	if !ok || !traits.Any(hitsFiles) {
 		return nil, nil
 	}
@@ -85,7 +85,7 @@ func (r *run) takeDiskHits(ctx context.Context, f Fault, traits Traits) (*DiskHi
 			return nil, err
 		}
 		for _, hit := range of.Hits {
-			hit.Node, hit.File = node, r.secrets.Text(hit.File)
+			hit.Node, hit.File = node, in.secrets.Text(hit.File)
 			all.Hits = append(all.Hits, hit)
 		}
 		all.More += of.More

@@ -24,7 +24,10 @@ const leastGrace = 2 * time.Second
 // failFast ends the waits of a run that is certain to fail; see [Options.Failed]. It looks for a violation at most
 // once in the recovery phase and once after it, and only if a wait outlasts a grace period.
 type failFast struct {
-	run *run
+	*env
+	stopping *stopping
+	reader   *finalReader
+
 	due int64 // the time of the next check; history.Never if none is scheduled
 	cut Wait  // the first wait that was ended
 	// reads are the final reads that show the violation, or nil if it was certain without them.
@@ -33,20 +36,20 @@ type failFast struct {
 
 // schedule plans the check for a wait that begins at the time from.
 func (f *failFast) schedule(from int64) {
-	if f.run.opts.Failed != nil {
-		f.due = from + int64(max(leastGrace, f.run.test.length()/5))
+	if f.opts.Failed != nil {
+		f.due = from + int64(max(leastGrace, f.test.length()/5))
 	}
 }
 
 // pause shortens a pause so that it ends when the check is due.
 func (f *failFast) pause(d time.Duration) time.Duration {
-	return min(d, max(time.Duration(f.due-f.run.now()), 0))
+	return min(d, max(time.Duration(f.due-f.now()), 0))
 }
 
 // ends reports whether an unfinished wait should end now. mayRead allows reading the keys through clients, which
 // could repair replicas that differ.
 func (f *failFast) ends(ctx context.Context, w Wait, mayRead bool) bool {
-	if f.cut == "" && f.run.now() >= f.due {
+	if f.cut == "" && f.now() >= f.due {
 		f.due = history.Never
 		if f.failed(ctx, w, mayRead) {
 			f.cut = w
@@ -56,20 +59,19 @@ func (f *failFast) ends(ctx context.Context, w Wait, mayRead bool) bool {
 }
 
 func (f *failFast) failed(ctx context.Context, w Wait, mayRead bool) bool {
-	r := f.run
-	recorded := r.rec.History
+	recorded := f.rec.History
 	if w == WaitRecovery { // the clients are still running
-		recorded = r.rec.SoFar
+		recorded = f.rec.SoFar
 	}
 	h := recorded()
-	if r.opts.Failed(h, nil, r.crashedInexcusably(ctx)) {
+	if f.opts.Failed(h, nil, f.stopping.crashedInexcusably(ctx)) {
 		return true
 	}
 	if !mayRead {
 		return false
 	}
-	reads := newFinalRead(r, false).once(ctx)
-	if reads == nil || !r.opts.Failed(h, reads, false) {
+	reads := f.reader.begin(false).once(ctx)
+	if reads == nil || !f.opts.Failed(h, reads, false) {
 		return false
 	}
 	f.reads = reads

@@ -29,16 +29,16 @@ const (
 func (e Episode) Extensible() bool { return e.UntilFailover || e.FailoverFactor > 0 }
 
 // extends reports whether this run may extend the episode.
-func (r *run) extends(e Episode) bool {
-	return r.leaders.polled && r.test.FailoverWithin > 0 && e.Extensible()
+func (l *leaders) extends(e *episode) bool {
+	return l.polled && l.test.FailoverWithin > 0 && e.Extensible()
 }
 
 // longestHold returns how long an episode that begins now may last, if that is longer than planned.
-func (r *run) longestHold(e Episode) time.Duration {
-	if !r.extends(e) {
+func (l *leaders) longestHold(e *episode) time.Duration {
+	if !l.extends(e) {
 		return 0
 	}
-	l, bound := &r.leaders, r.test.FailoverWithin
+	bound := l.test.FailoverWithin
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -50,31 +50,31 @@ func (r *run) longestHold(e Episode) time.Duration {
 	return bound
 }
 
-// hold keeps the verified fault of episode i, applied at the time from, in force until its planned end, or for up to
-// longest if the episode is extended. It returns early if the run is stopping.
-func (r *run) hold(ctx context.Context, i int, f Fault, from, end int64, longest time.Duration) {
-	e, until := r.test.Faults[i], max(end, from+int64(longest))
+// holdVerified keeps a verified fault in force until its planned end, or for up to e.longest if the episode is
+// extended. It returns early if the run is stopping.
+func (in *injector) holdVerified(ctx context.Context, e *episode) {
+	until := max(e.end, e.appliedAt+int64(e.longest))
 	var change *failover
-	if found := r.faults.election(i); found != nil && !found.reused && e.Aim.Target() == leaderState {
-		disables := e.UntilFailover || e.Traits.Any(Partitions|Kills|Pauses) && !StrikesClients(f)
-		change = r.leaders.target(found.leader, from, disables)
-		defer r.leaders.release(change)
+	if found := e.election.Load(); found != nil && !found.reused && e.Aim.Target() == leaderState {
+		disables := e.UntilFailover || (e.Traits.Any(Partitions|Kills|Pauses) && !StrikesClients(e.injected))
+		change = in.leaders.target(found.leader, e.appliedAt, disables)
+		defer in.leaders.release(change)
 	}
-	if r.sleepUntil(ctx, end) != nil {
+	if in.sleepUntil(ctx, e.end) != nil {
 		return
 	}
 	awaited := e.UntilFailover && change != nil
 	if e.UntilFailover && !awaited {
 		return
 	}
-	for r.now() < until && !(awaited && r.leaders.complete(change, r.now())) {
-		if r.world.Sleep(ctx, holdPoll) != nil {
+	for in.now() < until && !(awaited && in.leaders.complete(change, in.now())) {
+		if in.world.Sleep(ctx, holdPoll) != nil {
 			return
 		}
-		r.faults.episodes[i].extended.Store(r.now() - end)
+		e.extended.Store(in.now() - e.end)
 	}
-	if awaited && longest > 0 {
-		r.leaders.endWait(change)
+	if awaited && e.longest > 0 {
+		in.leaders.endWait(change)
 	}
 }
 
@@ -158,23 +158,4 @@ func (l *leaders) acknowledged(op *history.Op, txn history.Txn) (reconnect bool)
 		}
 	}
 	return reconnect
-}
-
-// awaitExtended suspends the plan at an offset into the fault phase, until the extensible episodes that were planned
-// to end by then are being healed. It postpones the plan by their extensions, and returns the other episodes.
-func (r *run) awaitExtended(ctx context.Context, begin int64, at time.Duration, episodes []int) (rest []int) {
-	late := &r.faults.late
-	for _, i := range episodes {
-		e, state := r.test.Faults[i], &r.faults.episodes[i]
-		if min(e.At+e.For, r.test.During) > at {
-			rest = append(rest, i)
-			continue
-		}
-		for !state.released.Load() && !state.ended.Load() && r.world.Sleep(ctx, holdPoll) == nil {
-			late.Store(max(late.Load(), r.now()+int64(holdPoll)-begin-int64(at)))
-		}
-		late.Store(max(late.Load(), *state.late.Load()+state.extended.Load()))
-	}
-	_ = r.sleepUntil(ctx, begin+late.Load()+int64(at)) // the caller checks ctx
-	return rest
 }

@@ -69,27 +69,37 @@ func dataLossOf(f Fault) *DataLoss {
 	return nil
 }
 
-// watchFiles reports the beginning of the load to a world that watches files.
-func (r *run) watchFiles(ctx context.Context) {
-	w, ok := r.world.(FileWatcher)
-	if !ok || len(r.test.Faults) == 0 {
+// fileMonitor collects [Account.Disks].
+type fileMonitor struct {
+	*env
+	episodes *episodeList
+
+	watching bool // FileWatcher.WatchFiles succeeded
+}
+
+// watch reports the beginning of the load to a world that watches files.
+func (m *fileMonitor) watch(ctx context.Context) {
+	w, ok := m.world.(FileWatcher)
+	if !ok || len(m.episodes.all()) == 0 {
 		return
 	}
 	err := w.WatchFiles(ctx)
-	if r.watchesFiles = err == nil; err != nil && !errors.Is(err, errors.ErrUnsupported) {
-		r.stalls = append(r.stalls, Loss{What: "the nodes' files could not be watched: " + errorText(err)})
+	m.watching = err == nil
+	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		m.stalls = append(m.stalls, Loss{What: "the nodes' files could not be watched: " + errorText(err)})
 	}
 }
 
 // diskUse returns [Account.Disks].
-func (r *run) diskUse(ctx context.Context) (all []DiskUse) {
-	if !r.watchesFiles || r.lost() != nil {
+func (m *fileMonitor) diskUse(ctx context.Context) (all []DiskUse) {
+	if !m.watching || m.lost() != nil {
 		return nil
 	}
-	for n := range r.world.Nodes() + r.world.Spares() {
-		use, err := r.world.(FileWatcher).DiskUse(ctx, n)
+	for n := range m.world.Nodes() + m.world.Spares() {
+		use, err := m.world.(FileWatcher).DiskUse(ctx, n)
 		if err != nil {
-			r.stalls = append(r.stalls, Loss{At: r.now(), What: "the record of the nodes' files could not be read: " + errorText(err)})
+			what := "the record of the nodes' files could not be read: " + errorText(err)
+			m.stalls = append(m.stalls, Loss{At: m.now(), What: what})
 			return nil
 		}
 		use.Node = n

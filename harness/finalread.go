@@ -25,39 +25,49 @@ const firstPause = 250 * time.Millisecond
 // lack an acknowledged write, or that could not be read, are read again for as long as the replicas may take to agree,
 // so that a lagging replica can catch up. Unless the replicas were inspected, so are keys on which the members differ,
 // and every key is read at least twice: a write may still disappear when a node resynchronizes.
-func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) error {
-	f := newFinalRead(r, inspected)
+func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool) error {
+	f := se.reader.begin(inspected)
 	if len(f.probes) == 0 {
 		return nil
 	}
-	if r.failFast.reads == nil {
-		if err := f.untilComplete(ctx, stopped+int64(r.test.Settle)); err != nil {
+	if se.failFast.reads == nil {
+		if err := f.untilComplete(ctx, stopped+int64(se.test.Settle), se.failFast); err != nil {
 			return err
 		}
 	}
-	if r.failFast.reads != nil { // later answers must not replace the evidence
-		r.result.FinalReads = r.failFast.reads
+	if se.failFast.reads != nil { // later answers must not replace the evidence
+		se.result.FinalReads = se.failFast.reads
 		return nil
 	}
-	if f.searchReplicas(ctx); ctx.Err() != nil {
+	f.searchReplicas(ctx)
+	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	for i, row := range f.rows[:len(f.members)] {
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered }) {
 			continue
 		}
-		r.warn("some keys could not be read back at the end of the run: %v", f.failed[i])
+		se.warn("some keys could not be read back at the end of the run: %v", f.failed[i])
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return !seen.Elsewhere }) {
 			f.rows[i] = nil
 		}
 	}
-	r.result.FinalReads = f.rows
+	se.result.FinalReads = f.rows
 	return nil
 }
 
-// finalRead is the state of [run.finalReads].
+// finalReader reads the written keys back through clients of its own.
+type finalReader struct {
+	*env
+	roster   *roster
+	crashes  *crashLog
+	progress *progress
+	conns    *connector
+}
+
+// finalRead is the state of [settler.finalReads].
 type finalRead struct {
-	*run
+	*finalReader
 	h         *history.History
 	members   []int
 	inspected bool
@@ -67,9 +77,10 @@ type finalRead struct {
 	lacking   map[int32]bool // the result of missing; nil if rows may have changed since
 }
 
-func newFinalRead(r *run, inspected bool) *finalRead {
-	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.serving(), inspected: inspected}
-	f.probes = probesOf(f.h, &r.test.Workload)
+// begin plans the reads for the history so far.
+func (fr *finalReader) begin(inspected bool) *finalRead {
+	f := &finalRead{finalReader: fr, h: fr.rec.History(), members: fr.roster.serving(), inspected: inspected}
+	f.probes = probesOf(f.h, &fr.test.Workload)
 	for range f.members {
 		f.rows = append(f.rows, f.unreadRow())
 	}
@@ -92,7 +103,7 @@ func (f *finalRead) unreadRow() []Replica {
 
 // untilComplete sweeps until no key is pending. After the time end it goes on only while sweeps
 // get answers that earlier ones did not.
-func (f *finalRead) untilComplete(ctx context.Context, end int64) error {
+func (f *finalRead) untilComplete(ctx context.Context, end int64, early *failFast) error {
 	pause := max(min(f.test.Settle/20, firstPause), time.Millisecond)
 	for round, pending := 0, f.probes; ; round++ {
 		before := f.answers()
@@ -104,14 +115,14 @@ func (f *finalRead) untilComplete(ctx context.Context, end int64) error {
 		if pending = f.pending(ctx, round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
 			return nil
 		}
-		if round > 0 && left > 0 && f.failFast.ends(ctx, WaitReads, true) {
+		if round > 0 && left > 0 && early.ends(ctx, WaitReads, true) {
 			return ctx.Err()
 		}
-		if err := f.world.Sleep(ctx, f.failFast.pause(max(min(pause, left), 0))); err != nil {
+		if err := f.world.Sleep(ctx, early.pause(max(min(pause, left), 0))); err != nil {
 			return err
 		}
 		pause = min(2*pause, max(f.test.Settle/8, time.Millisecond))
-		f.progressNow()
+		f.progress.reportIfDue()
 	}
 }
 
@@ -146,7 +157,7 @@ func (f *finalRead) answers() (n int) {
 
 // pending returns the probes that have to be repeated after a round.
 func (f *finalRead) pending(ctx context.Context, round int) []*keyProbe {
-	missing, lost := f.missing(), f.lostForGood(ctx)
+	missing, lost := f.missing(), f.crashes.lostForGood(ctx)
 	var awaited [][]Replica
 	for i, node := range f.members {
 		if !slices.Contains(lost, node) {
@@ -242,7 +253,7 @@ func (f *finalRead) sweep(
 		for _, p := range of(member) {
 			var seen Replica
 			if failures < mostFailures {
-				ctx, transcribed := f.transcribeRead(ctx, p.key, f.members[member])
+				ctx, transcribed := f.conns.transcribeRead(ctx, p.key, f.members[member])
 				seen, err = b.perform(ctx, p)
 				transcribed()
 				if err != nil {

@@ -41,9 +41,9 @@ func CheckForks(forks []Fork) error {
 const latestFork = 1_000_000 * time.Hour
 
 // scheduleForks passes the test's forks to the world. The history's clock must have started.
-func (r *run) scheduleForks() {
-	for _, f := range r.test.Forks {
-		r.world.(Forker).Fork(r.start+int64(f.At), f.Seed)
+func (e *env) scheduleForks() {
+	for _, f := range e.test.Forks {
+		e.world.(Forker).Fork(e.start+int64(f.At), f.Seed)
 	}
 }
 

@@ -16,12 +16,13 @@ func (clientCut) Partition() *history.Partition {
 }
 
 func TestUnreadClockIsIdleOnlyBesideAFaultOnClients(t *testing.T) {
-	plan := []Episode{{Traits: SkewsClock}, {Fault: clientCut{}}}
-	var f faults
-	f.prepare(len(plan))
-	require.False(t, f.wasIdle(plan, 0, 10, ErrIdle), "before the partition")
-	f.episodes[1].due.Store(20)
-	require.True(t, f.wasIdle(plan, 0, 10, ErrIdle))
-	require.False(t, f.wasIdle(plan, 0, 10, errors.New("wrong offset")))
-	require.False(t, f.wasIdle(plan, 0, 30, ErrIdle), "after the partition")
+	var l episodeList
+	skew, cut := l.add(Episode{Traits: SkewsClock}, 0), l.add(Episode{Fault: clientCut{}}, 0)
+	skew.started = 10
+	require.False(t, l.wasIdle(skew, ErrIdle), "before the partition")
+	cut.due.Store(20)
+	require.True(t, l.wasIdle(skew, ErrIdle))
+	require.False(t, l.wasIdle(skew, errors.New("wrong offset")))
+	skew.started = 30
+	require.False(t, l.wasIdle(skew, ErrIdle), "after the partition")
 }

@@ -14,16 +14,16 @@ const unusedSample = 16
 //
 // A workload has many unused keys, and a simulated program needs one request per key, so only a sample of them is read.
 // If the node holds none of the sample, the others count as absent too. The same applies to distant clients.
-func (r *run) inspector() func(ctx context.Context, node int) ([]Replica, error) {
-	keys := r.test.Workload.Keys
+func (rr *replicaReader) inspector() func(ctx context.Context, node int) ([]Replica, error) {
+	keys := rr.test.Workload.Keys
 	read := func(ctx context.Context, node int, keys []string) ([]Replica, error) {
-		return r.test.System.Inspect(ctx, r.world, node, keys)
+		return rr.test.System.Inspect(ctx, rr.world, node, keys)
 	}
-	costly := r.world.Cooperative() || r.test.Zones.clientRoundTrip() > 0
-	if _, instant := r.world.(Observed); instant || !costly {
+	costly := rr.world.Cooperative() || rr.test.Zones.clientRoundTrip() > 0
+	if _, instant := rr.world.(Observed); instant || !costly {
 		return func(ctx context.Context, node int) ([]Replica, error) { return read(ctx, node, keys) }
 	}
-	used := namedKeys(r.rec.History(), len(keys))
+	used := namedKeys(rr.rec.History(), len(keys))
 	return func(ctx context.Context, node int) ([]Replica, error) {
 		return readSampled(keys, used, func(keys []string) ([]Replica, error) { return read(ctx, node, keys) })
 	}

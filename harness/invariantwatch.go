@@ -31,18 +31,26 @@ type invariantWatch struct {
 	record   InvariantRecord
 }
 
-// watchInvariants starts a task for each invariant and node, so that a node that does not answer
+// invariantMonitor reads the facts of Test.Invariants from the nodes.
+type invariantMonitor struct {
+	*env
+	roster *roster
+
+	watches []*invariantWatch // nil until the load begins
+}
+
+// watch starts a task for each invariant and node, so that a node that does not answer
 // delays no other. The tasks end when stop is called.
-func (r *run) watchInvariants(ctx context.Context) (stop func()) {
+func (m *invariantMonitor) watch(ctx context.Context) (stop func()) {
 	ctx, stop = context.WithCancel(ctx)
-	for _, x := range r.test.Invariants {
+	for _, x := range m.test.Invariants {
 		v := &invariantWatch{Invariant: x, latest: map[string][]Fact{}, answered: map[int]bool{}, failures: map[int]error{}}
-		r.invariants = append(r.invariants, v)
-		for node := range r.world.Nodes() + r.world.Spares() {
-			r.world.Go(ctx, func(task context.Context) {
+		m.watches = append(m.watches, v)
+		for node := range m.world.Nodes() + m.world.Spares() {
+			m.world.Go(ctx, func(task context.Context) {
 				for ctx.Err() == nil && !v.over() {
-					r.readFacts(task, v, node, ctx.Err)
-					if r.world.Sleep(task, cmp.Or(v.Every, defaultReadInterval)) != nil {
+					m.readFacts(task, v, node, ctx.Err)
+					if m.world.Sleep(task, cmp.Or(v.Every, defaultReadInterval)) != nil {
 						return
 					}
 				}
@@ -53,15 +61,15 @@ func (r *run) watchInvariants(ctx context.Context) (stop func()) {
 }
 
 // readFinalFacts reads every node once more, after the replicas have settled.
-func (r *run) readFinalFacts(ctx context.Context) error {
-	if r.invariants == nil {
+func (m *invariantMonitor) readFinalFacts(ctx context.Context) error {
+	if m.watches == nil {
 		return nil
 	}
-	nodes := r.world.Nodes() + r.world.Spares()
-	return r.world.Await(ctx, func(ctx context.Context) error {
-		return r.world.All(ctx, len(r.invariants)*nodes, func(ctx context.Context, i int) error {
-			if v := r.invariants[i/nodes]; !v.over() {
-				r.readFacts(ctx, v, i%nodes, ctx.Err)
+	nodes := m.world.Nodes() + m.world.Spares()
+	return m.world.Await(ctx, func(ctx context.Context) error {
+		return m.world.All(ctx, len(m.watches)*nodes, func(ctx context.Context, i int) error {
+			if v := m.watches[i/nodes]; !v.over() {
+				m.readFacts(ctx, v, i%nodes, ctx.Err)
 			}
 			return ctx.Err()
 		})
@@ -69,34 +77,34 @@ func (r *run) readFinalFacts(ctx context.Context) error {
 }
 
 // nodesOf returns the members that an invariant is about.
-func (r *run) nodesOf(v *invariantWatch) []int {
+func (m *invariantMonitor) nodesOf(v *invariantWatch) []int {
 	if len(v.Roles) == 0 {
-		return r.roster.serving()
+		return m.roster.serving()
 	}
-	return slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool {
-		return !slices.Contains(v.Roles, RoleOf(r.roster.roles, n).Name)
+	return slices.DeleteFunc(slices.Clone(m.roster.members()), func(n int) bool {
+		return !slices.Contains(v.Roles, RoleOf(m.roster.roles, n).Name)
 	})
 }
 
 // readFacts reads one node, and checks what it reports. It discards the reading if stopped returns an
 // error by then, so that a late one cannot follow the node's final reading.
-func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int, stopped func() error) {
-	if !slices.Contains(r.nodesOf(v), node) {
+func (m *invariantMonitor) readFacts(ctx context.Context, v *invariantWatch, node int, stopped func() error) {
+	if !slices.Contains(m.nodesOf(v), node) {
 		return
 	}
 	// A simulated node's memory can be read while it has no process. In other worlds Read fails
 	// by itself, and asking for the status would load the engine.
-	if r.world.Cooperative() {
-		if s, err := r.world.Status(ctx, node); err != nil || !s.Up || s.Paused {
+	if m.world.Cooperative() {
+		if s, err := m.world.Status(ctx, node); err != nil || !s.Up || s.Paused {
 			return
 		}
 	}
-	ctx, cancel := r.world.Timeout(ctx, max(factsTimeout, r.test.OpTimeout))
+	ctx, cancel := m.world.Timeout(ctx, max(factsTimeout, m.test.OpTimeout))
 	defer cancel()
 	var facts Facts
-	began := r.now()
+	began := m.now()
 	err := guard("Invariant.Read", func() (err error) {
-		facts, err = v.Read(ctx, r.world, node)
+		facts, err = v.Read(ctx, m.world, node)
 		return err
 	})
 	v.mu.Lock()
@@ -105,10 +113,13 @@ func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int, stoppe
 		return
 	}
 	if err == nil {
-		err = guard("Invariant.Check", func() error { v.add(facts, Fact{Node: node, Began: began, At: r.now()}); return nil })
+		err = guard("Invariant.Check", func() error {
+			v.add(facts, Fact{Node: node, Began: began, At: m.now()})
+			return nil
+		})
 	}
 	if errors.As(err, new(clientBug)) && v.record.Panic == "" {
-		v.record.Panic = r.errorText(err)
+		v.record.Panic = m.errorText(err)
 	}
 	v.failures[node] = err
 }
@@ -151,20 +162,20 @@ func (v *invariantWatch) add(facts Facts, f Fact) {
 	}
 }
 
-// invariantRecords returns [Account.Invariants].
-func (r *run) invariantRecords() (all []InvariantRecord) {
-	if r.invariants == nil { // the run did not begin
-		for _, x := range r.test.Invariants {
+// records returns [Account.Invariants].
+func (m *invariantMonitor) records() (all []InvariantRecord) {
+	if m.watches == nil { // the run did not begin
+		for _, x := range m.test.Invariants {
 			all = append(all, InvariantRecord{Name: x.Name})
 		}
 	}
-	for _, v := range r.invariants {
-		all = append(all, r.recordOf(v))
+	for _, v := range m.watches {
+		all = append(all, m.recordOf(v))
 	}
 	return all
 }
 
-func (r *run) recordOf(v *invariantWatch) InvariantRecord {
+func (m *invariantMonitor) recordOf(v *invariantWatch) InvariantRecord {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	record := v.record
@@ -172,19 +183,30 @@ func (r *run) recordOf(v *invariantWatch) InvariantRecord {
 	if record.Conflict != nil {
 		c := *record.Conflict
 		for _, text := range []*string{&c.Earlier.Key, &c.Earlier.Value, &c.Later.Key, &c.Later.Value, &c.Reason} {
-			*text = textfmt.Clip(r.secrets.Text(*text), maxFactText)
+			*text = textfmt.Clip(m.secrets.Text(*text), maxFactText)
 		}
 		record.Conflict = &c
 		return record
 	}
-	for _, node := range r.nodesOf(v) {
+	for _, node := range m.nodesOf(v) {
 		if v.answered[node] {
 			continue
 		}
 		if err := v.failures[node]; err != nil && record.Unread == nil {
-			record.Error = r.errorText(err)
+			record.Error = m.errorText(err)
 		}
 		record.Unread = append(record.Unread, node)
 	}
 	return record
+}
+
+// broken reports whether an invariant has a conflict.
+func (m *invariantMonitor) broken() bool {
+	return slices.ContainsFunc(m.watches, (*invariantWatch).conflicts)
+}
+
+func (v *invariantWatch) conflicts() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.record.Conflict != nil
 }

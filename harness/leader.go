@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -81,77 +82,56 @@ type election struct {
 	reused bool  // an earlier episode found the node, which may no longer lead
 }
 
+// targeter selects the nodes of an episode when it begins; see [Aim] and [Retargeter].
+type targeter struct {
+	*env
+	roster   *roster
+	episodes *episodeList
+	leaders  *leaders
+
+	placing sync.Mutex // makes the search for a conflict and the placement one step
+}
+
 // aim returns the fault of an episode that is about to begin, and its description. The fault is nil if no leader or no
 // live target was found.
-func (r *run) aim(ctx context.Context, i int) (Fault, string) {
-	if a := r.test.Faults[i].Aim; a != nil {
-		r.faults.elections[i].Store(r.elect(ctx, a))
+func (t *targeter) aim(ctx context.Context, e *episode) (Fault, string) {
+	if e.Aim != nil {
+		e.election.Store(t.elect(ctx, e.Aim))
 	}
-	if f, detail := r.aimed(i); f == nil || !r.awaitPlace(ctx, i, f) {
+	if f, detail := e.aimed(t.secrets); f == nil || !t.awaitPlace(ctx, e, f) {
 		return nil, detail
 	}
-	return r.aimed(i)
-}
-
-// aimed returns the fault and description that aim selected for episode i. The fault is nil if no target has been
-// found.
-func (r *run) aimed(i int) (Fault, string) {
-	e := r.test.Faults[i]
-	switch p := r.faults.placed.of(i); {
-	case p.replaced && p.fault == nil:
-		return nil, e.Fault.String() + "; its target has stopped for good"
-	case p.replaced:
-		return p.fault, p.fault.String() + "; a planned target has stopped for good"
-	case e.Aim == nil:
-		return e.Fault, e.Fault.String()
-	}
-	switch found := r.faults.election(i); {
-	case found == nil:
-		return nil, "of the " + e.Aim.Target()
-	case found.err != nil:
-		return nil, "of the " + e.Aim.Target() + "; " + r.secrets.Text(found.err.Error())
-	default:
-		f := e.Aim.Faults[found.leader]
-		return f, fmt.Sprintf("%s; %s n%d", f, e.Aim.Target(), found.leader)
-	}
-}
-
-// election returns nil for an episode that has not looked for the leader.
-func (f *faults) election(i int) *election {
-	if f.elections == nil {
-		return nil
-	}
-	return f.elections[i].Load()
+	return e.aimed(t.secrets)
 }
 
 // elect waits until the nodes have a leader, or a node in the aim's state, unless one was found for the aim before.
-func (r *run) elect(ctx context.Context, a *Aim) *election {
-	for i, e := range r.test.Faults {
-		if found := r.faults.election(i); found != nil && found.err == nil && e.Aim.ID == a.ID {
+func (t *targeter) elect(ctx context.Context, a *Aim) *election {
+	for _, e := range t.episodes.all() {
+		if found := e.election.Load(); found != nil && found.err == nil && e.Aim.ID == a.ID {
 			if !a.covers(found.leader) {
 				return &election{err: fmt.Errorf("n%d is no member any more", found.leader)}
 			}
 			return &election{leader: found.leader, reused: true}
 		}
 	}
-	if err := a.Check(r.world.System()); err != nil {
+	if err := a.Check(t.world.System()); err != nil {
 		return &election{err: err}
 	}
 	limit := leaderAsk
-	patience := max(leaderPatience, r.test.RecoverWithin)
+	patience := max(leaderPatience, t.test.RecoverWithin)
 	if a.Optional {
 		patience = leaderPatience
 	}
-	for end := r.now() + int64(patience); ; {
-		askedAt := r.now()
-		leader, err := r.find(ctx, a, limit)
+	for end := t.now() + int64(patience); ; {
+		askedAt := t.now()
+		leader, err := t.leaders.find(ctx, a, limit)
 		if err == nil && a.Target() == leaderState {
-			r.leaders.observe(leader, askedAt, r.now())
+			t.leaders.observe(leader, askedAt, t.now())
 		}
 		if errors.Is(err, errFewAnswers) {
 			limit = min(2*limit, leaderPatience)
 		}
-		if err == nil || r.now() >= end || r.world.Sleep(ctx, leaderPoll) != nil {
+		if err == nil || t.now() >= end || t.world.Sleep(ctx, leaderPoll) != nil {
 			return &election{leader: leader, err: err}
 		}
 	}
@@ -160,7 +140,7 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 func (a *Aim) covers(node int) bool { return node < len(a.Faults) && a.Faults[node] != nil }
 
 // find looks once for the node that an aim selects.
-func (r *run) find(ctx context.Context, a *Aim, limit time.Duration) (int, error) {
+func (l *leaders) find(ctx context.Context, a *Aim, limit time.Duration) (int, error) {
 	var nodes []int
 	for n := range a.Faults {
 		if a.covers(n) {
@@ -168,9 +148,9 @@ func (r *run) find(ctx context.Context, a *Aim, limit time.Duration) (int, error
 		}
 	}
 	if a.State == "" {
-		return pollLeader(ctx, r.world, r.world.System().(Led), len(a.Faults), nodes, limit)
+		return pollLeader(ctx, l.world, l.world.System().(Led), len(a.Faults), nodes, limit)
 	}
-	found, err := r.inState(ctx, a.State, nodes, limit)
+	found, err := l.inState(ctx, a.State, nodes, limit)
 	if len(found) == 0 {
 		return 0, because(errors.New("no node was in that state"), err)
 	}

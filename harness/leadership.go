@@ -37,6 +37,9 @@ const (
 
 // leaders tracks the leader during a run. The load, the poller and the tasks of the faults share it.
 type leaders struct {
+	*env
+	roster *roster
+
 	polled bool // set before the load begins
 
 	mu        sync.Mutex
@@ -91,27 +94,27 @@ func (l *leaders) median() time.Duration {
 	return (l.durations[(n-1)/2] + l.durations[n/2]) / 2
 }
 
-// watchLeader polls the nodes of a real world for their leader, until stop is called.
-func (r *run) watchLeader(ctx context.Context) (stop func()) {
-	if r.world.Cooperative() || r.world.Nodes()+r.world.Spares() < 2 {
+// watch polls the nodes of a real world for their leader, until stop is called.
+func (l *leaders) watch(ctx context.Context) (stop func()) {
+	if l.world.Cooperative() || l.world.Nodes()+l.world.Spares() < 2 {
 		return func() {}
 	}
-	if s := r.world.System(); s == nil || CheckLed(s) != nil && !slices.Contains(declaredStates(s), leaderState) {
+	if s := l.world.System(); s == nil || CheckLed(s) != nil && !slices.Contains(declaredStates(s), leaderState) {
 		return func() {}
 	}
-	r.leaders.polled = true
+	l.polled = true
 	ctx, stop = context.WithCancel(ctx)
-	r.world.Go(ctx, func(ctx context.Context) {
+	l.world.Go(ctx, func(ctx context.Context) {
 		for limit := leaderAsk; ctx.Err() == nil; {
-			askedAt := r.now()
-			switch leader, err := r.leaderAmong(ctx, r.leaders.withoutDeposed(r.roster.members()), limit); {
+			askedAt := l.now()
+			switch leader, err := l.leaderAmong(ctx, l.withoutDeposed(l.roster.members()), limit); {
 			case err == nil && ctx.Err() == nil:
-				r.leaders.observe(leader, askedAt, r.now())
-			case r.now()-askedAt >= int64(limit): // the slow node may be the leader
+				l.observe(leader, askedAt, l.now())
+			case l.now()-askedAt >= int64(limit): // the slow node may be the leader
 				limit = min(2*limit, stateAsk)
 			}
-			for next := r.now() + int64(calmPoll); r.world.Sleep(ctx, failoverPoll) == nil; {
-				if r.now() >= next || r.leaders.pollDue(askedAt, r.now()) {
+			for next := l.now() + int64(calmPoll); l.world.Sleep(ctx, failoverPoll) == nil; {
+				if l.now() >= next || l.pollDue(askedAt, l.now()) {
 					break
 				}
 			}
@@ -133,12 +136,12 @@ func (s informed) Leader(ctx context.Context, w World, node int) (int, error) {
 }
 
 // leaderAmong asks some nodes once which of them leads.
-func (r *run) leaderAmong(ctx context.Context, nodes []int, limit time.Duration) (int, error) {
-	system := r.world.System()
+func (l *leaders) leaderAmong(ctx context.Context, nodes []int, limit time.Duration) (int, error) {
+	system := l.world.System()
 	if !slices.Contains(declaredStates(system), leaderState) {
-		return pollLeader(ctx, r.world, informed{system.(Led)}, r.world.Nodes()+r.world.Spares(), nodes, limit)
+		return pollLeader(ctx, l.world, informed{system.(Led)}, l.world.Nodes()+l.world.Spares(), nodes, limit)
 	}
-	found, err := r.inState(ctx, leaderState, nodes, limit)
+	found, err := l.inState(ctx, leaderState, nodes, limit)
 	if len(found) != 1 {
 		return 0, because(errors.New("no single node was the leader"), err)
 	}

@@ -40,10 +40,10 @@ func TestScanOfRealLogs(t *testing.T) {
 	} {
 		watch, err := NewLogWatch(LogPatterns{Never: []string{"^bad$"}})
 		require.NoError(t, err)
-		r := &run{world: &loggingWorld{log: start}, opts: Options{Logs: watch}, start: 2e9}
-		r.noteLogStarts(t.Context())
+		r := &logScanner{env: &env{world: &loggingWorld{log: start}, opts: Options{Logs: watch}, start: 2e9}}
+		r.noteStarts(t.Context())
 		r.world = &c.end
-		scan := r.scanLogs(t.Context())
+		scan := r.scan(t.Context())
 		require.Equal(t, c.unread, scan.Unread)
 		require.Equal(t, []LogMatches{{Pattern: "^bad$", Lines: 2, Nodes: []int{0}, First: &LogLine{At: 3e9, Text: "bad"}}}, scan.Never)
 	}

@@ -35,27 +35,27 @@ func InvokeOpen(ctx context.Context, client any, key, input string) (string, err
 type openCall struct{ input, output string }
 
 // checkOpen validates an open operation from the generator.
-func (r *run) checkOpen(op gen.Op) error {
+func (l *load) checkOpen(op gen.Op) error {
 	if request, _ := op.Input.(gen.Request); request.Kind == "" || !json.Valid([]byte(request.JSON)) {
-		return r.generatorError("offered an open operation without a kind or an input: create it with its model's Op")
+		return l.generatorError("offered an open operation without a kind or an input: create it with its model's Op")
 	}
-	if r.test.Workload.Model == "" {
-		return r.generatorError("offered an open operation, but Workload.Model names no model")
+	if l.test.Workload.Model == "" {
+		return l.generatorError("offered an open operation, but Workload.Model names no model")
 	}
 	return nil
 }
 
 // recordOpen records the input of a worker's operation.
-func (r *run) recordOpen(s *slot, request gen.Request) {
+func (cs *clients) recordOpen(s *slot, request gen.Request) {
 	s.open = openCall{input: request.JSON}
-	s.op.Arg, s.op.Arg2 = r.rec.Text(request.JSON), r.rec.Text(request.Kind)
+	s.op.Arg, s.op.Arg2 = cs.rec.Text(request.JSON), cs.rec.Text(request.Kind)
 }
 
-// doOpen is the part of [run.do] that performs an open operation.
-func (r *run) doOpen(ctx context.Context, s *slot, op *history.Op) error {
+// doOpen is the part of [clients.do] that performs an open operation.
+func (cs *clients) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	var output string
 	err := guard("Client.InvokeOpen", func() (err error) {
-		output, err = InvokeOpen(ctx, s.client, r.test.Workload.Keys[op.Key], s.open.input)
+		output, err = InvokeOpen(ctx, s.client, cs.test.Workload.Keys[op.Key], s.open.input)
 		return err
 	})
 	switch {
@@ -68,6 +68,6 @@ func (r *run) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	case !json.Valid([]byte(output)):
 		return clientBug{fmt.Errorf("the output is not valid JSON: %q", output)}
 	}
-	s.open.output, op.Out = output, r.rec.Text(output)
+	s.open.output, op.Out = output, cs.rec.Text(output)
 	return nil
 }

@@ -66,28 +66,28 @@ type largeWrites struct{ invoked, failed, ok int }
 const streamOptions = 1 << 40
 
 // drawOptions returns the options of the operation that is being invoked.
-func (r *run) drawOptions(op *history.Op) (o OpOptions) {
-	t := &r.test
+func (l *load) drawOptions(f history.F, now int64) (o OpOptions) {
+	t := &l.test
 	if t.Large.Count == 0 && len(t.Modes) == 0 {
 		return o
 	}
-	rand := r.genContext(op.Call).Rand(streamOptions)
+	rand := l.genContext(now).Rand(streamOptions)
 	o.Modes = make(map[string]string, len(t.Modes))
 	for _, name := range slices.Sorted(maps.Keys(t.Modes)) {
 		if values := t.Modes[name]; len(values) > 0 {
 			o.Modes[name] = values[rand.IntN(len(values))]
 		}
 	}
-	if op.F == history.Write {
-		o.Size = r.drawSize(op.Call, &rand)
+	if f == history.Write {
+		o.Size = l.drawSize(now, &rand)
 	}
 	return o
 }
 
 // drawSize returns the size of the next write if a large one is due, and otherwise 0.
-func (r *run) drawSize(now int64, rand *gen.Rand) int {
-	t, n := &r.test, r.large.invoked-r.large.failed
-	if n >= t.Large.Count || r.large.invoked >= largeAttempts*t.Large.Count {
+func (l *load) drawSize(now int64, rand *gen.Rand) int {
+	t, n := &l.test, l.large.invoked-l.large.failed
+	if n >= t.Large.Count || l.large.invoked >= largeAttempts*t.Large.Count {
 		return 0
 	}
 	due, size := time.Duration(0), t.Large.Limit
@@ -97,7 +97,7 @@ func (r *run) drawSize(now int64, rand *gen.Rand) int {
 	if now < int64(due) {
 		return 0
 	}
-	r.large.invoked++
+	l.large.invoked++
 	return size
 }
 
@@ -112,9 +112,9 @@ func (l *largeWrites) completed(s *slot) {
 }
 
 // checkLargeWrites warns if the size limit was not tested.
-func (r *run) checkLargeWrites() {
-	if l := r.test.Large; l.Count > 0 && r.large.ok == 0 {
-		r.warn("no large value was acknowledged (%d sent): check that the system accepts %d bytes within --op-timeout",
-			r.large.invoked, l.Limit)
+func (l *load) checkLargeWrites() {
+	if l.test.Large.Count > 0 && l.large.ok == 0 {
+		l.warn("no large value was acknowledged (%d sent): check that the system accepts %d bytes within --op-timeout",
+			l.large.invoked, l.test.Large.Limit)
 	}
 }

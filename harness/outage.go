@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +16,12 @@ import (
 // [Action.AfterOutage]. They are detected at run time, because overlapping faults can add up to one.
 // The tasks of the faults share it.
 type outage struct {
+	*env
+	roster  *roster
+	epochs  epochs
+	crashes *crashLog
+	ready   *readiness
+
 	actions []Action        // nil: the system needs none, and nothing is tracked
 	user    context.Context // the run's context; done if the user interrupts the run
 	begin   int64           // of the fault phase
@@ -27,7 +32,6 @@ type outage struct {
 	claimed bool  // a task is about to perform them
 	since   int64 // from when processes may exit for lack of a cluster
 	ended   int64 // when the latest outage was closed
-	excused []Crash
 	planned []PlannedFault
 }
 
@@ -54,37 +58,38 @@ func (o *outage) tracks(f Fault) bool {
 	return o.actions != nil && !changes && (!onLinks(f) || StrikesClients(f))
 }
 
-// watchOutages prepares for the fault phase.
-func (r *run) watchOutages(ctx context.Context, begin int64) {
-	r.outage.user, r.outage.begin = ctx, begin
-	for _, a := range ActionsOf(r.world.System()) {
+// watch prepares for the fault phase.
+func (o *outage) watch(ctx context.Context, begin int64) {
+	o.user, o.begin = ctx, begin
+	for _, a := range ActionsOf(o.world.System()) {
 		if a.AfterOutage {
-			r.outage.actions = append(r.outage.actions, a)
+			o.actions = append(o.actions, a)
 		}
 	}
 }
 
-// awaitOutage polls until a condition on the outage holds. It reports false if ctx is done first.
-func (r *run) awaitOutage(ctx context.Context, condition func(*outage) bool) bool {
+// await polls until a condition on the outage holds. It reports false if ctx is done first.
+func (o *outage) await(ctx context.Context, condition func() bool) bool {
 	for {
 		var met bool
-		if r.outage.locked(func() { met = condition(&r.outage) }); met {
+		o.locked(func() { met = condition() })
+		if met {
 			return true
 		}
-		if r.world.Sleep(ctx, time.Duration(overPoll)) != nil {
+		if o.world.Sleep(ctx, time.Duration(overPoll)) != nil {
 			return false
 		}
 	}
 }
 
 // admit delays a fault until no outage is open. It reports false if the run ends first.
-func (r *run) admit(ctx context.Context, f Fault) bool {
-	admitted := !r.reached(r.test.Cutoff.Faults)
-	if !admitted || !r.outage.tracks(f) {
+func (o *outage) admit(ctx context.Context, f Fault) bool {
+	admitted := !o.reached(o.test.Cutoff.Faults)
+	if !admitted || !o.tracks(f) {
 		return admitted
 	}
-	return r.awaitOutage(ctx, func(o *outage) bool {
-		if admitted = !o.open && !r.reached(r.test.Cutoff.Faults); admitted {
+	return o.await(ctx, func() bool {
+		if admitted = !o.open && !o.reached(o.test.Cutoff.Faults); admitted {
 			o.active++
 		}
 		return !o.open
@@ -93,21 +98,21 @@ func (r *run) admit(ctx context.Context, f Fault) bool {
 
 // noteOutage opens an outage if all nodes that serve clients are down. It is called just before a fault is healed, with
 // the time at which the fault began.
-func (r *run) noteOutage(ctx context.Context, f Fault, started int64) {
-	if !r.outage.tracks(f) || onLinks(f) {
+func (o *outage) noteOutage(ctx context.Context, f Fault, started int64) {
+	if !o.tracks(f) || onLinks(f) {
 		return
 	}
 	since := started // a kill loop starts processes while it is in force
-	for _, n := range r.roster.serving() {
-		if s, err := r.status(ctx, n); err != nil || s.Up {
+	for _, n := range o.roster.serving() {
+		if s, err := o.status(ctx, n); err != nil || s.Up {
 			return
 		}
 		if !slices.Contains(f.Nodes(), n) {
-			since = r.now()
+			since = o.now()
 		}
 	}
-	r.outage.locked(func() {
-		if o := &r.outage; !o.open {
+	o.locked(func() {
+		if !o.open {
 			o.open, o.since = true, since
 		}
 	})
@@ -115,73 +120,75 @@ func (r *run) noteOutage(ctx context.Context, f Fault, started int64) {
 
 // endOutage is called when a fault was healed. If an outage is open, endOutage returns true once
 // the other faults on nodes are healed too, and the actions have been performed.
-func (r *run) endOutage(ctx context.Context, f Fault) (wasOpen bool) {
-	if !r.outage.tracks(f) {
+func (o *outage) endOutage(ctx context.Context, f Fault) (wasOpen bool) {
+	if !o.tracks(f) {
 		return false
 	}
-	o, mine := &r.outage, false
+	mine := false
 	o.locked(func() {
 		o.active--
 		wasOpen, mine = o.open, o.open && !o.claimed
 		o.claimed = o.open
 	})
 	if !mine {
-		r.awaitOutage(ctx, func(o *outage) bool { return !o.open })
+		o.await(ctx, func() bool { return !o.open })
 		return wasOpen
 	}
-	defer o.locked(func() { o.open, o.claimed, o.ended = false, false, r.now() })
-	if r.awaitOutage(ctx, func(o *outage) bool { return o.active == 0 }) {
-		r.rebuildCluster(ctx)
+	defer o.locked(func() { o.open, o.claimed, o.ended = false, false, o.now() })
+	if o.await(ctx, func() bool { return o.active == 0 }) {
+		o.rebuildCluster(ctx)
 	}
 	return true
 }
 
 // rebuildCluster performs the actions, and starts the nodes that they have left down.
-func (r *run) rebuildCluster(ctx context.Context) {
-	members := r.roster.members()
-	limited, cancel := r.world.Timeout(ctx, r.startLimit())
+func (o *outage) rebuildCluster(ctx context.Context) {
+	members := o.roster.members()
+	limited, cancel := o.world.Timeout(ctx, o.startLimit())
 	defer cancel()
-	watch := r.watchRestarted(ctx, members, cancel)
+	watch := o.watchRestarted(ctx, members, cancel)
 	last := 0 // the ID of the latest action
-	for _, a := range r.outage.actions {
-		if r.outage.user.Err() == nil {
-			last = r.performAfterOutage(limited, a)
+	for _, a := range o.actions {
+		if o.user.Err() == nil {
+			last = o.performAfterOutage(limited, a)
 		}
 	}
-	r.excuseExits(ctx, watch())
+	o.crashes.excuseExits(ctx, o.since, watch()) // since is constant while the outage is open
 	for _, n := range members {
-		if s, err := r.status(ctx, n); err != nil || s.Up || r.crashedForGood(ctx, n, 0) {
+		if s, err := o.status(ctx, n); err != nil || s.Up || o.crashes.crashedForGood(ctx, n, 0) {
 			continue
 		}
-		if err := r.step(ctx, func(ctx context.Context) error { return r.world.Start(ctx, n) }); err != nil {
-			r.ready.record(Rejoin{
-				Node: n, Fault: last, From: r.now(), To: history.Never,
-				Error: "could not be started: " + r.errorText(err),
+		if err := o.step(ctx, func(ctx context.Context) error { return o.world.Start(ctx, n) }); err != nil {
+			o.ready.record(Rejoin{
+				Node: n, Fault: last, From: o.now(), To: history.Never,
+				Error: "could not be started: " + o.errorText(err),
 			})
 		}
 	}
-	r.faults.epochs.advance(members)
+	o.epochs.advance(members)
 }
 
 // performAfterOutage performs one action and records it as a fault.
-func (r *run) performAfterOutage(ctx context.Context, a Action) (id int) {
-	node := r.targetAfterOutage(a)
+func (o *outage) performAfterOutage(ctx context.Context, a Action) (id int) {
+	node := o.targetAfterOutage(a)
 	detail := fmt.Sprintf("%s: n%d, after a total outage", a.Name, node)
-	record := history.Fault{Kind: ActionKind, Detail: detail, Nodes: []int{node}, Start: r.now()}
-	id = r.rec.FaultStart(record)
+	record := history.Fault{Kind: ActionKind, Detail: detail, Nodes: []int{node}, Start: o.now()}
+	id = o.rec.FaultStart(record)
 	var evidence string
 	err := guard("System.Act", func() (err error) {
-		evidence, err = Act(ctx, r.world, a.Name, node)
+		evidence, err = Act(ctx, o.world, a.Name, node)
 		return err
 	})
-	proof := r.proof(evidence, err)
-	r.rec.FaultEffect(id, proof)
-	r.rec.FaultInForce(id, proof)
-	r.rec.FaultRecovery(id, r.proof("an action is not undone", nil), r.now())
-	r.outage.locked(func() {
-		r.outage.planned = append(r.outage.planned, PlannedFault{
-			ID: &id, Kind: ActionKind, Variant: a.Name, Traits: Operates | Restarts | Brief, Detail: record.Detail, Nodes: record.Nodes,
-			At: time.Duration(record.Start - r.outage.begin), Entry: ActionKind + ":" + a.Name + " (after an outage)", AfterOutage: true,
+	proof := o.proof(evidence, err)
+	o.rec.FaultEffect(id, proof)
+	o.rec.FaultInForce(id, proof)
+	o.rec.FaultRecovery(id, o.proof("an action is not undone", nil), o.now())
+	o.locked(func() {
+		o.planned = append(o.planned, PlannedFault{
+			ID: &id, Kind: ActionKind, Variant: a.Name, Traits: Operates | Restarts | Brief,
+			Detail: record.Detail, Nodes: record.Nodes,
+			At: time.Duration(record.Start - o.begin), Entry: ActionKind + ":" + a.Name + " (after an outage)",
+			AfterOutage: true,
 		})
 	})
 	return id
@@ -189,94 +196,57 @@ func (r *run) performAfterOutage(ctx context.Context, a Action) (id int) {
 
 // targetAfterOutage returns the first member that the action's target allows. Without a cluster
 // there is no leader and no state to ask for, so any other target means a node that serves clients.
-func (r *run) targetAfterOutage(a Action) int {
-	for _, n := range r.roster.members() {
-		role := RoleOf(r.roster.roles, n).Name
+func (o *outage) targetAfterOutage(a Action) int {
+	for _, n := range o.roster.members() {
+		role := RoleOf(o.roster.roles, n).Name
 		if a.Target == fmt.Sprint("n", n) || role != "" && (a.Target == role || a.Target == "role="+role) {
 			return n
 		}
 	}
-	return r.roster.serving()[0]
+	return o.roster.serving()[0]
 }
 
 // watchRestarted records when each node's current process is replaced, and calls abort if the run is interrupted.
 // Calling stop ends the watch and returns those times by node. A node that was not restarted gets the time at which the
 // watch ended.
-func (r *run) watchRestarted(ctx context.Context, nodes []int, abort func()) (stop func() map[int]int64) {
+func (o *outage) watchRestarted(ctx context.Context, nodes []int, abort func()) (stop func() map[int]int64) {
 	first, replaced := map[int]uint64{}, map[int]int64{}
 	look := func(ctx context.Context) {
 		for _, n := range nodes {
-			s, err := r.status(ctx, n)
+			s, err := o.status(ctx, n)
 			switch was, seen := first[n]; {
 			case err != nil:
 			case !seen:
 				first[n] = s.Incarnation
 			case was != s.Incarnation && replaced[n] == 0:
-				replaced[n] = r.now()
+				replaced[n] = o.now()
 			}
 		}
 	}
 	look(ctx)
 	var stopping, stopped atomic.Bool
-	r.world.Go(ctx, func(ctx context.Context) {
+	o.world.Go(ctx, func(ctx context.Context) {
 		defer stopped.Store(true)
-		for !stopping.Load() && r.world.Sleep(ctx, readyPoll) == nil {
-			if look(ctx); r.outage.user.Err() != nil || r.lost() != nil {
+		for !stopping.Load() && o.world.Sleep(ctx, readyPoll) == nil {
+			if look(ctx); o.user.Err() != nil || o.lost() != nil {
 				abort()
 			}
 		}
 	})
 	return func() map[int]int64 {
 		stopping.Store(true)
-		if !r.awaitOutage(ctx, func(*outage) bool { return stopped.Load() }) {
+		if !o.await(ctx, func() bool { return stopped.Load() }) {
 			return nil
 		}
 		for _, n := range nodes {
-			replaced[n] = cmp.Or(replaced[n], r.now())
+			replaced[n] = cmp.Or(replaced[n], o.now())
 		}
 		return replaced
 	}
 }
 
-// excuseExits marks the exits of the processes that were started during the outage and before the
-// actions replaced them. A panic is still a crash.
-func (r *run) excuseExits(ctx context.Context, until map[int]int64) {
-	crashes, _ := r.world.Crashes(ctx) // the run manifest reports the error
-	r.outage.locked(func() {
-		for _, c := range crashes {
-			end, watched := until[c.Node]
-			if at := c.At - r.start; watched && r.outage.since <= at && at <= end && !c.Excused() && !panicked(c) {
-				r.outage.excused = append(r.outage.excused, c)
-			}
-		}
-	})
-}
-
-func panicked(c Crash) bool {
-	at, line := LastWords(c.Log)
-	return c.Panicked || (at >= 0 && !strings.HasPrefix(line, "SIG"))
-}
-
-// bySignal reports whether a signal, such as SIGSEGV or SIGABRT, ended the process. SIGINT and SIGTERM do not count,
-// because a procedure may stop a node with them.
-func bySignal(c Crash) bool {
-	const sigint, sigterm = 2, 15
-	_, line := LastWords(c.Log)
-	fatal := c.Signal != 0 && c.Signal != sigint && c.Signal != sigterm
-	return fatal || strings.HasPrefix(line, "SIG")
-}
-
-// crashes returns the world's crashes, with [Crash.Outage] and [Crash.Reconfigured] set.
-func (r *run) crashes(ctx context.Context) ([]Crash, error) {
-	all, err := r.world.Crashes(ctx)
-	all = slices.Clone(all)
-	r.outage.locked(func() {
-		for i, c := range all {
-			all[i].Outage = slices.ContainsFunc(r.outage.excused, func(e Crash) bool { return e.Node == c.Node && e.At == c.At })
-		}
-	})
-	for i, c := range all {
-		all[i].Reconfigured = !c.Excused() && !panicked(c) && !bySignal(c) && r.roster.changing(c.Node, c.At-r.start)
-	}
-	return all, err
+// mayBeOpen reports whether an outage is open, or a fault in force may still turn out to be one.
+func (o *outage) mayBeOpen() (may bool) {
+	o.locked(func() { may = o.open || o.active > 0 })
+	return may
 }

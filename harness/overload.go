@@ -26,17 +26,24 @@ type OverloadWatcher interface {
 	WatchOverload() (stop func() []Overload)
 }
 
-// watchOverload starts the measurement of [Account.Overloads].
-func (r *run) watchOverload() (stop func()) {
-	w, ok := r.world.(OverloadWatcher)
+// overloadMonitor collects [Account.Overloads].
+type overloadMonitor struct {
+	*env
+
+	intervals []Overload
+}
+
+// watch starts the measurement of [Account.Overloads].
+func (m *overloadMonitor) watch() (stop func()) {
+	w, ok := m.world.(OverloadWatcher)
 	if !ok {
 		return func() {}
 	}
 	measured := w.WatchOverload()
 	return func() {
 		for _, o := range measured() {
-			o.From, o.To = o.From-r.start, o.To-r.start
-			r.overloads = append(r.overloads, o)
+			o.From, o.To = o.From-m.start, o.To-m.start
+			m.intervals = append(m.intervals, o)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
@@ -15,28 +14,48 @@ import (
 // changes the history of a simulated run. Its error ends the run.
 type Preflight func(ctx context.Context, w World, serving []int) error
 
+// startup takes the cluster from its first start to the point at which clients can connect.
+type startup struct {
+	*env
+	roster   *roster
+	episodes *episodeList
+	ready    *readiness
+}
+
+// await waits for the cluster, and sets it up.
+func (s *startup) await(ctx context.Context) error {
+	if err := s.failedBoot(); err != nil {
+		return err
+	}
+	if err := s.ready.awaitCluster(ctx); err != nil {
+		return err
+	}
+	return s.prepare(ctx)
+}
+
 // prepare runs the system's setup step and the preflight, and makes the initial state of the disks durable. A
 // simulated system without a setup step is left alone, so that its seeds keep their histories,
 // unless a fault reorders names: that would often remove the directories that the start has created.
-func (r *run) prepare(ctx context.Context) error {
-	system, needsSetup := r.world.System().(Preparer)
+func (s *startup) prepare(ctx context.Context) error {
+	system, needsSetup := s.world.System().(Preparer)
 	if needsSetup {
-		if err := r.startStep(ctx, "setup", func(ctx context.Context) error { return system.Setup(ctx, r.world) }); err != nil {
-			return err
-		}
-	}
-	if check := r.opts.Preflight; check != nil {
-		err := r.world.Await(ctx, func(ctx context.Context) error { return check(ctx, r.world, r.roster.serving()) })
+		err := s.startStep(ctx, "setup", func(ctx context.Context) error { return system.Setup(ctx, s.world) })
 		if err != nil {
 			return err
 		}
 	}
-	disks, ok := r.world.(DiskSyncer)
-	reorders := slices.ContainsFunc(r.test.Faults, func(e Episode) bool { return e.Traits.Any(ReordersNames) })
-	if !ok || r.world.Cooperative() && !needsSetup && !reorders {
+	if check := s.opts.Preflight; check != nil {
+		err := s.world.Await(ctx, func(ctx context.Context) error { return check(ctx, s.world, s.roster.serving()) })
+		if err != nil {
+			return err
+		}
+	}
+	disks, ok := s.world.(DiskSyncer)
+	reorders := s.episodes.have(ReordersNames)
+	if !ok || s.world.Cooperative() && !needsSetup && !reorders {
 		return nil
 	}
-	return r.startStep(ctx, "syncing the disks", func(ctx context.Context) error {
+	return s.startStep(ctx, "syncing the disks", func(ctx context.Context) error {
 		if err := disks.SyncDisks(ctx); !errors.Is(err, errors.ErrUnsupported) {
 			return err
 		}
@@ -45,12 +64,12 @@ func (r *run) prepare(ctx context.Context) error {
 }
 
 // startStep performs one step of the cluster's start, within the start timeout.
-func (r *run) startStep(ctx context.Context, name string, step func(context.Context) error) error {
-	limit := cmp.Or(r.test.StartTimeout, r.opts.OpenTimeout)
-	return r.world.Await(ctx, func(task context.Context) error {
-		limited, cancel := r.world.Timeout(task, limit)
+func (s *startup) startStep(ctx context.Context, name string, step func(context.Context) error) error {
+	limit := cmp.Or(s.test.StartTimeout, s.opts.OpenTimeout)
+	return s.world.Await(ctx, func(task context.Context) error {
+		limited, cancel := s.world.Timeout(task, limit)
 		defer cancel()
-		r.steps.Add(1)
+		s.steps.Add(1)
 		switch err := guard(name, func() error { return step(limited) }); {
 		case err == nil:
 			return nil

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -110,14 +109,15 @@ func leftBy(op *history.Op) history.Value {
 
 // A prober performs probes at one member.
 type prober struct {
-	run *run
+	conns *connector
+
 	// slots has one client, or one for each permit: a client that holds a permit may be
 	// granted the same one again.
 	slots []slot
 }
 
-func (r *run) newProber(node int) *prober {
-	b := &prober{run: r, slots: make([]slot, max(r.test.Workload.Permits, 1))}
+func (fr *finalReader) newProber(node int) *prober {
+	b := &prober{conns: fr.conns, slots: make([]slot, max(fr.test.Workload.Permits, 1))}
 	for i := range b.slots {
 		b.slots[i] = slot{node: node, process: firstProber + int32(node*len(b.slots)+i)}
 	}
@@ -129,7 +129,7 @@ const firstProber = 1 << 30
 
 func (b *prober) close() {
 	for i := range b.slots {
-		b.run.closeClient(&b.slots[i])
+		b.slots[i].closeClient()
 	}
 }
 
@@ -141,9 +141,9 @@ func (b *prober) perform(ctx context.Context, p *keyProbe) (seen Replica, err er
 		seen.Present = len(seen.Values) > 0
 		return seen, err
 	case p.inTxn:
-		seen, err = b.run.readInTxn(ctx, &b.slots[0], p.f, p.key)
+		seen, err = b.conns.readInTxn(ctx, &b.slots[0], p.f, p.key)
 	default:
-		seen, err = b.run.readKey(ctx, &b.slots[0], p.f, p.key)
+		seen, err = b.conns.readKey(ctx, &b.slots[0], p.f, p.key)
 	}
 	if !p.ordered {
 		slices.Sort(seen.Values)
@@ -163,10 +163,10 @@ func (b *prober) take(ctx context.Context, p *keyProbe) (taken history.List, err
 		case n > 2*p.writes+16: // allows for elements that are delivered again
 			return taken, fmt.Errorf("it is not empty after %d removals, although only %d elements were inserted", n, p.writes)
 		}
-		if err := b.run.connect(ctx, s); err != nil {
+		if err := b.conns.connect(ctx, s); err != nil {
 			return taken, err
 		}
-		got, err := b.run.readKey(ctx, s, p.f, p.key)
+		got, err := b.conns.readKey(ctx, s, p.f, p.key)
 		switch {
 		case err != nil && !IsDefinite(err):
 			return append(taken, history.Other), err
@@ -180,69 +180,4 @@ func (b *prober) take(ctx context.Context, p *keyProbe) (taken history.List, err
 			taken = append(taken, got.Value)
 		}
 	}
-}
-
-// connect opens the client of a slot if it has none, within the time limit of an operation.
-func (r *run) connect(ctx context.Context, s *slot) error {
-	if s.client != nil {
-		return nil
-	}
-	ctx, cancel := r.world.Timeout(ctx, r.test.OpTimeout)
-	defer cancel()
-	return r.openClient(ctx, s)
-}
-
-// wholeLog is the number of records that a poll asks for to get all of them.
-const wholeLog = 1 << 20
-
-// readKey performs one operation without recording it, within the time limit of an operation.
-func (r *run) readKey(ctx context.Context, s *slot, f history.F, key int32) (seen Replica, err error) {
-	op := history.Op{F: f, Key: key, Out: history.Nil, Process: s.process, Node: int16(s.node)}
-	if f == history.Poll {
-		op.Arg2 = wholeLog
-	}
-	name := r.test.Workload.Keys[key]
-	err = r.afterHistory(ctx, s, func(ctx context.Context) error {
-		if all, ok := s.client.(Lister); ok && f.ReturnsList() {
-			list, err := all.InvokeAll(ctx, name, &op)
-			seen = Replica{Present: list != nil, Values: slices.Clone(list)}
-			return err
-		}
-		err := s.client.Invoke(ctx, name, &op)
-		seen = Replica{Present: op.Out != history.Nil, Value: op.Out}
-		return err
-	})
-	return unlessGarbled(seen, err)
-}
-
-// readInTxn is readKey in a transaction.
-func (r *run) readInTxn(ctx context.Context, s *slot, f history.F, key int32) (Replica, error) {
-	txn := []Mop{{F: f, Key: r.test.Workload.Keys[key], Value: history.Nil}}
-	err := r.afterHistory(ctx, s, func(ctx context.Context) error { return Transact(ctx, s.client, txn) })
-	if f == history.Read {
-		return unlessGarbled(Replica{Present: txn[0].Value != history.Nil, Value: txn[0].Value}, err)
-	}
-	if len(txn[0].List) == 0 {
-		return unlessGarbled(Replica{}, err)
-	}
-	return unlessGarbled(Replica{Present: true, Values: slices.Clone(txn[0].List)}, err)
-}
-
-// afterHistory connects a slot if necessary, and calls its client within the time limit of an operation.
-func (r *run) afterHistory(ctx context.Context, s *slot, call func(context.Context) error) error {
-	if err := r.connect(ctx, s); err != nil {
-		return err
-	}
-	ctx, cancel := r.world.Timeout(ctx, r.test.OpTimeout)
-	defer cancel()
-	r.steps.Add(1)
-	return guard("Client.Invoke", func() error { return call(WithDataType(ctx, r.test.Workload.Type)) })
-}
-
-// unlessGarbled turns an answer that cannot be decoded into [history.Garbage].
-func unlessGarbled(seen Replica, err error) (Replica, error) {
-	if errors.Is(err, ErrGarbled) {
-		return Replica{Present: true, Value: history.Garbage}, nil
-	}
-	return seen, err
 }

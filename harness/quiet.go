@@ -50,13 +50,17 @@ const quietPoll = 10 * time.Millisecond
 
 // quiet is the state of Test.Quiet. The task that dispatches the episodes performs the checks.
 type quiet struct {
+	*env
+	roster   *roster
+	delay    *planDelay
+	bursts   *bursts
+	replicas *replicaReader
+
 	paused    atomic.Bool // no operation may begin
 	missed    atomic.Bool // the run must end
 	exhausted atomic.Bool // the generator has no more operations
 
-	// Only the dispatching task uses these.
-	unchecked   []int // the episodes launched since the last check
-	skipService bool
+	skipService bool // only the dispatching task uses it
 
 	mu              sync.Mutex
 	waits           []QuietWait
@@ -82,12 +86,12 @@ func (q *quiet) recorded() (waits []QuietWait) {
 	return waits
 }
 
-// noteQuiet passes an invocation or a completion to the quiet checks.
-func (r *run) noteQuiet(s *slot, done bool) {
-	if r.test.Quiet == nil {
+// note passes an invocation or a completion to the quiet checks.
+func (q *quiet) note(s *slot, done bool) {
+	if q.test.Quiet == nil {
 		return
 	}
-	q, op := &r.quiet, &s.op
+	op := &s.op
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.keys == nil {
@@ -114,69 +118,55 @@ func (r *run) noteQuiet(s *slot, done bool) {
 	}
 }
 
-// calmFrom returns the offset into the fault phase at which the unchecked episodes are planned to have ended. It
-// reports false if there are none.
-func (r *run) calmFrom() (at time.Duration, ok bool) {
-	for _, i := range r.quiet.unchecked {
-		at = max(at, min(r.test.Faults[i].At+r.test.Faults[i].For, r.test.During))
-	}
-	return at, len(r.quiet.unchecked) > 0
-}
-
-// checkQuietly waits for the unchecked episodes to end, performs a quiet check, and postpones the plan by its length.
-func (r *run) checkQuietly(ctx context.Context, begin int64, at time.Duration) {
-	q, episodes := &r.quiet, r.quiet.unchecked
-	q.unchecked = nil
-	r.holdAt(ctx, begin, at, episodes)
-	began := slices.ContainsFunc(episodes, func(i int) bool { return r.faults.ids[i].Load() != nil })
-	if ctx.Err() != nil || !began || r.ready.timedOut.Load() || !r.membersUp(ctx) {
+// check performs a quiet check if all members are up, and postpones the plan by its length.
+func (q *quiet) check(ctx context.Context) {
+	if !q.membersUp(ctx) {
 		return
 	}
-	from := r.now()
-	r.faults.heldSince.Store(from)
-	_ = r.awaitAgreement(ctx) && r.awaitService(ctx) && r.awaitAgreement(ctx)
-	r.faults.heldSince.Store(history.Never)
-	r.faults.late.Add(r.now() - from)
+	from := q.now()
+	q.delay.heldSince.Store(from)
+	_ = q.awaitAgreement(ctx) && q.awaitService(ctx) && q.awaitAgreement(ctx)
+	q.delay.heldSince.Store(history.Never)
+	q.delay.late.Add(q.now() - from)
 	q.paused.Store(q.missed.Load())
 }
 
-func (r *run) membersUp(ctx context.Context) bool {
-	return !slices.ContainsFunc(r.roster.members(), func(node int) bool {
-		s, err := r.status(ctx, node)
+func (q *quiet) membersUp(ctx context.Context) bool {
+	return !slices.ContainsFunc(q.roster.members(), func(node int) bool {
+		s, err := q.status(ctx, node)
 		return err != nil || !s.Up
 	})
 }
 
-// pollQuietly polls until met reports true or the time end has come. It reports whether the wait was cut short
+// poll polls until met reports true or the time end has come. It reports whether the wait was cut short
 // instead, because the run is ending or a member is down.
-func (r *run) pollQuietly(ctx context.Context, end int64, met func() bool) (cutShort bool) {
-	began := r.now()
+func (q *quiet) poll(ctx context.Context, end int64, met func() bool) (cutShort bool) {
+	began := q.now()
 	for pause := quietPoll; !met(); pause = min(pause*5/4, time.Second) {
-		if ctx.Err() != nil || r.lost() != nil || !r.membersUp(ctx) {
+		if ctx.Err() != nil || q.lost() != nil || !q.membersUp(ctx) {
 			return true
 		}
-		if r.test.Zones.timeOfPoll(began, r.now()) >= end {
+		if q.test.Zones.timeOfPoll(began, q.now()) >= end {
 			break
 		}
-		if r.world.Sleep(ctx, pause) != nil {
+		if q.world.Sleep(ctx, pause) != nil {
 			return true
 		}
-		began = r.now()
+		began = q.now()
 	}
 	return false
 }
 
 // endWait records a wait, and ends the run if it is Missed.
-func (r *run) endWait(w QuietWait) {
-	w.To = r.now()
-	r.quiet.locked(func() { r.quiet.waits = append(r.quiet.waits, w) })
-	r.quiet.missed.Store(w.Missed)
+func (q *quiet) endWait(w QuietWait) {
+	w.To = q.now()
+	q.locked(func() { q.waits = append(q.waits, w) })
+	q.missed.Store(w.Missed)
 }
 
 // awaitAgreement stops the load until the replicas agree on the keys that were used since they were last compared.
 // It reports whether the check continues.
-func (r *run) awaitAgreement(ctx context.Context) bool {
-	q := &r.quiet
+func (q *quiet) awaitAgreement(ctx context.Context) bool {
 	if q.skipConvergence {
 		return true
 	}
@@ -184,62 +174,42 @@ func (r *run) awaitAgreement(ctx context.Context) bool {
 	var keys []string
 	q.locked(func() {
 		for _, key := range slices.Sorted(maps.Keys(q.keys)) {
-			keys = append(keys, r.test.Workload.Keys[key])
+			keys = append(keys, q.test.Workload.Keys[key])
 		}
 		clear(q.keys)
 	})
-	from, bound := r.now(), max(r.test.Settle, r.test.RecoverWithin)
+	from, bound := q.now(), max(q.test.Settle, q.test.RecoverWithin)
 	var err error
 	waiting := false
 	// Operations may be in flight for one more timeout.
-	cutShort := r.pollQuietly(ctx, from+int64(r.test.OpTimeout+bound), func() bool {
+	cutShort := q.poll(ctx, from+int64(q.test.OpTimeout+bound), func() bool {
 		if waiting { // one key is much cheaper to poll than all
 			var first []string
-			if first, err = r.unsettledKeys(ctx, keys[:1]); len(first) > 0 {
+			if first, err = q.replicas.unsettledKeys(ctx, keys[:1]); len(first) > 0 {
 				return false
 			}
 		}
-		keys, err = r.unsettledKeys(ctx, keys)
+		keys, err = q.replicas.unsettledKeys(ctx, keys)
 		waiting = len(keys) > 0
 		return !waiting || errors.Is(err, errors.ErrUnsupported)
 	})
 	// Replicas that cannot be read are no evidence. If their node is stuck, the wait for service shows it.
-	missed := waiting && !cutShort && err == nil && r.test.Quiet.MustConverge
+	missed := waiting && !cutShort && err == nil && q.test.Quiet.MustConverge
 	q.locked(func() { q.skipConvergence = waiting && !cutShort })
-	r.endWait(QuietWait{From: from, Missed: missed})
+	q.endWait(QuietWait{From: from, Missed: missed})
 	return !cutShort && !missed
-}
-
-// unsettledKeys returns the keys whose replicas differ. If a member cannot be read, it returns all keys.
-func (r *run) unsettledKeys(ctx context.Context, keys []string) (differing []string, err error) {
-	if len(keys) == 0 {
-		return nil, nil
-	}
-	replicas, err := r.readAll(keys, func(node int) (row []Replica, err error) {
-		err = r.step(ctx, func(ctx context.Context) (err error) {
-			row, err = r.test.System.Inspect(ctx, r.world, node, keys)
-			return err
-		})
-		return row, err
-	})
-	for i, key := range keys {
-		if err != nil || !agreeOn(replicas, i) {
-			differing = append(differing, key)
-		}
-	}
-	return differing, err
 }
 
 // awaitService runs the load until every member has served an operation, and one write was served. It reports whether
 // the check continues.
-func (r *run) awaitService(ctx context.Context) bool {
-	q, from := &r.quiet, r.now()
-	if q.skipService || r.test.RecoverWithin == 0 || q.exhausted.Load() {
+func (q *quiet) awaitService(ctx context.Context) bool {
+	from := q.now()
+	if q.skipService || q.test.RecoverWithin == 0 || q.exhausted.Load() {
 		return false
 	}
 	q.locked(func() {
 		q.since, q.unserved, q.refused = from, map[int]bool{}, false
-		for _, node := range r.roster.serving() {
+		for _, node := range q.roster.serving() {
 			q.unserved[node] = true
 		}
 		if q.writes {
@@ -247,24 +217,24 @@ func (r *run) awaitService(ctx context.Context) bool {
 		}
 		q.paused.Store(false)
 	})
-	r.faults.heldSince.Store(from) // see run.pace
-	r.bursts.begin(from)
+	q.delay.heldSince.Store(from) // see recovery.pace
+	q.bursts.begin(from)
 	// The evidence against a node is a call that fails after the bound.
-	end := from + int64(r.test.RecoverWithin+2*r.test.OpTimeout+slowestPace)
+	end := from + int64(q.test.RecoverWithin+2*q.test.OpTimeout+slowestPace)
 	var served, refused bool
-	cutShort := r.pollQuietly(ctx, end, func() bool {
+	cutShort := q.poll(ctx, end, func() bool {
 		q.locked(func() { served, refused = len(q.unserved) == 0, q.refused })
 		return served || q.exhausted.Load()
 	}) || q.exhausted.Load()
 	q.locked(func() { q.unserved = nil })
 	q.skipService = !served && !cutShort
-	r.endWait(QuietWait{From: from, Loaded: true, Missed: q.skipService && refused && r.test.Quiet.MustServe})
+	q.endWait(QuietWait{From: from, Loaded: true, Missed: q.skipService && refused && q.test.Quiet.MustServe})
 	return served
 }
 
 // settlingSince returns the time from which the replicas have been left alone, given when the clients stopped.
-func (r *run) settlingSince(stopped int64) int64 {
-	if w := (&Account{QuietWaits: r.quiet.recorded()}).MissedWait(); w != nil && !w.Loaded {
+func (q *quiet) settlingSince(stopped int64) int64 {
+	if w := (&Account{QuietWaits: q.recorded()}).MissedWait(); w != nil && !w.Loaded {
 		return w.From
 	}
 	return stopped

@@ -55,9 +55,13 @@ const (
 
 // readiness tracks which restarted nodes have become ready. The tasks of the faults share it.
 type readiness struct {
-	world    ReadyChecker // nil: the run does not wait for readiness
+	*env
+	roster   *roster
+	activity *faultActivity
+	crashes  *crashLog
+
+	checker  ReadyChecker // nil: the run does not wait for readiness
 	timedOut atomic.Bool  // the run has given up waiting for a node
-	reviewed int64        // when [run.giveUp] last looked for a violation; only the main loop uses it
 
 	mu        sync.Mutex
 	confirmed map[int]uint64 // by node: the incarnation that was ready
@@ -110,20 +114,20 @@ func (y *readiness) all() []Rejoin {
 
 // awaitCluster waits until all nodes are ready for the first time, if the test asks for readiness
 // and the system has a check.
-func (r *run) awaitCluster(ctx context.Context) error {
-	checker, ok := r.world.(ReadyChecker)
-	if !ok || r.test.StartTimeout == 0 {
+func (y *readiness) awaitCluster(ctx context.Context) error {
+	checker, ok := y.world.(ReadyChecker)
+	if !ok || y.test.StartTimeout == 0 {
 		return nil
 	}
-	return r.world.Await(ctx, func(ctx context.Context) error {
+	return y.world.Await(ctx, func(ctx context.Context) error {
 		// Check one node first: starting a task per node would change the schedule of a simulation that has no
 		// readiness check.
-		if errors.Is(r.askReady(ctx, checker, 0, firstReadyAttempt), errors.ErrUnsupported) {
+		if errors.Is(y.askReady(ctx, checker, 0, firstReadyAttempt), errors.ErrUnsupported) {
 			return nil
 		}
-		r.ready.world, r.ready.confirmed = checker, map[int]uint64{}
-		return r.world.All(ctx, r.world.Nodes(), func(ctx context.Context, node int) error {
-			if err := r.awaitReady(ctx, node, r.now()); err != nil {
+		y.checker, y.confirmed = checker, map[int]uint64{}
+		return y.world.All(ctx, y.world.Nodes(), func(ctx context.Context, node int) error {
+			if err := y.awaitReady(ctx, node, y.now()); err != nil {
 				return notReady{node, err}
 			}
 			return nil
@@ -132,10 +136,10 @@ func (r *run) awaitCluster(ctx context.Context) error {
 }
 
 // askReady checks a node once. The error is errNoAnswer if the limit ended the check.
-func (r *run) askReady(ctx context.Context, checker ReadyChecker, node int, limit time.Duration) error {
-	ctx, cancel := r.world.Timeout(ctx, limit)
+func (y *readiness) askReady(ctx context.Context, checker ReadyChecker, node int, limit time.Duration) error {
+	ctx, cancel := y.world.Timeout(ctx, limit)
 	defer cancel()
-	r.steps.Add(1)
+	y.steps.Add(1)
 	err := guard("System.Ready", func() error { return checker.Ready(ctx, node) })
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("%w within %s: %w", errNoAnswer, textfmt.Span(limit), err)
@@ -150,50 +154,42 @@ var (
 
 // awaitReady polls a node, started at the time from, until it is ready or has no process. The start timeout runs only
 // while no fault is active, because a fault may prevent the node from becoming ready.
-func (r *run) awaitReady(ctx context.Context, node int, from int64) error {
-	limit, healed := firstReadyAttempt, r.faults.lastHealed.Load()
+func (y *readiness) awaitReady(ctx context.Context, node int, from int64) error {
+	limit, healed := firstReadyAttempt, y.activity.lastHealed.Load()
 	for {
-		status, err := r.status(ctx, node)
-		if err == nil && !status.Up || !slices.Contains(r.roster.members(), node) {
+		status, err := y.status(ctx, node)
+		if err == nil && !status.Up || !slices.Contains(y.roster.members(), node) {
 			return errStopped
 		}
-		if latest := r.faults.lastHealed.Load(); latest != healed {
+		if latest := y.activity.lastHealed.Load(); latest != healed {
 			limit, healed, from = firstReadyAttempt, latest, max(from, latest)
 		}
-		left := r.test.StartTimeout - time.Duration(r.now()-from)
+		left := y.test.StartTimeout - time.Duration(y.now()-from)
 		if err == nil {
-			err = r.askReady(ctx, r.ready.world, node, min(limit, max(left, firstReadyAttempt)))
+			err = y.askReady(ctx, y.checker, node, min(limit, max(left, firstReadyAttempt)))
 		}
 		switch {
 		case err == nil:
-			r.ready.confirm(node, status.Incarnation)
+			y.confirm(node, status.Incarnation)
 			return nil
 		case errors.Is(err, errNoAnswer):
-			limit = min(2*limit, r.test.StartTimeout)
+			limit = min(2*limit, y.test.StartTimeout)
 		}
-		calm := r.faults.inForce.Load() == 0 && r.faults.lastHealed.Load() == healed
-		if calm && time.Duration(r.now()-from) >= r.test.StartTimeout && ctx.Err() == nil {
-			r.ready.timedOut.Store(true)
-			return fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(r.test.StartTimeout), err)
+		calm := y.activity.inForce.Load() == 0 && y.activity.lastHealed.Load() == healed
+		if calm && time.Duration(y.now()-from) >= y.test.StartTimeout && ctx.Err() == nil {
+			y.timedOut.Store(true)
+			return fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(y.test.StartTimeout), err)
 		}
 		if calm && ctx.Err() == nil {
-			if crashed := r.checkPeers(ctx, time.Duration(r.now()-from)); crashed != nil {
-				r.ready.timedOut.Store(true)
+			if crashed := y.checkPeers(ctx, time.Duration(y.now()-from)); crashed != nil {
+				y.timedOut.Store(true)
 				return fmt.Errorf("%w: %w", crashed, err)
 			}
 		}
-		if stop := errors.Join(r.lost(), r.world.Sleep(ctx, readyPoll)); stop != nil {
+		if stop := errors.Join(y.lost(), y.world.Sleep(ctx, readyPoll)); stop != nil {
 			return fmt.Errorf("was not ready when the run ended: %w", stop)
 		}
 	}
-}
-
-func (r *run) status(ctx context.Context, node int) (s Status, err error) {
-	err = r.step(ctx, func(ctx context.Context) (err error) {
-		s, err = r.world.Status(ctx, node)
-		return err
-	})
-	return s, err
 }
 
 // mayRestart reports whether nodes may have a new process after a fault. A membership change waits for its new nodes by
@@ -203,59 +199,42 @@ func mayRestart(f Fault) bool {
 	return !changes && !onLinks(f)
 }
 
-// restartedBy returns the nodes that may have a new process after a fault.
-func (r *run) restartedBy(f Fault, endedOutage bool) []int {
-	switch {
-	case endedOutage:
-		return r.roster.members()
-	case mayRestart(f):
-		return Reach(f)
-	}
-	return nil
-}
-
 // awaitRejoin waits for those nodes of a healed fault whose current process is not yet known to be ready. It reports
-// whether there were any.
-func (r *run) awaitRejoin(ctx context.Context, nodes []int, id int, down, healed int64) bool {
-	if r.ready.world == nil || nodes == nil {
+// whether there were any. rebuilt returns when the latest total outage ended.
+func (y *readiness) awaitRejoin(
+	ctx context.Context, nodes []int, id int, down, healed int64, rebuilt func() int64,
+) bool {
+	if y.checker == nil || nodes == nil {
 		return false
 	}
 	var waited atomic.Bool
-	_ = r.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+	_ = y.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
 		j := Rejoin{Node: nodes[i], Fault: id, From: down, To: history.Never}
 		// A node that is down has crashed, or another fault holds it and waits for it later.
-		if s, err := r.status(ctx, j.Node); err != nil || !s.Up || r.ready.isConfirmed(j.Node, s.Incarnation) {
+		if s, err := y.status(ctx, j.Node); err != nil || !s.Up || y.isConfirmed(j.Node, s.Incarnation) {
 			return nil
 		}
 		waited.Store(true)
-		r.ready.begin(j.Node)
-		err := r.awaitReady(ctx, j.Node, max(healed, r.outage.lastEnded()))
-		if err == nil || errors.Is(err, errStopped) && !r.crashedForGood(ctx, j.Node, healed) {
-			j.To = r.now()
+		y.begin(j.Node)
+		err := y.awaitReady(ctx, j.Node, max(healed, rebuilt()))
+		if err == nil || errors.Is(err, errStopped) && !y.crashes.crashedForGood(ctx, j.Node, healed) {
+			j.To = y.now()
 		}
 		if err != nil {
-			j.Error = r.errorText(err)
+			j.Error = y.errorText(err)
 		}
-		r.ready.record(j)
+		y.record(j)
 		return nil
 	})
 	return waited.Load()
 }
 
-// crashedForGood reports whether a node has crashed since the given time, and will not be restarted.
-func (r *run) crashedForGood(ctx context.Context, node int, since int64) bool {
-	crashes, _ := r.crashes(ctx) // the run manifest reports the error
-	return slices.ContainsFunc(crashes, func(c Crash) bool {
-		return c.Node == node && c.At-r.start >= since && c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured
-	})
-}
-
-// readyWarnings returns a line for each node that exceeded the start timeout.
-func (r *run) readyWarnings() (lines []string) {
-	if !r.ready.timedOut.Load() {
+// timeoutWarnings returns a line for each node that exceeded the start timeout.
+func (y *readiness) timeoutWarnings() (lines []string) {
+	if !y.timedOut.Load() {
 		return nil
 	}
-	for _, j := range r.ready.all() {
+	for _, j := range y.all() {
 		if j.To == history.Never {
 			lines = append(lines, fmt.Sprintf("no further fault was injected, because the restarted node %d %s", j.Node, j.Error))
 		}

@@ -11,6 +11,12 @@ import (
 // recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
 // member serves every kind of operation.
 type recovery struct {
+	*env
+	roster *roster
+	delay  *planDelay
+	bursts *bursts
+	ready  *readiness
+
 	kinds    []history.F   // that were invoked in the run
 	patience time.Duration // for a kind that a responsive node has not received
 
@@ -46,33 +52,31 @@ func (t *Test) shortestRecovery() time.Duration {
 	return t.Recovery
 }
 
-// recover runs the recovery phase: for its planned length, and then until the system serves or
-// Test.RecoverWithin has passed.
-func (r *run) recover(ctx context.Context) error {
-	v := &r.recovery
-	v.begin = r.phase(history.PhaseRecovery)
-	v.end = v.begin + int64(r.test.Recovery)
-	if r.test.RecoverWithin > 0 {
+// open starts to follow a recovery phase that begins at the given time.
+func (v *recovery) open(begin int64) {
+	v.begin, v.end = begin, begin+int64(v.test.Recovery)
+	if v.test.RecoverWithin > 0 {
 		v.probes, v.answered = map[probeKey]*probe{}, map[int]bool{}
 	}
-	defer func() { v.probes, v.waiting = nil, false }()
-	if err := r.load(ctx, v.end, nil); err != nil || v.probes == nil || r.result.Stopped || r.recovered() {
-		return err
-	}
-	crashes, _ := r.world.Crashes(ctx) // the run manifest reports the error
+}
+
+func (v *recovery) close() { v.probes, v.waiting = nil, false }
+
+// retireDamaged stops waiting for the nodes that have rejected their damaged files.
+func (v *recovery) retireDamaged(ctx context.Context) {
+	crashes, _ := v.world.Crashes(ctx) // the run manifest reports the error
 	for _, c := range crashes {
 		if c.Damaged {
 			v.retired = append(v.retired, c.Node)
 		}
 	}
-	r.failFast.schedule(v.end)
-	err := r.load(ctx, v.end, func() bool {
-		return r.recovered() || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
-	})
+}
+
+// noteUnserved records, at the end of an extended phase, whether some call was never served.
+func (v *recovery) noteUnserved() {
 	for _, p := range v.probes {
 		v.unserved = v.unserved || !p.served
 	}
-	return err
 }
 
 func (v *recovery) invoked(op *history.Op) {
@@ -111,15 +115,16 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 // If a node has not served a kind of operation, the phase continues until such a call fails after the bound, which is
 // the evidence against the claim. If a responsive node has not received a kind at all, the phase continues for at most
 // one more planned length, because the workload may never send it there.
-func (r *run) recovered() bool {
-	v, now := &r.recovery, r.now()
-	if v.waiting = false; r.genDone {
+func (v *recovery) recovered(genDone bool) bool {
+	now := v.now()
+	v.waiting = false
+	if genDone {
 		return true
 	}
-	bound := v.begin + int64(r.test.RecoverWithin)
-	last := bound + int64(max(r.test.RecoverWithin/10, 2*r.test.OpTimeout))
+	bound := v.begin + int64(v.test.RecoverWithin)
+	last := bound + int64(max(v.test.RecoverWithin/10, 2*v.test.OpTimeout))
 	untried := false
-	for _, node := range r.roster.serving() {
+	for _, node := range v.roster.serving() {
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
 			case slices.Contains(v.retired, node):
@@ -133,7 +138,7 @@ func (r *run) recovered() bool {
 		}
 	}
 	if untried && !v.waiting { // a low rate may not get to the remaining calls in time
-		r.bursts.begin(now)
+		v.bursts.begin(now)
 	}
 	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(v.patience)))
 }
@@ -146,16 +151,16 @@ const slowestBriefPace = 3 * time.Second
 
 // pace returns how long a worker pauses after each operation while the run waits for a node to become ready or to
 // serve. The pause grows with the wait, so that a long wait adds few operations.
-func (r *run) pace(now int64) time.Duration {
-	since := r.faults.heldSince.Load()
-	if r.recovery.waiting {
-		since = r.recovery.end
+func (v *recovery) pace(now int64) time.Duration {
+	since := v.delay.heldSince.Load()
+	if v.waiting {
+		since = v.end
 	}
 	if now <= since {
 		return 0
 	}
 	pause := time.Duration(now-since) / 50
-	if pause > slowestPace && r.test.Brief && len(r.ready.awaited()) > 0 {
+	if pause > slowestPace && v.test.Brief && len(v.ready.awaited()) > 0 {
 		return min(4*pause, slowestBriefPace)
 	}
 	return min(pause, slowestPace)

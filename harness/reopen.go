@@ -31,7 +31,7 @@ func (e epochs) advance(nodes []int) {
 }
 
 // mustReopen reports whether a worker needs a new client after an operation that ended with err.
-func (r *run) mustReopen(s *slot, err error) bool {
+func (cn *connector) mustReopen(s *slot, err error) bool {
 	_, compared := Saw(err)
 	switch {
 	case err == nil, compared:
@@ -39,9 +39,9 @@ func (r *run) mustReopen(s *slot, err error) bool {
 		return false
 	case !IsDefinite(err):
 		return true // the answer may still arrive on this connection
-	case r.test.KeepClients || s.client == nil:
+	case cn.test.KeepClients || s.client == nil:
 		return false
-	case s.conn.epoch != r.faults.epochs[s.node].Load():
+	case s.conn.epoch != cn.epochs[s.node].Load():
 		return true
 	}
 	if s.conn.failures == nil {

@@ -3,7 +3,6 @@ package harness
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -15,38 +14,28 @@ type Retargeter interface {
 	Avoid(f Fault, stopped, live []int) (replacements []Fault, needed bool)
 }
 
-// placements are the faults of the episodes that have begun. Planned faults do not conflict with each other, but a
+// placement is the fault that an episode begins with. Planned faults do not conflict with each other, but a
 // replacement may, and then one of the two waits.
-type placements struct {
-	mu        sync.Mutex
-	byEpisode map[int]placement
-}
-
 type placement struct {
 	fault    Fault // nil: the episode was skipped
 	replaced bool
 }
 
-func (p *placements) of(episode int) placement {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.byEpisode[episode]
-}
-
 // place records the fault of an episode, unless that has to wait for another episode.
-func (f *faults) place(episode int, p placement) bool {
-	f.placed.mu.Lock()
-	defer f.placed.mu.Unlock()
-	for i, other := range f.placed.byEpisode {
-		unplanned := (p.replaced || other.replaced) && p.fault != nil && other.fault != nil
-		if unplanned && !f.episodes[i].done.Load() && apart(p.fault, other.fault) {
+func (t *targeter) place(e *episode, p placement) bool {
+	t.placing.Lock()
+	defer t.placing.Unlock()
+	for _, other := range t.episodes.all() {
+		q := other.placement.Load()
+		if q == nil || other.done.Load() {
+			continue
+		}
+		unplanned := (p.replaced || q.replaced) && p.fault != nil && q.fault != nil
+		if unplanned && apart(p.fault, q.fault) {
 			return false
 		}
 	}
-	if f.placed.byEpisode == nil {
-		f.placed.byEpisode = map[int]placement{}
-	}
-	f.placed.byEpisode[episode] = p
+	e.placement.Store(&p)
 	return true
 }
 
@@ -55,52 +44,52 @@ const placePoll = 50 * time.Millisecond
 
 // awaitPlace waits until the fault of an episode, or a replacement on live nodes, can begin. It
 // reports false if the run ends first.
-func (r *run) awaitPlace(ctx context.Context, i int, f Fault) bool {
+func (t *targeter) awaitPlace(ctx context.Context, e *episode, f Fault) bool {
 	for {
-		candidates, replaced := r.replacements(ctx, r.test.Faults[i].Retarget, f)
+		candidates, replaced := t.replacements(ctx, e.Retarget, f)
 		if !replaced {
 			candidates = []Fault{f}
 		} else if len(candidates) == 0 {
-			return r.faults.place(i, placement{replaced: true})
+			return t.place(e, placement{replaced: true})
 		}
 		for _, c := range candidates {
-			if r.faults.place(i, placement{c, replaced}) {
+			if t.place(e, placement{c, replaced}) {
 				return true
 			}
 		}
-		if r.world.Sleep(ctx, placePoll) != nil {
+		if t.world.Sleep(ctx, placePoll) != nil {
 			return false
 		}
 	}
 }
 
 // replacements is [Retargeter.Avoid] for the present state of the nodes.
-func (r *run) replacements(ctx context.Context, with Retargeter, f Fault) ([]Fault, bool) {
+func (t *targeter) replacements(ctx context.Context, with Retargeter, f Fault) ([]Fault, bool) {
 	if with == nil {
 		return nil, false
 	}
-	all := r.stoppedForGood(ctx)
+	all := t.stoppedForGood(ctx)
 	stopped := slices.DeleteFunc(slices.Clone(all), func(n int) bool { return !slices.Contains(f.Nodes(), n) })
 	if len(stopped) == 0 {
 		return nil, false
 	}
-	role := RoleOf(r.roster.roles, stopped[0]).Name
-	return with.Avoid(f, stopped, slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool {
-		return slices.Contains(all, n) || RoleOf(r.roster.roles, n).Name != role
+	role := RoleOf(t.roster.roles, stopped[0]).Name
+	return with.Avoid(f, stopped, slices.DeleteFunc(slices.Clone(t.roster.members()), func(n int) bool {
+		return slices.Contains(all, n) || RoleOf(t.roster.roles, n).Name != role
 	}))
 }
 
 // stoppedForGood returns the nodes that are down because they rejected their damaged files.
-func (r *run) stoppedForGood(ctx context.Context) (nodes []int) {
-	if !slices.ContainsFunc(r.test.Faults, func(e Episode) bool { return e.Traits.Any(OnFiles) }) {
+func (t *targeter) stoppedForGood(ctx context.Context) (nodes []int) {
+	if !t.episodes.have(OnFiles) {
 		return nil // asking a container engine would only delay the fault
 	}
-	crashes, _ := r.world.Crashes(ctx) // the run manifest reports the error
+	crashes, _ := t.world.Crashes(ctx) // the run manifest reports the error
 	for _, c := range crashes {
 		if !c.Damaged || slices.Contains(nodes, c.Node) {
 			continue
 		}
-		if s, err := r.status(ctx, c.Node); err == nil && !s.Up {
+		if s, err := t.status(ctx, c.Node); err == nil && !s.Up {
 			nodes = append(nodes, c.Node)
 		}
 	}

@@ -1,18 +1,14 @@
 package harness
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// roster tracks the known members of the cluster, and assigns workers to them. The tasks of faults change the
+// roster tracks the known members of the cluster. The tasks of faults change the
 // membership, and the main loop then reassigns the workers.
 type roster struct {
 	changes atomic.Int32 // number of membership changes
@@ -21,20 +17,23 @@ type roster struct {
 	roles   []Role       // fixed when the run begins
 	served  map[int]bool // nodes at which an operation succeeded since the first change
 	applied []appliedChange
-
-	seen   int32 // the value of changes when places was last balanced
-	places []int // the workers' nodes
 }
 
-func (o *roster) begin(nodes, workers int, roles []Role) {
-	o.nodes, o.roles, o.served, o.places = make([]int, nodes), roles, map[int]bool{}, make([]int, workers)
+func newRoster(nodes int, roles []Role) *roster {
+	o := &roster{nodes: make([]int, nodes), roles: roles, served: map[int]bool{}}
 	for i := range o.nodes {
 		o.nodes[i] = i
 	}
-	serving := o.serving()
-	for i := range o.places {
-		o.places[i] = serving[i%len(serving)]
+	return o
+}
+
+// assign returns a node for each worker, taking the members that serve clients in turn.
+func (o *roster) assign(workers int) []int {
+	serving, places := o.serving(), make([]int, workers)
+	for i := range places {
+		places[i] = serving[i%len(serving)]
 	}
+	return places
 }
 
 // serving returns the members that serve clients, ascending. It is never empty.
@@ -130,25 +129,22 @@ const (
 
 // place selects the node for a worker's next operation. After a membership change it rebalances the workers; see
 // spread. If there are fewer workers than nodes, they rotate so that every node receives requests.
-func (r *run) place(worker int) {
-	o, s := &r.roster, &r.slots[worker]
-	if n := o.changes.Load(); n != o.seen {
-		o.seen = n
-		spread(o.places, o.serving())
+func (l *load) place(worker int) {
+	o, s := l.roster, &l.clients.slots[worker]
+	if n := o.changes.Load(); n != l.balanced {
+		l.balanced = n
+		spread(l.places, o.serving())
 	}
 	s.visited++
-	switch every := r.test.MoveEvery; {
+	switch every := l.test.MoveEvery; {
 	case every > 0 && s.visited > every:
 		s.visited = 1
-		o.places[worker] = onward(o.places[worker], o.serving(), 1)
+		l.places[worker] = onward(l.places[worker], o.serving(), 1)
 	case every == 0 && (s.visited > visit || s.fails >= patience):
 		s.visited = 1
-		o.places[worker] = onward(o.places[worker], o.serving(), len(o.places))
+		l.places[worker] = onward(l.places[worker], o.serving(), len(l.places))
 	}
-	if s.node != o.places[worker] {
-		s.node = o.places[worker]
-		s.broken, s.fails = true, 0 // it needs another client
-	}
+	s.moveTo(l.places[worker])
 }
 
 // onward returns a worker's next node. The stride is the number of workers, so together they cover all nodes.
@@ -186,70 +182,4 @@ func spread(places, nodes []int) {
 		load[from]--
 		load[to]++
 	}
-}
-
-// proveJoined adds nodes to the roster, and verifies that they serve clients and hold records. It gives up when
-// running, the context of the run, is done.
-func (r *run) proveJoined(ctx, running context.Context, nodes []int) (evidence string, err error) {
-	r.roster.join(nodes)
-	for _, n := range nodes {
-		var served, held string
-		for served == "" || held == "" {
-			if served == "" && r.roster.hasServed(n) {
-				served = "serves clients"
-			}
-			if held, err = r.held(ctx, n); held == "" && err == nil {
-				err = errors.New("it holds no record, and others have some of its keys")
-			}
-			if served == "" {
-				err = errors.Join(err, errors.New("no client's operation was ok there"))
-			}
-			if err == nil {
-				break
-			}
-			if running.Err() != nil {
-				return evidence, fmt.Errorf("n%d: the run ended: %w", n, err)
-			}
-			if r.world.Sleep(ctx, 10*time.Millisecond) != nil {
-				return evidence, fmt.Errorf("n%d: %w", n, err)
-			}
-		}
-		evidence += fmt.Sprintf("; n%d %s and %s", n, served, held)
-	}
-	return evidence, nil
-}
-
-// held describes how many keys a new node holds. It returns "" if the node holds none, although another replica has a
-// value for one of its keys.
-func (r *run) held(ctx context.Context, node int) (string, error) {
-	keys := r.test.Workload.Keys
-	own, err := r.test.System.Inspect(ctx, r.world, node, keys)
-	switch {
-	case errors.Is(err, errors.ErrUnsupported):
-		return "cannot tell what it holds", nil
-	case err != nil:
-		return "", err
-	}
-	has := func(x Replica) bool { return x.Present && !x.Elsewhere }
-	count := 0
-	for _, x := range own {
-		if has(x) {
-			count++
-		}
-	}
-	if count > 0 {
-		return fmt.Sprintf("holds %d keys", count), nil
-	}
-	for _, other := range r.roster.serving() {
-		theirs, err := r.test.System.Inspect(ctx, r.world, other, keys)
-		if err != nil {
-			continue // it may be down
-		}
-		for i := range min(len(own), len(theirs)) {
-			if has(theirs[i]) && !own[i].Elsewhere {
-				return "", nil
-			}
-		}
-	}
-	return "holds nothing, as nobody holds any of its keys", nil
 }

@@ -5,14 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
-	"sync/atomic"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/redact"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Options control how a run is observed and limited. The zero value is valid.
@@ -172,7 +167,7 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 		return result, err
 	}
 	if w.Cooperative() {
-		return r.watched(whole)
+		return r.clients.watched(whole)
 	}
 	return whole()
 }
@@ -180,62 +175,65 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 // whole executes the run, from opening the clients to building the result.
 func (r *run) whole(ctx context.Context) (*Result, error) {
 	t, w := &r.test, r.world
-	w.Workers(t.Clients, r.do)
-	if err := r.openClients(ctx); err != nil {
-		r.closeClients(ctx)
-		if result, err := r.brokenBoot(ctx, err); result != nil || err != nil {
-			return result, err
-		}
-		return r.stillborn(ctx), fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), errors.Join(r.lost(), err))
+	w.Workers(len(r.clients.slots), r.clients.do)
+	err := r.startup.await(ctx)
+	if err == nil {
+		err = r.clients.open(ctx)
+	}
+	if err != nil {
+		r.clients.close(ctx)
+		return r.failedStart(ctx, err)
 	}
 
-	r.askVersions(ctx, false)
-	r.noteLogStarts(ctx)
-	r.watchFiles(ctx)
-	r.begin()
-	r.startSampling()
-	stopMeasuring := r.watchOverload()
-	stopReading := r.watchInvariants(ctx)
-	stopPolling := r.watchLeader(ctx)
-	err := r.recordBootFaults(ctx)
+	r.versions.ask(ctx, false)
+	r.logs.noteStarts(ctx)
+	r.files.watch(ctx)
+	r.startClock()
+	r.load.stagger()
+	r.sampler.begin()
+	stopMeasuring := r.overloads.watch()
+	stopReading := r.invariants.watch(ctx)
+	stopPolling := r.leaders.watch(ctx)
+	err = r.startup.recordBootFaults(ctx)
 	if err == nil {
 		err = r.phases(ctx)
 	}
 	stopPolling()
-	r.noteAbort(err)
-	r.stopFaults(ctx)
+	r.stopping.noteAbort(err)
+	r.faults.stop(ctx, r.stopping.aborted != nil)
 	// Keep the first error, because later cleanup errors follow from it.
-	if e := r.drain(ctx); err == nil {
+	if e := r.load.drain(ctx); err == nil {
 		err = e
 	}
 	r.sampler.stop()
-	r.checkLargeWrites()
+	r.load.checkLargeWrites()
 	stopped := r.now()
 	if e := r.rec.Close(stopped); err == nil {
 		err = e
 	}
-	if r.abortIfUnrecovered(ctx); err == nil && r.aborted == nil {
-		err = r.settle(ctx, r.settlingSince(stopped))
+	r.abortIfUnrecovered(ctx)
+	if err == nil && r.stopping.aborted == nil {
+		err = r.settler.settle(ctx, r.quiet.settlingSince(stopped))
 	}
 	stopMeasuring()
-	if stopReading(); err == nil && r.aborted == nil {
-		err = r.readFinalFacts(ctx)
+	stopReading()
+	if err == nil && r.stopping.aborted == nil {
+		err = r.invariants.readFinalFacts(ctx)
 	}
 	if err == nil {
 		err = r.lost()
 	}
-	if err == nil && r.aborted == nil {
-		r.askVersions(ctx, true)
+	if err == nil && r.stopping.aborted == nil {
+		r.versions.ask(ctx, true)
 	}
-	r.noteAbort(err)
-	r.closeClients(ctx)
+	r.stopping.noteAbort(err)
+	r.clients.close(ctx)
 
-	r.result.Account = r.account(context.WithoutCancel(ctx), err != nil)
-	r.result.Warnings = r.result.Account.Warnings
+	r.summarize(context.WithoutCancel(ctx), err != nil)
+	r.result.Start, r.result.Stopped = r.start, r.stopping.stopped
 	r.result.Samples = r.sampler.samples
 	r.result.Members = r.roster.changedMembers()
-	r.result.History = r.rec.History()
-	r.result.Account.DeadAnswers = deadAnswers(w, r.result.History, r.result.Account, &r.inspected)
+	r.result.Account.DeadAnswers = deadAnswers(w, r.result.History, r.result.Account, r.inspected)
 	r.result.Account.attributeAssertions(r.result.History.Faults)
 	if err != nil {
 		return r.result, fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), err)
@@ -243,16 +241,31 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	return r.result, nil
 }
 
-// stillborn returns the result of a run whose clients could not connect. It is nil unless nodes crashed: a crash is a
-// failure of the system, which the checkers must see.
-func (r *run) stillborn(ctx context.Context) *Result {
-	r.result.Account = r.account(context.WithoutCancel(ctx), true)
-	r.result.Warnings = r.result.Account.Warnings
-	if len(r.result.Account.Crashes) == 0 {
-		return nil
+// failedStart ends a run whose clients could not connect. The result is nil unless nodes crashed, or did not start
+// after a [BootFault]. Those are failures of the system, which the checkers must see.
+func (r *run) failedStart(ctx context.Context, cause error) (*Result, error) {
+	broken, err := r.startup.recordBrokenBoot(ctx, cause)
+	if err != nil {
+		return nil, err
 	}
+	if broken {
+		err = r.rec.Close(r.now())
+		r.summarize(ctx, false)
+		return r.result, err
+	}
+	r.summarize(context.WithoutCancel(ctx), true)
+	err = fmt.Errorf("test %q in world %q: %w", r.test.Name, r.world.Name(), errors.Join(r.lost(), cause))
+	if len(r.result.Account.Crashes) == 0 {
+		return nil, err
+	}
+	return r.result, err
+}
+
+// summarize adds the run manifest and the history to the result.
+func (r *run) summarize(ctx context.Context, interrupted bool) {
+	r.result.Account = r.manifest.build(ctx, interrupted)
+	r.result.Warnings = r.result.Account.Warnings
 	r.result.History = r.rec.History()
-	return r.result
 }
 
 func (o *Options) setDefaults(t *Test) {
@@ -267,109 +280,6 @@ func (o *Options) setDefaults(t *Test) {
 	set(&o.LeaseMargin, 10*time.Second)
 }
 
-// run is the state of a run. The goroutine of Run owns it, except for the state of the faults. A worker owns its slot
-// while its operation is in flight.
-type run struct {
-	test   Test
-	world  World
-	opts   Options
-	rec    *history.Recorder
-	result *Result
-	start  int64 // world's time of the history's time 0
-
-	gen      gen.Generator
-	genDone  bool
-	invoked  uint64
-	reviewed uint64 // operations that Options.Review has seen
-	// instantOps is how many operations began at the time instant.
-	instant    int64
-	instantOps int
-
-	steps    atomic.Uint64 // calls of clients and of the world, see watched
-	slots    []slot        // by worker
-	roster   roster
-	idle     gen.Set
-	inFlight int
-	resting  []rest
-	buf      []Completion
-
-	faults   faults
-	leaders  leaders
-	bursts   bursts
-	ready    readiness
-	outage   outage
-	recovery recovery
-	quiet    quiet
-	large    largeWrites
-	stalls   []Loss // of the harness itself
-	aborted  *Abort
-	stopping stopping
-	failFast failFast
-	warnings []string
-	secrets  redact.Secrets
-	versions []NodeVersion // by node
-	progress progress
-	sampler  sampler
-
-	ownership ownership
-
-	invariants []*invariantWatch
-	inspected  inspectionLog
-	overloads  []Overload
-	logStarts  [][]byte // see noteLogStarts
-
-	watchesFiles bool // FileWatcher.WatchFiles succeeded
-}
-
-func newRun(t Test, w World, o Options, roles []Role) *run {
-	r := &run{
-		test:   t,
-		world:  w,
-		opts:   o,
-		rec:    history.NewRecorder(o.Log),
-		result: &Result{Settled: -1},
-		gen:    t.Workload.Generator,
-		slots:  make([]slot, t.Clients),
-		idle:   gen.NewSet(t.Clients),
-		buf:    make([]Completion, 0, t.Clients),
-	}
-	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
-	r.test.Recovery, r.recovery.patience = t.shortestRecovery(), t.Recovery
-	r.failFast = failFast{run: r, due: history.Never}
-	r.bursts.factor = t.Burst
-	r.secrets = redact.New(o.Secrets)
-	r.faults.heldSince.Store(history.Never)
-	r.roster.begin(w.Nodes(), t.Clients, roles)
-	for i := range r.slots {
-		r.slots[i].node = r.roster.places[i]
-		r.slots[i].process = int32(i)
-	}
-	r.rec.SetModel(t.Workload.Model)
-	r.rec.SetKeys(t.Workload.Keys)
-	return r
-}
-
-// now returns the current time on the history's clock.
-func (r *run) now() int64 { return r.world.Now() - r.start }
-
-// startSpacing is the time between the first operations of two workers. A burst of first operations, all concurrent,
-// reveals little and is expensive to check.
-const startSpacing = time.Millisecond
-
-// begin sets the history's time to 0.
-func (r *run) begin() {
-	r.start = r.world.Now()
-	r.result.Start = r.start
-	r.scheduleForks()
-	if w, ok := r.world.(HistoryClock); ok {
-		w.StartHistory(r.start)
-	}
-	spacing := min(startSpacing, r.test.length()/time.Duration(10*len(r.slots)))
-	for i := range r.slots {
-		r.rest(i, int64(i)*int64(spacing))
-	}
-}
-
 // length returns the total planned duration of the phases.
 func (t *Test) length() time.Duration { return t.Before + t.During + t.Recovery }
 
@@ -378,14 +288,14 @@ func (r *run) phases(ctx context.Context) error {
 	t := &r.test
 	if t.Before > 0 {
 		begin := r.phase(history.PhaseBefore)
-		if err := r.load(ctx, begin+int64(t.Before), nil); err != nil || r.result.Stopped {
+		if err := r.load.run(ctx, begin+int64(t.Before), nil); err != nil || r.stopping.stopped {
 			return err
 		}
 	}
 	if t.During > 0 {
 		begin := r.phase(history.PhaseFaults)
-		r.startFaults(ctx, begin)
-		if err := r.load(ctx, begin+int64(t.During), r.faults.over); err != nil || r.result.Stopped {
+		r.timetable.begin(ctx, begin)
+		if err := r.load.run(ctx, begin+int64(t.During), r.faults.over); err != nil || r.stopping.stopped {
 			return err
 		}
 	}
@@ -399,37 +309,37 @@ func (r *run) phase(name string) (begin int64) {
 	begin = r.now()
 	r.rec.Phase(name, begin)
 	r.bursts.begin(begin)
-	r.report(name)
+	r.progress.report(name)
 	return begin
 }
 
-// drain waits for the operations in flight. Those that exceed their timeout by drainGrace stay incomplete in the
-// history.
-func (r *run) drain(ctx context.Context) error {
-	// The clients' own time limits end the operations, even if the run was interrupted.
-	ctx = context.WithoutCancel(ctx)
-	end := r.now() + int64(r.test.OpTimeout+drainGrace)
-	for r.inFlight > 0 && r.now() < end {
-		if err := r.collect(ctx, end); err != nil {
-			return err
-		}
+// abortIfUnrecovered aborts the run after its load if the system has certainly failed to recover. The replicas and
+// the final reads would each take as long again to fail.
+func (r *run) abortIfUnrecovered(ctx context.Context) {
+	if r.opts.Unrecovered == nil || r.stopping.aborted != nil || (!r.recovery.unserved && !r.quiet.missed.Load()) {
+		return
 	}
-	for i := range r.slots {
-		r.endTranscript(&r.slots[i])
+	if r.opts.Unrecovered(r.rec.History(), r.manifest.build(ctx, false)) {
+		r.stopping.abort("the system did not recover")
+		r.stopping.aborted.Phase = PhaseSettle
 	}
-	if r.inFlight > 0 {
-		r.warn("%d operations were still in flight %s after their time limit of %s: "+
-			"Client.Invoke should return when its context is done",
-			r.inFlight, textfmt.Span(drainGrace), textfmt.Span(r.test.OpTimeout))
-	}
-	return nil
 }
 
-// drainGrace is how long after its time limit an operation may still complete.
-const drainGrace = 250 * time.Millisecond
-
-// warn adds a line to [Account.Warnings].
-func (r *run) warn(format string, args ...any) {
-	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join separates errors by newlines
-	r.warnings = append(r.warnings, text)
+// recover runs the recovery phase: for its planned length, and then until the system serves or
+// Test.RecoverWithin has passed.
+func (r *run) recover(ctx context.Context) error {
+	v := r.recovery
+	v.open(r.phase(history.PhaseRecovery))
+	defer v.close()
+	err := r.load.run(ctx, v.end, nil)
+	if err != nil || r.test.RecoverWithin <= 0 || r.stopping.stopped || v.recovered(r.load.genDone) {
+		return err
+	}
+	v.retireDamaged(ctx)
+	r.failFast.schedule(v.end)
+	err = r.load.run(ctx, v.end, func() bool {
+		return v.recovered(r.load.genDone) || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
+	})
+	v.noteUnserved()
+	return err
 }

@@ -33,6 +33,10 @@ const (
 
 // sampler collects the samples of a run.
 type sampler struct {
+	*env
+	roster   *roster
+	replicas *replicaReader
+
 	used    []bool // by key: an operation has named it; nil if the load is not sampled
 	due     int64  // the time of the next sample
 	samples []Sample
@@ -49,9 +53,9 @@ type reading struct {
 	err  error
 }
 
-func (r *run) startSampling() {
-	if r.opts.Sample > 0 {
-		r.sampler = sampler{used: make([]bool, len(r.test.Workload.Keys)), due: int64(r.opts.Sample)}
+func (s *sampler) begin() {
+	if s.opts.Sample > 0 {
+		s.used, s.due = make([]bool, len(s.test.Workload.Keys)), int64(s.opts.Sample)
 	}
 }
 
@@ -88,8 +92,7 @@ func (s *sampler) stop() {
 
 // sampleIfDue takes a sample during the load. In a real world it only starts the reading, and a later
 // call collects the result.
-func (r *run) sampleIfDue(ctx context.Context, now int64) error {
-	s := &r.sampler
+func (s *sampler) sampleIfDue(ctx context.Context, now int64) error {
 	select {
 	case x := <-s.pending:
 		s.stop()
@@ -99,47 +102,49 @@ func (r *run) sampleIfDue(ctx context.Context, now int64) error {
 	if s.pending != nil || now < s.due {
 		return nil
 	}
-	s.due = now + int64(r.opts.Sample)
+	s.due = now + int64(s.opts.Sample)
 	var keys []string
 	for key, used := range s.used {
 		if used {
-			keys = append(keys, r.test.Workload.Keys[key])
+			keys = append(keys, s.test.Workload.Keys[key])
 		}
 	}
 	if keys == nil {
 		return nil
 	}
-	if r.world.Cooperative() {
-		return r.sampleSimulated(ctx, keys)
+	if s.world.Cooperative() {
+		return s.sampleSimulated(ctx, keys)
 	}
 	done := make(chan reading, 1)
 	ctx, s.cancel = context.WithTimeout(ctx, sampleTimeout)
 	s.pending = done
-	r.world.Go(ctx, func(ctx context.Context) { done <- r.readConcurrently(ctx, keys) })
+	s.world.Go(ctx, func(ctx context.Context) { done <- s.readConcurrently(ctx, keys) })
 	return nil
 }
 
-func (r *run) sampleSimulated(ctx context.Context, keys []string) error {
+func (s *sampler) sampleSimulated(ctx context.Context, keys []string) error {
 	look := func(ctx context.Context) error {
-		replicas, err := r.readAll(keys, func(node int) ([]Replica, error) { return r.inspectNode(ctx, node, keys) })
-		r.sampler.accept(reading{Sample: sampleOf(replicas, r.now()), err: err})
+		replicas, err := s.replicas.readAll(keys, func(node int) ([]Replica, error) {
+			return s.replicas.inspectNode(ctx, node, keys)
+		})
+		s.accept(reading{Sample: sampleOf(replicas, s.now()), err: err})
 		return ctx.Err()
 	}
-	if w, ok := r.world.(Observed); ok {
+	if w, ok := s.world.(Observed); ok {
 		return w.Observe(ctx, look)
 	}
-	return r.world.Await(ctx, look)
+	return s.world.Await(ctx, look)
 }
 
 // readConcurrently samples all members at once, in real time.
-func (r *run) readConcurrently(ctx context.Context, keys []string) reading {
+func (s *sampler) readConcurrently(ctx context.Context, keys []string) reading {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	nodes, began := r.roster.serving(), r.now()
+	nodes, began := s.roster.serving(), s.now()
 	replicas := make([][]Replica, len(nodes))
-	firstResponse := sync.OnceValue(r.now)
-	err := r.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
-		row, err := r.inspectNode(ctx, nodes[i], keys)
+	firstResponse := sync.OnceValue(s.now)
+	err := s.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+		row, err := s.replicas.inspectNode(ctx, nodes[i], keys)
 		if err == nil && ctx.Err() == nil && len(row) == len(keys) {
 			replicas[i] = row
 			time.AfterFunc(time.Duration(firstResponse()-began)+sampleSkew, cancel)
@@ -147,16 +152,8 @@ func (r *run) readConcurrently(ctx context.Context, keys []string) reading {
 		return err
 	})
 	at := firstResponse() // now, if there was none
-	r.ownership.infer(replicas, r.test.Replicas)
+	s.replicas.ownership.infer(replicas, s.test.Replicas)
 	return reading{sampleOf(replicas, at), time.Duration(at - began), err}
-}
-
-func (r *run) inspectNode(ctx context.Context, node int, keys []string) (row []Replica, err error) {
-	err = guard("System.Inspect", func() error {
-		row, err = r.test.System.Inspect(ctx, r.world, node, keys)
-		return err
-	})
-	return row, err
 }
 
 // sampleOf compares replicas, which are indexed by node and key. The row of an unread node is nil.

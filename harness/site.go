@@ -136,15 +136,15 @@ type SiteWorld interface {
 var ErrNoSites = errors.New("only the program world observes the sites that a node passes: use that world, or a fault at a random time")
 
 // sites returns [Account.Sites].
-func (r *run) sites() []Site {
-	w, ok := r.world.(SiteWorld)
+func (m *manifest) sites() []Site {
+	w, ok := m.world.(SiteWorld)
 	if !ok {
 		return nil
 	}
 	all := w.Sites()
 	for i := range all {
 		s := &all[i]
-		s.Name, s.First, s.Last = r.secrets.Text(s.Name), s.First-r.start, s.Last-r.start
+		s.Name, s.First, s.Last = m.secrets.Text(s.Name), s.First-m.start, s.Last-m.start
 	}
 	return all
 }

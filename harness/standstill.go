@@ -21,7 +21,7 @@ const lookEvery = 30 * time.Second
 // watched returns the result of f, or [ErrStandstill] if a client or node blocks f. It reports a stall when two
 // consecutive checks find the same goroutine blocked and no call has begun in between. A slow machine does not cause
 // that, because its goroutines stay runnable.
-func (r *run) watched(f func() (*Result, error)) (*Result, error) {
+func (cs *clients) watched(f func() (*Result, error)) (*Result, error) {
 	var result *Result
 	var err error
 	var ended bool
@@ -41,11 +41,11 @@ func (r *run) watched(f func() (*Result, error)) (*Result, error) {
 			return result, err
 		case <-time.After(lookEvery):
 		}
-		steps := r.steps.Load()
+		steps := cs.steps.Load()
 		who, stack := waiting(id)
 		look := fmt.Sprint(steps, " ", who)
 		if who != "" && look == last {
-			return nil, r.standstill(who, stack, who == id)
+			return nil, cs.standstill(who, stack, who == id)
 		}
 		last = look
 	}
@@ -74,16 +74,17 @@ func waiting(runner string) (id, stack string) {
 
 // standstill returns an error that names the blocked call: a method of a client, the system or a fault, or a call on
 // the runner's own goroutine.
-func (r *run) standstill(client, stack string, runner bool) error {
+func (cs *clients) standstill(client, stack string, runner bool) error {
 	stack, _, _ = strings.Cut(stack, "\ngithub.com/assay-chaos/assay/harness.")
 	call, during := called(stack), ""
 	if runner {
 		call = "a call to a node or to the workload's generator"
 	}
 	if call == "Client.Invoke" { // the runner is blocked too, so the slots are safe to read
-		for i := range r.slots {
-			if s := &r.slots[i]; s.inFlight && s.goroutine == client {
-				during = fmt.Sprintf(" for a %v on key %q at node %d", s.sent.F, r.test.Workload.Keys[s.sent.Key], s.node)
+		for i := range cs.slots {
+			if s := &cs.slots[i]; s.inFlight && s.goroutine == client {
+				during = fmt.Sprintf(" for a %v on key %q at node %d",
+					s.sent.F, cs.test.Workload.Keys[s.sent.Key], s.node)
 			}
 		}
 	}

@@ -95,7 +95,7 @@ func TestWhatStopsTheWorld(t *testing.T) {
 			for _, text := range says {
 				require.Regexp(t, text, err.Error())
 			}
-			require.NotContains(t, err.Error(), "(*run)")
+			require.NotContains(t, err.Error(), "assay/harness.(*")
 			close(s.channel) // the run that was given up comes to its end
 			synctest.Wait()
 			require.NoError(t, w.Close(t.Context()))

@@ -30,15 +30,15 @@ func declaredStates(s System) []string {
 const stateAsk = 3 * time.Second
 
 // inState returns those of the nodes that run and are in a state, and the errors of the others.
-func (r *run) inState(ctx context.Context, state string, nodes []int, limit time.Duration) (found []int, err error) {
-	w, system := r.world, r.world.System()
+func (l *leaders) inState(ctx context.Context, state string, nodes []int, limit time.Duration) (found []int, err error) {
+	w, system := l.world, l.world.System()
 	var ask func(ctx context.Context, node int) (bool, error)
 	if slices.Contains(declaredStates(system), state) {
 		ask = func(ctx context.Context, node int) (bool, error) {
 			return system.(StateSystem).InState(ctx, w, node, state)
 		}
 	} else {
-		members := r.roster.members()
+		members := l.roster.members()
 		leader, err := pollLeader(ctx, w, system.(Led), members[len(members)-1]+1, members, limit)
 		if err != nil {
 			return nil, err

@@ -6,10 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
-
-// This file ends a simulated run whose remainder would decide nothing; see [Test.StopOn] and [Test.Brief].
 
 // StopOn selects the violations that abort a simulated run. Looking for them changes nothing before that.
 type StopOn struct {
@@ -18,69 +17,88 @@ type StopOn struct {
 	Crash, Log, Invariant, Assertion bool
 }
 
-// stopping is the state of the search for a reason to abort.
+// stopping decides whether a run ends early, and records why. The goroutine of Run owns it.
 type stopping struct {
-	looked int64  // the time of the latest search
-	reason string // see Account.EndedEarly
+	*env
+	episodes   *episodeList
+	delay      *planDelay
+	crashes    *crashLog
+	ready      *readiness
+	progress   *progress
+	invariants *invariantMonitor
+	outage     *outage
+	quiet      *quiet
+
+	stopped bool   // see Result.Stopped
+	reason  string // see Account.EndedEarly
+	aborted *Abort // see Account.Aborted
+
+	looked          int64  // when abortIfDue last looked for a violation
+	lookedWhileHeld int64  // when giveUp did
+	reviewed        uint64 // operations that Options.Review has seen
 }
+
+// due looks for a reason to end the load, and reports whether there is one.
+func (st *stopping) due(ctx context.Context) bool {
+	if !st.stopped {
+		st.stopped = st.reached(st.test.Cutoff.Load) || st.quiet.missed.Load() ||
+			st.giveUp(st.now()) || st.abortIfDue(ctx)
+	}
+	return st.stopped
+}
+
+// noteMissedWait ends the load if a quiet check has missed its bound.
+func (st *stopping) noteMissedWait() { st.stopped = st.stopped || st.quiet.missed.Load() }
 
 // abortPatience is how long an aborted simulation waits for its faults to heal. Nothing outlives its world.
 const abortPatience = 5 * time.Second
 
 // abortIfDue aborts the run if it has a violation of [Test.StopOn], or has exceeded the limit of [Test.Brief].
-func (r *run) abortIfDue(ctx context.Context) bool {
-	now, on := r.now(), r.test.StopOn
-	if on == (StopOn{}) && !r.test.Brief || now-r.stopping.looked < tick {
+func (st *stopping) abortIfDue(ctx context.Context) bool {
+	now, on := st.now(), st.test.StopOn
+	if on == (StopOn{}) && !st.test.Brief || now-st.looked < tick {
 		return false
 	}
-	r.stopping.looked = now
+	st.looked = now
 	switch {
-	case on.Crash && r.crashedInexcusably(ctx):
-		r.abort("a node crashed")
-		r.aborted.Crashed = true
-	case on.Log && r.opts.Logs.forbidden():
-		r.abort("a node logged a forbidden line")
-	case on.Invariant && slices.ContainsFunc(r.invariants, (*invariantWatch).conflicts):
-		r.abort("an invariant was broken")
-	case on.Assertion && failsAssertion(ctx, r.world):
-		r.abort("an assertion failed")
-	case r.test.Brief:
-		r.abortIfStuck(now)
+	case on.Crash && st.crashedInexcusably(ctx):
+		st.abort("a node crashed")
+		st.aborted.Crashed = true
+	case on.Log && st.opts.Logs.forbidden():
+		st.abort("a node logged a forbidden line")
+	case on.Invariant && st.invariants.broken():
+		st.abort("an invariant was broken")
+	case on.Assertion && failsAssertion(ctx, st.world):
+		st.abort("an assertion failed")
+	case st.test.Brief:
+		st.abortIfStuck(now)
 	}
-	return r.aborted != nil
+	return st.aborted != nil
 }
 
-func (r *run) abort(reason string) {
-	r.stopping.reason, r.aborted = reason, &Abort{Phase: r.progress.phase, At: r.now()}
+func (st *stopping) abort(reason string) {
+	st.reason, st.aborted = reason, &Abort{Phase: st.progress.phase, At: st.now()}
 }
 
 // crashedInexcusably reports whether a crash has no excuse and cannot get one. A total outage or a membership
 // change excuses exits only when it ends.
-func (r *run) crashedInexcusably(ctx context.Context) bool {
-	crashes, _ := r.crashes(ctx) // the run manifest reports the error
+func (st *stopping) crashedInexcusably(ctx context.Context) bool {
+	crashes, _ := st.crashes.all(ctx) // the run manifest reports the error
 	return slices.ContainsFunc(crashes, func(c Crash) bool {
-		return !c.Excused() && (panicked(c) || !r.mayExcuseExits())
+		return !c.Excused() && (panicked(c) || !st.mayExcuseExits())
 	})
 }
 
-func (r *run) mayExcuseExits() (may bool) {
-	r.outage.locked(func() { may = r.outage.open || r.outage.active > 0 })
-	for i := range r.faults.episodes {
-		_, changes := r.test.Faults[i].Fault.(Reconfiguration)
-		may = may || changes && r.faults.ids[i].Load() != nil && !r.faults.episodes[i].ended.Load()
-	}
-	return may
+func (st *stopping) mayExcuseExits() bool {
+	return st.outage.mayBeOpen() || slices.ContainsFunc(st.episodes.all(), func(e *episode) bool {
+		_, changes := e.Fault.(Reconfiguration)
+		return changes && e.begun() && !e.ended.Load()
+	})
 }
 
 // forbidden reports whether a line has matched a forbidden pattern. w may be nil.
 func (w *LogWatch) forbidden() bool {
 	return w != nil && slices.ContainsFunc(w.matches[:w.never], func(m LogMatches) bool { return m.Lines > 0 })
-}
-
-func (v *invariantWatch) conflicts() bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.record.Conflict != nil
 }
 
 // failsAssertion ignores unreachable assertions, which a disk fault may excuse; see [Assertion.DiskError].
@@ -93,46 +111,34 @@ func failsAssertion(ctx context.Context, w World) bool {
 
 // abortIfStuck aborts the run if a fault has outlasted its plan by two steps that timed out. Its healing
 // would then be unverified, which leaves every liveness claim undecided.
-func (r *run) abortIfStuck(now int64) {
-	limit := 2 * r.startLimit()
-	for i := range r.faults.episodes {
-		e := &r.faults.episodes[i]
+func (st *stopping) abortIfStuck(now int64) {
+	limit := 2 * st.startLimit()
+	for _, e := range st.episodes.all() {
 		if due := e.due.Load(); due > 0 && !e.ended.Load() && now-due > int64(limit) {
-			r.abort(fmt.Sprintf("the fault %s was not healed within %s of its planned end",
-				r.test.Faults[i].Fault.Kind(), textfmt.Span(limit)))
+			st.abort(fmt.Sprintf("the fault %s was not healed within %s of its planned end",
+				e.Fault.Kind(), textfmt.Span(limit)))
 			return
 		}
 	}
 }
 
-// overdue reports whether waits have delayed the fault phase of a brief run so much that no further fault begins.
-func (r *run) overdue() bool {
-	return r.test.Brief && r.faults.late.Load() > int64(max(r.test.During, r.test.RecoverWithin))
-}
-
-// abortIfUnrecovered aborts the run after its load if the system has certainly failed to recover. The replicas and
-// the final reads would each take as long again to fail.
-func (r *run) abortIfUnrecovered(ctx context.Context) {
-	if r.opts.Unrecovered == nil || r.aborted != nil || !r.recovery.unserved && !r.quiet.missed.Load() {
-		return
+// observe passes a recorded event to Options.Observe, and calls Options.Review when a review is due.
+func (st *stopping) observe(s *slot, done bool, invoked uint64) {
+	running := !st.stopped
+	if st.opts.Observe != nil && st.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
+		st.stopped = true
 	}
-	if r.opts.Unrecovered(r.rec.History(), r.account(ctx, false)) {
-		r.abort("the system did not recover")
-		r.aborted.Phase = PhaseSettle
+	if st.opts.Review != nil && done && !st.stopped && invoked > st.reviewed+st.reviewed/4 {
+		st.reviewed, st.stopped = invoked, st.opts.Review(st.rec.SoFar())
+	}
+	if running && st.stopped && st.test.Brief {
+		st.reason = "the history had a violation"
 	}
 }
 
-// lostForGood returns the members that have crashed and are down. Once all faults are healed, nothing restarts
-// them, so a brief run does not wait for them.
-func (r *run) lostForGood(ctx context.Context) (nodes []int) {
-	if !r.test.Brief {
-		return nil
+// noteAbort records the point of the run's first error.
+func (st *stopping) noteAbort(err error) {
+	if err != nil && st.aborted == nil {
+		st.aborted = &Abort{Phase: st.progress.phase, At: st.now()}
 	}
-	crashes, _ := r.crashes(ctx) // the run manifest reports the error
-	for _, c := range crashes {
-		if s, err := r.world.Status(ctx, c.Node); err == nil && !s.Up && (c.Damaged || !c.Excused()) {
-			nodes = append(nodes, c.Node)
-		}
-	}
-	return nodes
 }

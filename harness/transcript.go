@@ -73,31 +73,31 @@ func (t *transcriber) take() *Transcript {
 }
 
 // beginTranscript lets the runner find the statements of the operation that a worker starts.
-func (r *run) beginTranscript(ctx context.Context, s *slot) {
-	if c, ok := ctx.(*opContext); ok && r.opts.Transcript != nil {
+func (cn *connector) beginTranscript(ctx context.Context, s *slot) {
+	if c, ok := ctx.(*opContext); ok && cn.opts.Transcript != nil {
 		s.transcriber.Store(&c.transcriber)
 	}
 }
 
 // endTranscript reports the statements of a slot's latest operation, unless it has done so before.
-func (r *run) endTranscript(s *slot) {
+func (cn *connector) endTranscript(s *slot) {
 	if t := s.transcriber.Load(); t != nil {
-		r.passTranscript(t, s.id, s.sent.Key, int(s.sent.Node))
+		cn.passTranscript(t, s.id, s.sent.Key, int(s.sent.Node))
 	}
 }
 
 // transcribeRead returns the context for a final read, and a function to call after the read.
-func (r *run) transcribeRead(ctx context.Context, key int32, node int) (context.Context, func()) {
-	if r.opts.Transcript == nil || r.world.Cooperative() {
+func (cn *connector) transcribeRead(ctx context.Context, key int32, node int) (context.Context, func()) {
+	if cn.opts.Transcript == nil || cn.world.Cooperative() {
 		return ctx, func() {}
 	}
 	t := new(transcriber)
-	return context.WithValue(ctx, transcriptKey{}, t), func() { r.passTranscript(t, -1, key, node) }
+	return context.WithValue(ctx, transcriptKey{}, t), func() { cn.passTranscript(t, -1, key, node) }
 }
 
-func (r *run) passTranscript(t *transcriber, op int, key int32, node int) {
+func (cn *connector) passTranscript(t *transcriber, op int, key int32, node int) {
 	if sent := t.take(); sent != nil {
 		sent.Op, sent.Key, sent.Node = op, key, node
-		r.opts.Transcript(*sent)
+		cn.opts.Transcript(*sent)
 	}
 }

@@ -15,16 +15,16 @@ type Triggered interface {
 	Await(ctx context.Context, w World, window, margin time.Duration) (Fault, time.Duration)
 }
 
-// awaitTrigger arms the fault of episode i, and returns the episode that results.
-func (r *run) awaitTrigger(ctx context.Context, i int, t Triggered, begin int64) Episode {
-	e := r.test.Faults[i]
-	if cutoff := r.test.Cutoff.Faults; cutoff > 0 { // a shorter window would change what happens before it
+// awaitTrigger arms the fault of an episode, and returns the episode that results.
+func (in *injector) awaitTrigger(ctx context.Context, armed *episode, t Triggered, origin int64) Episode {
+	e := armed.Episode
+	if cutoff := in.test.Cutoff.Faults; cutoff > 0 { // a shorter window would change what happens before it
 		var cancel context.CancelFunc
-		ctx, cancel = r.world.Timeout(ctx, cutoff-time.Duration(r.now()))
+		ctx, cancel = in.world.Timeout(ctx, cutoff-time.Duration(in.now()))
 		defer cancel()
 	}
-	e.Fault, e.For = t.Await(ctx, r.world, min(e.For, r.test.During-e.At), r.opts.LeaseMargin)
-	e.At = time.Duration(r.now() - begin)
-	r.faults.episodes[i].triggered.Store(&e)
+	e.Fault, e.For = t.Await(ctx, in.world, armed.length, in.opts.LeaseMargin)
+	e.At = time.Duration(in.now() - origin)
+	armed.triggered.Store(&e)
 	return e
 }

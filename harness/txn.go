@@ -109,19 +109,19 @@ func Within(ctx context.Context, client any, f func(Tx) error) error {
 }
 
 // checkTxn validates a transaction from the generator.
-func (r *run) checkTxn(input any) error {
+func (l *load) checkTxn(input any) error {
 	txn, _ := input.(history.Txn)
 	if len(txn) == 0 {
-		return r.generatorError("offered a transaction without micro-operations: set Op.Input to a history.Txn")
+		return l.generatorError("offered a transaction without micro-operations: set Op.Input to a history.Txn")
 	}
 	for _, m := range txn {
-		switch keys := len(r.test.Workload.Keys); {
+		switch keys := len(l.test.Workload.Keys); {
 		case !slices.Contains([]history.F{history.Read, history.Write, history.ReadAll, history.Append}, m.F):
-			return r.generatorError("offered a transaction with a %v: use read, write, read-all or append", m.F)
+			return l.generatorError("offered a transaction with a %v: use read, write, read-all or append", m.F)
 		case m.Key < 0 || int(m.Key) >= keys:
-			return r.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
+			return l.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
 		case m.F.ReadOnly() != (m.Value == history.Nil):
-			return r.generatorError("offered a transaction with a %v of %v: reads, and only reads, "+
+			return l.generatorError("offered a transaction with a %v of %v: reads, and only reads, "+
 				"must have the value history.Nil", m.F, m.Value)
 		}
 	}
@@ -129,8 +129,8 @@ func (r *run) checkTxn(input any) error {
 }
 
 // transact performs a worker's transaction, and records the results of its reads.
-func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
-	keys, asked := r.test.Workload.Keys, s.txn
+func (cs *clients) transact(ctx context.Context, s *slot, op *history.Op) error {
+	keys, asked := cs.test.Workload.Keys, s.txn
 	mops := make([]Mop, len(asked))
 	for i, m := range asked {
 		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}
@@ -159,6 +159,6 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 			done[i].List = m.List
 		}
 	}
-	s.txn, op.Out = done, r.rec.Txn(done)
+	s.txn, op.Out = done, cs.rec.Txn(done)
 	return nil
 }

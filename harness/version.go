@@ -32,24 +32,32 @@ const (
 	maxVersion     = 64 << 10 // characters
 )
 
-// askVersions records the version of every member. A node that does not answer does not fail the run.
-func (r *run) askVersions(ctx context.Context, atEnd bool) {
-	system, ok := r.world.System().(Versioned)
+// versionLog collects [Account.Versions].
+type versionLog struct {
+	*env
+	roster *roster
+
+	byNode []NodeVersion
+}
+
+// ask records the version of every member. A node that does not answer does not fail the run.
+func (l *versionLog) ask(ctx context.Context, atEnd bool) {
+	system, ok := l.world.System().(Versioned)
 	if !ok {
 		return
 	}
-	if r.versions == nil {
-		r.versions = make([]NodeVersion, r.world.Nodes()+r.world.Spares())
+	if l.byNode == nil {
+		l.byNode = make([]NodeVersion, l.world.Nodes()+l.world.Spares())
 	}
-	members := r.roster.members()
-	err := r.world.Await(ctx, func(ctx context.Context) error {
-		ctx, cancel := r.world.Timeout(ctx, versionTimeout)
+	members := l.roster.members()
+	err := l.world.Await(ctx, func(ctx context.Context) error {
+		ctx, cancel := l.world.Timeout(ctx, versionTimeout)
 		defer cancel()
-		return r.world.All(ctx, len(members), func(ctx context.Context, i int) error {
-			v := &r.versions[members[i]]
-			r.steps.Add(1)
-			text, err := system.Version(ctx, r.world, members[i])
-			text = textfmt.Clip(strings.TrimSpace(r.secrets.Text(text)), maxVersion)
+		return l.world.All(ctx, len(members), func(ctx context.Context, i int) error {
+			v := &l.byNode[members[i]]
+			l.steps.Add(1)
+			text, err := system.Version(ctx, l.world, members[i])
+			text = textfmt.Clip(strings.TrimSpace(l.secrets.Text(text)), maxVersion)
 			switch {
 			case errors.Is(err, errors.ErrUnsupported):
 			case err != nil:
@@ -63,13 +71,13 @@ func (r *run) askVersions(ctx context.Context, atEnd bool) {
 		})
 	})
 	if err != nil && !atEnd && ctx.Err() == nil { // at the end, the claims report a node that is down
-		r.warn("the version of a node could not be read: %s", r.errorText(err))
+		l.warn("the version of a node could not be read: %s", l.errorText(err))
 	}
 }
 
-// knownVersions returns the versions of the nodes that answered.
-func (r *run) knownVersions() (known []NodeVersion) {
-	for node, v := range r.versions {
+// known returns the versions of the nodes that answered.
+func (l *versionLog) known() (known []NodeVersion) {
+	for node, v := range l.byNode {
 		if v != (NodeVersion{}) {
 			v.Node = node
 			known = append(known, v)

@@ -1,0 +1,123 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// env is what all parts of a run share: the test, the world, the recorder and the history's clock.
+type env struct {
+	test    Test
+	world   World
+	opts    Options
+	rec     *history.Recorder
+	secrets redact.Secrets
+	start   int64         // the world's time at the history's time 0
+	steps   atomic.Uint64 // calls of clients and of the world; see [clients.watched]
+
+	// Only the goroutine of Run, and a task that it awaits, may add to these.
+	warnings []string
+	stalls   []Loss // of the harness itself
+}
+
+func newEnv(t Test, w World, o Options) *env {
+	e := &env{test: t, world: w, opts: o, rec: history.NewRecorder(o.Log), secrets: redact.New(o.Secrets)}
+	e.test.Recovery = t.shortestRecovery()
+	e.rec.SetModel(t.Workload.Model)
+	e.rec.SetKeys(t.Workload.Keys)
+	return e
+}
+
+// startClock sets the history's time to 0.
+func (e *env) startClock() {
+	e.start = e.world.Now()
+	e.scheduleForks()
+	if w, ok := e.world.(HistoryClock); ok {
+		w.StartHistory(e.start)
+	}
+}
+
+// now returns the current time on the history's clock.
+func (e *env) now() int64 { return e.world.Now() - e.start }
+
+func (e *env) sleepUntil(ctx context.Context, at int64) error {
+	if d := at - e.now(); d > 0 {
+		return e.world.Sleep(ctx, time.Duration(d))
+	}
+	return ctx.Err()
+}
+
+// warn adds a line to [Account.Warnings].
+func (e *env) warn(format string, args ...any) {
+	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join separates errors by newlines
+	e.warnings = append(e.warnings, text)
+}
+
+// lost returns an error for the world's first fatal loss, or nil.
+func (e *env) lost() error {
+	for _, l := range e.world.Losses() {
+		if l.Fatal {
+			return fmt.Errorf("%w: %s", ErrWorldLost, l.What)
+		}
+	}
+	return nil
+}
+
+// noteStall records a loss if the harness woke long after the time due, as on a suspended laptop. The system was not
+// observed during the stall, and the leases of faults may have expired.
+func (e *env) noteStall(due int64) {
+	now := e.now()
+	if late := time.Duration(now - due); late > max(2*time.Second, 2*e.test.OpTimeout) {
+		e.stalls = append(e.stalls, Loss{At: now, What: "the harness itself stalled for " + textfmt.Span(late)})
+	}
+}
+
+// startLimit bounds a step of a fault that may wait for nodes to start.
+func (e *env) startLimit() time.Duration {
+	if e.test.Brief {
+		return max(e.opts.FaultTimeout, min(e.test.StartTimeout, e.test.RecoverWithin))
+	}
+	return max(e.opts.FaultTimeout, e.test.StartTimeout)
+}
+
+// step calls f, limited by Options.FaultTimeout.
+func (e *env) step(ctx context.Context, f func(ctx context.Context) error) error {
+	return e.stepWithin(ctx, e.opts.FaultTimeout, f)
+}
+
+func (e *env) stepWithin(ctx context.Context, limit time.Duration, f func(ctx context.Context) error) error {
+	ctx, cancel := e.world.Timeout(ctx, limit)
+	defer cancel()
+	return guard("a task", func() error { return f(ctx) })
+}
+
+func (e *env) status(ctx context.Context, node int) (s Status, err error) {
+	err = e.step(ctx, func(ctx context.Context) (err error) {
+		s, err = e.world.Status(ctx, node)
+		return err
+	})
+	return s, err
+}
+
+// proof converts the result of a verification step to a history.Proof. A failed verification does not end the run, but
+// the checkers do not report a claim that depends on it as held.
+func (e *env) proof(evidence string, err error) history.Proof {
+	if err == nil && evidence == "" {
+		err = errors.New("the fault does not say what was seen of it, which proves nothing")
+	}
+	if err != nil {
+		if evidence != "" {
+			err = errors.Join(err, errors.New(evidence))
+		}
+		evidence = e.errorText(err)
+	}
+	return history.Proof{OK: err == nil, At: e.now(), Evidence: e.secrets.Text(evidence)}
+}

@@ -1,0 +1,308 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// injector executes episodes. Its caller decides when, and takes each episode through these steps: begin, apply,
+// hold, verifyInForce, heal and rejoin. An episode that has begun must be healed.
+type injector struct {
+	*env
+	roster    *roster
+	episodes  *episodeList
+	activity  *faultActivity
+	epochs    epochs
+	replicas  *replicaReader
+	ready     *readiness
+	leaders   *leaders
+	inspected *inspectionLog
+	outage    *outage
+	targets   *targeter
+
+	running atomic.Int32       // tasks of spawn
+	cancel  context.CancelFunc // makes every episode heal now
+}
+
+// faultActivity summarizes the faults for the waits whose time limits run only while there are none.
+type faultActivity struct {
+	inForce    atomic.Int32
+	lastHealed atomic.Int64 // when the latest fault ended
+}
+
+// open prepares for a fault phase that starts at the time begin. It returns the context for episodes, which stop
+// cancels.
+func (in *injector) open(ctx context.Context, begin int64) context.Context {
+	in.outage.watch(ctx, begin)
+	ctx, in.cancel = context.WithCancel(ctx)
+	return ctx
+}
+
+// spawn starts a task that stop waits for.
+func (in *injector) spawn(ctx context.Context, task func(context.Context)) {
+	in.running.Add(1)
+	in.world.Go(ctx, func(ctx context.Context) {
+		defer in.running.Add(-1)
+		task(ctx)
+	})
+}
+
+// over reports whether all tasks have finished, even if healing failed.
+func (in *injector) over() bool { return in.running.Load() == 0 }
+
+// stop heals all active faults and waits for the healing, even if ctx is done.
+func (in *injector) stop(ctx context.Context, aborted bool) {
+	if in.cancel == nil {
+		return // the run ended before the fault phase
+	}
+	in.cancel()
+	if in.over() {
+		return
+	}
+	patience := (2 + healAttempts) * in.opts.FaultTimeout
+	if in.outage.actions != nil {
+		patience += in.startLimit()
+	}
+	if in.lost() != nil {
+		patience = min(patience, lostPatience)
+	}
+	discarded := aborted && in.world.Cooperative()
+	if discarded {
+		patience = min(patience, abortPatience)
+	}
+	err := in.world.Await(context.WithoutCancel(ctx), func(ctx context.Context) error {
+		ctx, cancel := in.world.Timeout(ctx, patience)
+		defer cancel()
+		for !in.over() {
+			if err := in.world.Sleep(ctx, time.Duration(overPoll)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil && !discarded {
+		in.warn("some faults could not be healed (%v): they are healed when their leases expire", err)
+	}
+}
+
+// healAttempts is the maximum number of calls to Fault.Heal in [injector.undo].
+const healAttempts = 3
+
+// lostPatience is how long a run waits for its faults to heal when its world is lost:
+// most likely there is nothing left to heal.
+const lostPatience = 2 * time.Second
+
+// begin selects the fault of an episode whose At counts from origin, and records its start. It reports false if the
+// episode does not begin; the run manifest then records why.
+func (in *injector) begin(ctx context.Context, e *episode, origin int64) bool {
+	f, detail := in.targets.aim(ctx, e)
+	if f == nil || !in.outage.admit(ctx, f) {
+		return false
+	}
+	at, length := e.At, e.length
+	if t, ok := f.(Triggered); ok {
+		fired := in.awaitTrigger(ctx, e, t, origin)
+		f, detail = fired.Fault, in.secrets.Text(fired.Fault.String())
+		at, length = fired.At, fired.For
+	}
+	in.activity.inForce.Add(1)
+	in.epochs.advance(Reach(f))
+	e.injected, e.started = f, in.now()
+	e.end = max(e.started, origin+int64(at)) + int64(length) // it may have waited
+	e.longest = in.leaders.longestHold(e)
+	e.due.Store(e.end)
+	record := history.Fault{Kind: f.Kind(), Detail: detail, Nodes: f.Nodes(), Start: e.started}
+	if p, ok := f.(Partitioning); ok {
+		record.Partition = p.Partition()
+	}
+	if l, ok := f.(Impairing); ok {
+		record.Impaired = l.Impaired()
+	}
+	id := in.rec.FaultStart(record)
+	e.id.Store(&id)
+	return true
+}
+
+// apply applies the fault, with a lease that outlasts the episode, and verifies its effect.
+func (in *injector) apply(ctx context.Context, e *episode) {
+	f := e.injected
+	change, reconfigures := f.(Reconfiguration)
+	lease := max(e.longest, time.Duration(e.end-e.started)) + in.opts.LeaseMargin
+	err := in.stepOf(ctx, f, func(ctx context.Context) error { return f.Apply(ctx, in.world, lease) })
+	e.appliedAt = in.now()
+	if err != nil {
+		in.rec.FaultEffect(e.faultID(), in.proof("", err))
+		return
+	}
+	e.applied = true
+	if !reconfigures { // a membership change has no planned duration, and is permanent
+		e.end += e.appliedAt - e.started // its length counts from now
+	}
+	evidence, err := in.verify(ctx, f, Fault.ProveApplied)
+	e.verified = err == nil
+	in.rec.FaultEffect(e.faultID(), in.proof(evidence, err))
+	if reconfigures {
+		in.roster.leave(change.Change().Remove)
+		if e.verified {
+			in.roster.noteApplied(appliedChange{change.Change(), e.started, in.now()})
+		}
+	}
+	if e.verified && e.Traits.Any(Kills) {
+		in.inspected.probe(ctx, f.Nodes())
+	}
+}
+
+// hold keeps an applied fault in force until the episode ends or ctx is done.
+func (in *injector) hold(ctx context.Context, e *episode) {
+	switch {
+	case e.verified:
+		in.holdVerified(ctx, e)
+	case e.applied:
+		_ = in.sleepUntil(ctx, e.end) // if the run is stopping, the fault is healed early
+	}
+	e.released.Store(true)
+}
+
+// verifyInForce verifies that an applied fault has lasted. It does so even if ctx is done, because the fault was active
+// until now.
+func (in *injector) verifyInForce(ctx context.Context, e *episode) {
+	if !e.applied {
+		return
+	}
+	evidence, err := in.verify(context.WithoutCancel(ctx), e.injected, Fault.ProveInForce)
+	e.idle.Store(in.episodes.wasIdle(e, err))
+	in.rec.FaultInForce(e.faultID(), in.proof(evidence, err))
+}
+
+// heal heals the fault and verifies that. It does so even if running is done, or if Apply failed: the fault may have
+// taken partial effect.
+func (in *injector) heal(running context.Context, e *episode) {
+	ctx, f := context.WithoutCancel(running), e.injected
+	in.outage.noteOutage(ctx, f, e.started)
+	err := in.undo(ctx, e)
+	e.endedOutage = in.outage.endOutage(ctx, f)
+	if e.endedOutage && err != nil { // its nodes may have refused to start
+		err = in.undo(ctx, e)
+	}
+	var evidence string
+	if err == nil {
+		evidence, err = in.verify(ctx, f, Fault.ProveHealed)
+	}
+	change, reconfigures := f.(Reconfiguration)
+	if reconfigures && !e.applied {
+		in.roster.noteTimedOut(change.Change(), e.started, e.healed, err == nil)
+	}
+	if reconfigures && err == nil {
+		err = in.stepOf(ctx, f, func(ctx context.Context) error {
+			more, err := in.proveJoined(ctx, running, change.Change().Add)
+			in.roster.leave(change.Change().Remove) // the only member had to stay until now
+			evidence += more
+			return err
+		})
+	}
+	in.rec.FaultRecovery(e.faultID(), in.proof(evidence, err), e.healed)
+	e.hits, e.hitsErr = in.takeDiskHits(ctx, f, e.Traits)
+	in.activity.lastHealed.Store(in.now())
+	in.activity.inForce.Add(-1)
+	e.ended.Store(true)
+}
+
+// undo calls Fault.Heal until it succeeds, and notes that time.
+func (in *injector) undo(ctx context.Context, e *episode) (err error) {
+	f := e.injected
+	defer in.epochs.advance(Reach(f))
+	for attempt := range healAttempts {
+		if attempt > 0 && in.world.Sleep(ctx, 100*time.Millisecond) != nil {
+			break
+		}
+		err = in.stepOf(ctx, f, func(ctx context.Context) error { return f.Heal(ctx, in.world) })
+		if err == nil {
+			e.healed = in.now()
+			return nil
+		}
+	}
+	return err
+}
+
+// rejoin waits until the nodes that a healed episode has restarted are ready.
+func (in *injector) rejoin(ctx context.Context, e *episode) {
+	if e.healed == history.Never {
+		return
+	}
+	down := e.healed // from when the nodes count as rejoining
+	if p, ok := e.injected.(Procedure); ok && p.MayRestart() != nil {
+		down = e.started
+	}
+	nodes := in.restartedBy(e.injected, e.endedOutage)
+	if in.ready.awaitRejoin(ctx, nodes, e.faultID(), down, e.healed, in.outage.lastEnded) {
+		e.readyAt.Store(in.now())
+	}
+}
+
+// A verification is one of the Prove methods of [Fault].
+type verification func(Fault, context.Context, World) (evidence string, err error)
+
+func (in *injector) verify(ctx context.Context, f Fault, prove verification) (evidence string, err error) {
+	err = in.stepOf(ctx, f, func(ctx context.Context) (err error) {
+		evidence, err = prove(f, ctx, in.world)
+		return err
+	})
+	return evidence, err
+}
+
+// stepOf performs a step of a fault within its time limit. A step of a membership change, or of a procedure, may have
+// to start a node.
+func (in *injector) stepOf(ctx context.Context, f Fault, step func(context.Context) error) error {
+	switch f.(type) {
+	case Reconfiguration, Procedure:
+		return in.stepWithin(ctx, in.startLimit(), step)
+	}
+	return in.step(ctx, step)
+}
+
+// restartedBy returns the nodes that may have a new process after a fault.
+func (in *injector) restartedBy(f Fault, endedOutage bool) []int {
+	switch {
+	case endedOutage:
+		return in.roster.members()
+	case mayRestart(f):
+		return Reach(f)
+	}
+	return nil
+}
+
+// proveJoined adds nodes to the roster, and verifies that they serve clients and hold records. It gives up when
+// running, the context of the run, is done.
+func (in *injector) proveJoined(ctx, running context.Context, nodes []int) (evidence string, err error) {
+	in.roster.join(nodes)
+	for _, n := range nodes {
+		var served, held string
+		for served == "" || held == "" {
+			if served == "" && in.roster.hasServed(n) {
+				served = "serves clients"
+			}
+			if held, err = in.replicas.held(ctx, n); held == "" && err == nil {
+				err = errors.New("it holds no record, and others have some of its keys")
+			}
+			if served == "" {
+				err = errors.Join(err, errors.New("no client's operation was ok there"))
+			}
+			if err == nil {
+				break
+			}
+			if running.Err() != nil {
+				return evidence, fmt.Errorf("n%d: the run ended: %w", n, err)
+			}
+			if in.world.Sleep(ctx, 10*time.Millisecond) != nil {
+				return evidence, fmt.Errorf("n%d: %w", n, err)
+			}
+		}
+		evidence += fmt.Sprintf("; n%d %s and %s", n, served, held)
+	}
+	return evidence, nil
+}

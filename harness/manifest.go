@@ -1,0 +1,123 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+)
+
+// manifest builds the [Account] from what the other parts have recorded.
+type manifest struct {
+	*env
+	roster     *roster
+	episodes   *episodeList
+	delay      *planDelay
+	replicas   *replicaReader
+	crashes    *crashLog
+	ready      *readiness
+	leaders    *leaders
+	invariants *invariantMonitor
+	versions   *versionLog
+	logs       *logScanner
+	files      *fileMonitor
+	overloads  *overloadMonitor
+	outage     *outage
+	quiet      *quiet
+	stopping   *stopping
+	clients    *clients
+	failFast   *failFast
+}
+
+// build builds the run manifest, converting times to the history's clock.
+func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
+	a := &Account{
+		Nodes:         m.world.Nodes(),
+		Members:       m.roster.members(),
+		Roles:         m.roster.roles,
+		Clients:       m.test.Clients,
+		OpTimeout:     m.test.OpTimeout,
+		Invoked:       int(m.clients.invoked),
+		Phases:        m.test.planned(),
+		RecoverWithin: m.test.RecoverWithin,
+		Rejoins:       m.ready.all(),
+		Interrupted:   interrupted || m.stopping.stopped,
+		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
+		Aborted:       m.stopping.aborted,
+		EndedEarly:    m.stopping.reason,
+		Overloads:     m.overloads.intervals,
+		Settle:        m.test.Settle,
+		CutShort:      m.failFast.cut,
+	}
+	for _, e := range m.episodes.all() {
+		a.Planned = append(a.Planned, m.plannedFault(e))
+		if e.ended.Load() && e.hitsErr != nil {
+			a.Warnings = append(a.Warnings, "the files that a disk fault hit could not be read: "+m.errorText(e.hitsErr))
+		}
+	}
+	a.Planned, a.Upgradable = append(a.Planned, m.outage.performed()...), m.upgradable()
+	crashes, err := m.crashes.all(ctx)
+	if err != nil {
+		a.Unwatched = errorText(err)
+	}
+	for _, c := range crashes {
+		c.At -= m.start
+		a.Crashes = append(a.Crashes, c)
+	}
+	a.Disks = m.files.diskUse(ctx)
+	a.Sites, a.QuietWaits = m.sites(), m.quiet.recorded()
+	a.Leadership = m.leaders.summary()
+	if m.replicas.ownership.inferred.Load() {
+		a.InferredReplicas = m.test.Replicas
+	}
+	a.Losses = m.stalls
+	for _, l := range m.world.Losses() {
+		l.At -= m.start
+		a.Losses = append(a.Losses, l)
+	}
+	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
+	a.Versions, a.Logs, a.Invariants = m.versions.known(), m.logs.scan(ctx), m.invariants.records()
+	a.Assertions = m.scanAssertions(ctx)
+	m.redactAccount(a)
+	return a
+}
+
+// upgradable returns [Account.Upgradable].
+func (m *manifest) upgradable() (nodes []int) {
+	w, ok := m.world.(VariantStarter)
+	if !ok || !m.episodes.have(Upgrades) {
+		return nil
+	}
+	for n := range m.world.Nodes() {
+		if w.HasVariant(n, Upgraded) {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+func (m *manifest) plannedFault(e *episode) PlannedFault {
+	f, detail := e.aimed(m.secrets)
+	p := PlannedFault{
+		ID: e.id.Load(), Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry,
+		Detail: detail, At: e.At, For: e.length, Late: m.delay.at(m.now()), Extended: time.Duration(e.extended.Load()),
+	}
+	if t := e.triggered.Load(); t != nil {
+		f, p.Detail, p.At, p.For = t.Fault, m.secrets.Text(t.Fault.String()), t.At, t.For
+	}
+	if f != nil {
+		p.Nodes = f.Nodes()
+	} else {
+		p.Idle = e.replaced() || (e.Aim != nil && e.Aim.Optional)
+	}
+	if f != nil && e.Aim != nil {
+		p.Leader, p.State = &e.election.Load().leader, e.Aim.State
+	}
+	if late := e.late.Load(); late != nil {
+		p.Late = time.Duration(*late)
+	}
+	if p.ID != nil && e.ended.Load() {
+		p.Lost, p.Idle, p.Hits = dataLossOf(f), e.idle.Load(), e.hits
+	}
+	return p
+}
