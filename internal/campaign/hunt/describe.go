@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
-	"github.com/assay-chaos/assay/internal/domain/confidence"
 )
 
 // Text returns the whole report, in lines of a width.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"sort"
 
-	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/program/instrument"
-	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/domain/violation"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 )
 
 // Window is a closed interval on the history's clock, in nanoseconds.

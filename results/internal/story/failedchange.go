@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/domain/violation"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 )
 
 // failedChangeCodes are the violations in which a failed change took effect.

@@ -23,7 +23,7 @@ const (
 // it, and may import only its own folder and lower layers. Folders of one layer are thus independent.
 var layers = [][]string{
 	{"internal/base"},
-	{"internal/domain", "internal/campaign/tally"},
+	{"internal/domain", "internal/campaign/tally", "internal/campaign/confidence"},
 	{"harness/history", "store"},
 	{"harness/watch"},
 	{"internal/domain/watchop"},
@@ -33,10 +33,10 @@ var layers = [][]string{
 	{"internal/domain/leaderrule", "internal/domain/zonelist"},
 	{"harness/driver/http"},
 	{"harness/program/instrument", "internal/domain/crashpoint"},
-	{"internal/domain/linked", "internal/domain/leadership"},
+	{"internal/domain/linked", "internal/campaign/leadership"},
 	{"harness/internal/realworld/namespaces"},
 	{"harness/sim", "harness/program", "harness/docker", "harness/local", "nemesis", "checkers"},
-	{"harness/cluster", "workloads", "internal/domain/failure", "internal/domain/violation"},
+	{"harness/cluster", "workloads", "internal/domain/failure", "internal/diagnose/violation"},
 	{"subject", "results/rundir", "internal/campaign/ledger"},
 	{"internal/diagnose/timeline", "subject/subjectfile", "store/theory"},
 	{"results", "store/sut"},
@@ -68,7 +68,8 @@ func within(pkg, folder string) bool { return strings.HasPrefix(pkg+"/", folder+
 // outside are the folders that may import anything, as may tests and main packages.
 var outside = []string{".git", "bench", "examples", "internal/dev", "checkers/internal/checktest"}
 
-func TestImportsPointDown(t *testing.T) {
+// eachImport calls visit for every import of one of our packages by a file that the layers apply to.
+func eachImport(t *testing.T, visit func(file, pkg string)) {
 	imports := 0
 	require.NoError(t, fs.WalkDir(os.DirFS(root), ".", func(file string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && (d.Name() == "testdata" || slices.Contains(outside, file)) {
@@ -89,11 +90,43 @@ func TestImportsPointDown(t *testing.T) {
 				continue
 			}
 			imports++
-			if to, lower := folderOf(path.Clean("." + pkg)); to != from && (lower < 0 || lower >= upper) {
-				t.Errorf("%s imports %s, which is not in a lower layer", file, spec.Path.Value)
-			}
+			visit(file, path.Clean("."+pkg))
 		}
 		return nil
 	}))
 	require.Greater(t, imports, 1000)
+}
+
+func TestImportsPointDown(t *testing.T) {
+	eachImport(t, func(file, pkg string) {
+		from, upper := folderOf(path.Dir(file))
+		to, lower := folderOf(pkg)
+		if to != from && (lower < 0 || lower >= upper) {
+			t.Errorf("%s imports %s, which is not in a lower layer", file, pkg)
+		}
+	})
+}
+
+// treeOf returns the top-level folder of a file. Each folder of internal counts as one.
+func treeOf(file string) string {
+	parts := strings.Split(path.Dir(file), "/")
+	if parts[0] == "internal" {
+		return path.Join(parts[:2]...)
+	}
+	return parts[0]
+}
+
+func TestDomainPackagesAreShared(t *testing.T) {
+	users := map[string][]string{}
+	eachImport(t, func(file, pkg string) {
+		if within(pkg, "internal/domain") && !slices.Contains(users[pkg], treeOf(file)) {
+			users[pkg] = append(users[pkg], treeOf(file))
+		}
+	})
+	require.NotEmpty(t, users)
+	for pkg, trees := range users {
+		if len(trees) == 1 {
+			t.Errorf("only %s imports %s: move the package next to its owner", trees[0], pkg)
+		}
+	}
 }
