@@ -1,9 +1,15 @@
 // Package harness runs a workload against a system under test while faults are injected, and
 // records every operation in a history.
 //
-// To test a store, implement [System] and [Client], and mark the errors of operations that cannot
-// have taken effect with [Definite]. Packages kv and httpkv provide clients for key-value stores. A
-// [Test] combines a system with a [Workload] and a schedule of faults, and [Run] runs it.
+// Most tests call assay.Test, and need only four names from this package:
+//
+//   - [System] connects clients to the nodes of a store, and inspects its replicas.
+//   - [Client] performs one operation. Packages kv and httpkv provide clients for key-value stores.
+//   - [Addr] returns the address at which a client reaches a node.
+//   - [Definite] marks the error of an operation that cannot have taken effect.
+//
+// A system enables more faults by implementing [Led], [Reconfigurable] or [Operable]. To record a history without
+// assay.Test, pass a [Test] to [Run], as the example does. Most other names are for authors of worlds and faults.
 //
 // A [World] is the environment in which the nodes run. Packages sim (for state machines) and
 // program (for whole Go programs) simulate the network, disks, clocks and scheduling from one seed.

@@ -1,9 +1,13 @@
-// Package subject describes a store under test. A [Subject] has named settings; each [Setting]
-// says how the store is started, what people claim of it, and what it promises.
+// Package subject describes a store under test. Most tests need three names, which package assay also exports:
 //
-// Most stores need only the plain fields; see examples/simulated. A store whose quorums are
-// configurable adds [Setting.Quorums]. One whose promises depend on the run in other ways uses
-// [Setting.Deploy]; see store/sut.
+//   - A [Subject] is the store, with its workloads and its settings.
+//   - A [Setting] is one configuration. It needs a Name, and a System that starts nodes and connects clients.
+//   - A [Promise] is a claim that a setting guarantees, perhaps only without certain faults.
+//
+// Pass the subject to assay.Test or assay.Main. Package subjectfile loads one from YAML instead.
+//
+// A store whose quorums are configurable adds [Setting.Quorums]. One whose promises depend on the run in other
+// ways uses [Setting.Deploy]; see store/sut.
 package subject
 
 import (

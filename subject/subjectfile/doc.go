@@ -6,7 +6,11 @@
 //		assay.Test(t, subjectfile.Must(t, "assay.yaml"), "", assay.Nemesis("partition,power"))
 //	}
 //
-// docs/reference/subject-file.md describes the format. This package links every driver. To link only
+// [Must] is for tests, and [Load] for other programs. A test may add workloads to the result, and change its names,
+// promises and defaults. In the program world, the System and the Invariants must remain those of the file.
+//
+// docs/reference/subject-file.md describes the format, and the sections below add details.
+// This package links every driver. To link only
 // one, describe the system in Go with package harness/cluster.
 //
 // # Settings
