@@ -63,6 +63,9 @@ func OmitPromises(l *ledger.Ledger, s experiment.Spec) {
 		return
 	}
 	claims := slices.Clone(deployed.Claimed)
+	if len(claims) == 0 { // a Deploy function need not list them
+		claims = countedClaims(&calm)
+	}
 	var alone ledger.Ledger // the promises under each fault by itself
 	Require(&alone, ScopeOf(&s), s, ledger.Default)
 	for _, o := range alone.Unmet() {

@@ -3,6 +3,8 @@ package gotest
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -114,7 +116,8 @@ func (k *test) conclude(l *ledger.Ledger, all *series) {
 	runs := textfmt.Plural(total.Runs, "run")
 	load := textfmt.Plural(all.ops, "operation") + " under " + textfmt.Plural(all.faults, "fault")
 	first, last := k.base.Seed, k.base.Seed+uint64(total.Runs)-1
-	evidence := strings.TrimSpace(l.GridText(textfmt.Width) + strings.Join(l.Remarks(), "\n"))
+	remarks := append(l.Remarks(), suspendedPromises(l)...)
+	evidence := strings.TrimSpace(l.GridText(textfmt.Width) + strings.Join(remarks, "\n"))
 	if k.opts.breaks != "" {
 		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the %s world, %s; %d undecided\n%s",
 			runs, k.opts.breaks, first, last, k.base.World, load, total.Undecided, evidence)
@@ -133,6 +136,28 @@ func (k *test) conclude(l *ledger.Ledger, all *series) {
 	} else {
 		k.Logf("%s (%s); the first has seed %d", total.Tally, tally.Policy, all.undecided.Spec.Seed)
 	}
+}
+
+// suspendedPromises returns a line for each fault that suspends claims which were checked under other faults.
+func suspendedPromises(l *ledger.Ledger) (lines []string) {
+	var all []checkers.Claim
+	promised := map[string][]checkers.Claim{} // by fault
+	for o, e := range l.Evidence {
+		if claim, _ := checkers.Define(o.Claim); e.Need > 0 && !claim.Incidental {
+			all = append(all, o.Claim)
+			promised[o.Fault] = append(promised[o.Fault], o.Claim)
+		}
+	}
+	all = checkers.SortClaims(all)
+	for _, fault := range slices.Sorted(maps.Keys(promised)) {
+		isPromised := func(c checkers.Claim) bool { return slices.Contains(promised[fault], c) }
+		suspended := slices.DeleteFunc(slices.Clone(all), isPromised)
+		if len(suspended) > 0 {
+			lines = append(lines, fmt.Sprintf("Not tested under %s: %s, which the setting does not promise under that fault.",
+				fault, checkers.ListClaims(suspended)))
+		}
+	}
+	return lines
 }
 
 // undecidedReport returns a paragraph with the report of a run, or "" for nil.

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 func TestSuspendedPromiseIsTested(t *testing.T) {
@@ -17,12 +18,32 @@ func TestSuspendedPromiseIsTested(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", flags...)
 	require.True(t, passed, out)
 	require.Regexp(t, "2 runs in the sim world, .*: held linearizable", out)
+	require.Contains(t, out, "Not tested under clock: linearizable")
+	require.NotContains(t, out, "Not tested under kill")
 
 	out, passed = planted(t, t.TempDir(), "one-one", flags...)
 	require.False(t, passed, out)
 	require.Equal(t, []string{"-assay.seed=2", "-assay.runs=1", "-assay.nemesis=partition,kill"}, again(t, out))
 
 	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=1")
+	require.True(t, passed, out)
+	require.Contains(t, out, "Not tested: linearizable")
+}
+
+func TestPromiseSuspendedByDeployIsNamed(t *testing.T) {
+	if os.Getenv(storeIs) != "" {
+		s := store(t, "abd")
+		plain := s.Settings[0]
+		s.Settings[0].Deploy = func(d subject.Deployment) subject.Deployed {
+			deployed := plain.In(d)
+			deployed.Claimed = nil
+			return deployed
+		}
+		gotest.Run(t, s, "", gotest.Nemesis("clock"))
+		return
+	}
+	t.Setenv(exceptIs, "clock")
+	out, passed := child(t, t.Name(), t.TempDir(), "abd", "-assay.runs=1")
 	require.True(t, passed, out)
 	require.Contains(t, out, "Not tested: linearizable")
 }
