@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/internal/gotest/call"
+	"github.com/assay-chaos/assay/internal/gotest/clients"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -28,7 +29,7 @@ var wanted = flag.String(call.Flag, "", "the call of assay.Test whose clients ar
 
 // Test serves the clients of the subject, if this is the call that they were started by.
 func Test(t *testing.T, s *Subject, _ string, _ ...Option) {
-	if *wanted != "" && *wanted != call.Next(t, s.Name) {
+	if *wanted != "" && *wanted != call.Next(t, s) {
 		return
 	}
 	if err := serve(s); err != nil {
@@ -57,17 +58,9 @@ func serve(subjects ...*Subject) error {
 	if err != nil {
 		return err
 	}
-	s, err := subject.Named(subjects, c.Subject)
+	system, invariants, err := clients.Select(subjects, c)
 	if err != nil {
 		return err
 	}
-	d, err := s.Deployed(c)
-	if err != nil {
-		return err
-	}
-	set, err := s.Setting(c.Setting)
-	if err != nil {
-		return err
-	}
-	return docker.ServeWith(d.System, set.Invariants)
+	return docker.ServeWith(system, invariants)
 }

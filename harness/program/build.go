@@ -39,7 +39,7 @@ type Programs struct {
 // cached results if the sources are unchanged. See [Config.Building] for building, which may be nil.
 // For a [ProgramSet], use [BuildFor].
 func Build(ctx context.Context, s System, building func(doing string)) (Programs, error) {
-	return buildNamed(ctx, s, []string{""}, machine.Load, building)
+	return buildNamed(ctx, Config{System: s, Building: building}, []string{""}, machine.Load)
 }
 
 // BuildFor is like [Build], for the programs that the nodes, spares and variants of a cluster use.
@@ -61,7 +61,7 @@ func BuildFor(ctx context.Context, cfg Config) (Programs, error) {
 	if cfg.Cached.Nodes != "" {
 		return loadCached(ctx, cfg.System, cfg.Cached, compile, cfg.Building)
 	}
-	return buildNamed(ctx, cfg.System, slices.Sorted(maps.Keys(used)), compile, cfg.Building)
+	return buildNamed(ctx, cfg, slices.Sorted(maps.Keys(used)), compile)
 }
 
 // compiler is machine.Load or machine.LoadCounted.
@@ -86,7 +86,8 @@ func (compile compiler) untilDone(ctx context.Context, file, cacheDir string) (*
 }
 
 // buildNamed builds the clients, and the nodes' programs of the given names, which are sorted.
-func buildNamed(ctx context.Context, s System, names []string, compile compiler, building func(string)) (p Programs, err error) {
+func buildNamed(ctx context.Context, cfg Config, names []string, compile compiler) (p Programs, err error) {
+	s, building := cfg.System, cfg.Building
 	if building == nil {
 		building = func(string) {}
 	}
@@ -109,7 +110,7 @@ func buildNamed(ctx context.Context, s System, names []string, compile compiler,
 	if _, ok := s.(Direct); ok {
 		return p, nil
 	}
-	own, err := clientsOf(s, programs)
+	own, err := clientsOf(s, programs, cfg.Args)
 	if err != nil {
 		return p, err
 	}

@@ -3,6 +3,7 @@ package program
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/internal/base/sources"
@@ -12,13 +13,14 @@ import (
 type WithClients interface {
 	System
 	// Clients returns a main package that calls assay.Main with the system's subject. Without a Package,
-	// the running program is used.
+	// the running program is used. The package need not define the test's workload or faults, unless
+	// the setting's Deploy function chooses clients by more than the workload's name.
 	Clients() Program
 }
 
 // clientsOf returns the client program: the running one, unless the system names another. It includes the
 // servers' fixes, since both may import the same module.
-func clientsOf(s System, servers []Program) (Program, error) {
+func clientsOf(s System, servers []Program, args []string) (Program, error) {
 	var fixes []Fix
 	for _, p := range servers {
 		fixes = append(fixes, build.Optional(p.Fixes)...)
@@ -34,5 +36,7 @@ func clientsOf(s System, servers []Program) (Program, error) {
 			"because the running program does not record its package: " +
 			"build it as a package (go run . or go test .), not from file names")
 	}
-	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags, Fixes: fixes}, nil
+	// A main package has a command and a test binary. The arguments show which one is meant.
+	selectsTest := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-test.run") })
+	return Program{Package: self.Package, Test: self.Test || selectsTest, Tags: self.Tags, Fixes: fixes}, nil
 }

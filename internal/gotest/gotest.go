@@ -76,7 +76,7 @@ const usualNemesis = "partition,kill,power,pause,action"
 type test struct {
 	*testing.T
 	subject *subject.Subject
-	call    string // the name of the call; see package call
+	call    string // the name of the call (see package call), or "" if the command serves the clients
 	opts    options
 	flags   *flags
 	base    experiment.Spec // shared by all runs, except for the seed
@@ -113,7 +113,10 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	name := call.Next(t, s.Name)
+	name := call.Next(t, s)
+	if commandServes() {
+		name = ""
+	}
 	ran.Store([2]string{t.Name(), s.Name}, true)
 	if err := given.fits(t); err != nil {
 		t.Fatal(err)
@@ -215,7 +218,9 @@ func (k *test) with(o experiment.Options) experiment.Options {
 	o.InGoTest = true
 	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
 	// In the program world, this test binary is the client program. With -test.v it logs why it skips the test.
-	o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}
+	if k.call != "" {
+		o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}
+	}
 	return o
 }
 

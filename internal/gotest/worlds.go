@@ -42,21 +42,32 @@ func callerIsTagged() bool {
 	without.BuildTags = slices.DeleteFunc(sources.Running().Tags, func(tag string) bool { return tag == "chaos" })
 	with := without
 	with.BuildTags = append(slices.Clip(without.BuildTags), "chaos")
+	return slices.ContainsFunc(testCallers(), func(c testCaller) bool {
+		needed, _ := with.MatchFile(c.dir, c.file) // a file that cannot be read matches neither
+		plain, _ := without.MatchFile(c.dir, c.file)
+		return needed && !plain
+	})
+}
+
+// testCaller is the position of a call in a test file.
+type testCaller struct {
+	dir, file string
+	line      int
+}
+
+// testCallers returns the calls on the stack that are in test files, the innermost first.
+func testCallers() (callers []testCaller) {
 	for depth := 1; ; depth++ {
-		_, file, _, ok := runtime.Caller(depth)
+		_, path, line, ok := runtime.Caller(depth)
 		if !ok {
-			return false
+			return callers
 		}
-		dir, name := filepath.Split(file)
-		if !strings.HasSuffix(name, "_test.go") {
-			continue
-		}
+		dir, file := filepath.Split(path)
 		if !filepath.IsAbs(dir) { // -trimpath; go test runs in the directory of the package
 			dir = "."
 		}
-		needed, _ := with.MatchFile(dir, name) // a file that cannot be read matches neither
-		if plain, _ := without.MatchFile(dir, name); needed && !plain {
-			return true
+		if strings.HasSuffix(file, "_test.go") {
+			callers = append(callers, testCaller{dir, file, line})
 		}
 	}
 }

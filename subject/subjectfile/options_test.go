@@ -94,13 +94,9 @@ roles: {db: {go: "example.invalid/kv@{{release}}", ports: 80}}
 	name, value, _ := strings.Cut(d.System.(program.WithClientsEnv).ClientsEnv()[0], "=")
 	require.Contains(t, value, "/other/")
 	t.Setenv(name, value)
-	clients, err := assemble.ClientsSubject()
+	clients, err := assemble.ClientsSetting()
 	require.NoError(t, err)
-	require.NoError(t, clients.Validate())
-	d, err = clients.Deployed(choice)
-	require.NoError(t, err)
-	require.NoError(t, d.Wrong)
-	require.NoError(t, d.Unfit)
+	require.Equal(t, d.System.Name(), clients.System.Name())
 }
 
 func TestReleaseSelectsADependency(t *testing.T) {

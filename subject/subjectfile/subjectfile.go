@@ -5,7 +5,6 @@ package subjectfile
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"testing"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -23,24 +21,6 @@ import (
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
 )
-
-// Schema is the JSON Schema of a subject file.
-//
-//go:embed assay.schema.json
-var Schema string
-
-// DefaultName is the file that [Load] looks for in a directory.
-const DefaultName = "assay.yaml"
-
-// Must is [Load] for a test, which it ends on an error.
-func Must(t testing.TB, path string) *subject.Subject {
-	t.Helper()
-	s, err := Load(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
 
 // Load reads and validates a subject file. Relative paths in it start at its directory. An error
 // names the file and, where possible, the line. A file or an environment variable that only some

@@ -31,7 +31,7 @@ settings:
 	// The client program of the program world reads the facts.
 	name, value, _ := strings.Cut(set.System.(program.WithClientsEnv).ClientsEnv()[0], "=")
 	t.Setenv(name, value)
-	clients, err := assemble.ClientsSubject()
+	clients, err := assemble.ClientsSetting()
 	require.NoError(t, err)
-	require.Equal(t, "same-entry", clients.Settings[0].Invariants[0].Name)
+	require.Equal(t, "same-entry", clients.Invariants[0].Name)
 }

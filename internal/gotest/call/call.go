@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+
+	"github.com/assay-chaos/assay/subject"
 )
 
 // Flag passes the name of the call to the client program.
@@ -22,10 +24,14 @@ var (
 )
 
 // Next counts a call that a test makes with a subject of this name, and returns its name.
-func Next(t *testing.T, subject string) string {
+func Next(t *testing.T, s *subject.Subject) string {
+	name := s.Name
+	if s.File != "" { // the client program cannot read the name from the file
+		name = "(file)"
+	}
 	mu.Lock()
 	defer mu.Unlock()
-	c := caller{t, subject}
+	c := caller{t, name}
 	calls[c]++
-	return fmt.Sprintf("%s:%s:%d", t.Name(), subject, calls[c])
+	return fmt.Sprintf("%s:%s:%d", t.Name(), name, calls[c])
 }

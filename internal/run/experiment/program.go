@@ -27,7 +27,7 @@ func (changedProgram) Unwrap() error { return ErrPrograms }
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
-	p, err := linked.Program.Build(ctx, linked.ProgramConfig{Cluster: r.cluster(),
+	p, err := linked.Program.Build(ctx, linked.ProgramConfig{Cluster: r.cluster(), Args: o.Clients,
 		Building: o.Building, Cover: o.Cover, Calls: o.Calls, Cached: r.cachedPrograms()})
 	if err != nil {
 		return results.Programs{}, err

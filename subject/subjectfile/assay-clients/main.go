@@ -1,3 +1,5 @@
+//go:build wasip1
+
 // Command assay-clients runs the clients of a subject file in the program world. assay builds it for
 // wasip1 and starts it.
 package main
@@ -5,14 +7,16 @@ package main
 import (
 	"log"
 
-	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 )
 
 func main() {
-	s, err := assemble.ClientsSubject()
+	set, err := assemble.ClientsSetting()
+	if err == nil {
+		err = docker.ServeWith(set.System, set.Invariants)
+	}
 	if err != nil {
 		log.Fatal(err)
 	}
-	assay.Main(s)
 }

@@ -1,7 +1,7 @@
 //go:build mine
 
 // These are a user's tests of a program. TestClientsAreTheTest runs them.
-package tagged_test
+package main
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 // system has nodes that are each a store of their own.
@@ -53,6 +54,7 @@ func breaks(t *testing.T, s *assay.Subject) {
 }
 
 func TestSeveral(t *testing.T) {
+	subjectfile.Must(t, "../../../../subject/subjectfile/testdata/kv.yaml") // the clients must get past this
 	breaks(t, subject("one", system{}))
 	t.Run("a (sub) test", func(t *testing.T) { breaks(t, subject("two", system{})) })
 }

@@ -6,15 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"regexp"
-	"slices"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/base/sources"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
 )
@@ -67,8 +63,9 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 	return clients, []string{clientsEnv + "=" + string(text)}, err
 }
 
-// ClientsSubject returns the subject whose clients this program is to run.
-func ClientsSubject() (*subject.Subject, error) {
+// ClientsSetting returns the setting whose clients this program is to run, with the run's release, options and
+// quorums applied. The clients need nothing else, so a test may rename the subject and add workloads and faults.
+func ClientsSetting() (*subject.Setting, error) {
 	text, ok := os.LookupEnv(clientsEnv)
 	if !ok {
 		return nil, errors.New("this program runs the clients of a subject file in the program world; " +
@@ -83,17 +80,5 @@ func ClientsSubject() (*subject.Subject, error) {
 		Locate: func(path string) (string, error) { return path, nil },
 		Read:   func(string) ([]byte, error) { return nil, fs.ErrNotExist },
 	})
-	// The view has the variables that the run has set already, so its release and options only need
-	// to be accepted.
-	r.Setting.Configure = func(subject.Configuration) (harness.System, error) { return r.Setting.System, nil }
-	s := &subject.Subject{
-		Name: view.Subject, Settings: []subject.Setting{r.Setting}, Workloads: slices.Clone(r.Driver.Workloads),
-		Releases: "any version",
-	}
-	for _, name := range slices.Sorted(maps.Keys(view.System.Vars)) {
-		if textfmt.CheckName("an option", name) == nil {
-			s.Options = append(s.Options, subject.Option{Name: name})
-		}
-	}
-	return s, err
+	return &r.Setting, err
 }
