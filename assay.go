@@ -1,11 +1,12 @@
 // Package assay tests whether a replicated store keeps its promises under faults.
 //
 // A [Subject] describes the store: its configurations, how to start a node and connect a client,
-// and what it promises. Three functions test it:
+// and what it promises. Four functions test it:
 //
 //   - [Test] runs a workload with many seeds under go test. It shrinks a failure, reports it, and
 //     saves it as a regression case that every later go test runs first.
 //   - [Hunt] does the same as a guided search over faults, cluster sizes and loads.
+//   - [Script] performs the operations and faults that the test chooses, and checks their history.
 //   - [Main] provides the whole assay command for your subjects.
 //
 // A subject runs in one or more worlds, depending on the interfaces that its System implements:

@@ -40,11 +40,15 @@ func Test(t *testing.T, s *Subject, _ string, _ ...Option) {
 // Hunt serves them in the same way.
 func Hunt(t *testing.T, s *Subject, workload string, _ ...Option) { Test(t, s, workload) }
 
+// Script does too. The steps run in the test itself.
+func Script(t *testing.T, s *Subject, _ func(*Cluster), _ ...Option) { Test(t, s, "") }
+
 // Option means nothing here: whoever runs the test has read it.
 type Option struct{}
 
 func Nemesis(string) Option          { return Option{} }
 func ScenarioFile(string) Option     { return Option{} }
+func Workload(string) Option         { return Option{} }
 func In(string) Option               { return Option{} }
 func Quorums(string) Option          { return Option{} }
 func Nodes(int) Option               { return Option{} }

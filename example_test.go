@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 // A subject lists its settings. Each has a System that starts the nodes, and its promises.
@@ -25,6 +28,22 @@ func ExampleTest() {
 	// The body of a test function:
 	_ = func(t *testing.T) {
 		assay.Test(t, sut.Subject(), "register", assay.In("abd"), assay.Nemesis("partition,kill"))
+	}
+}
+
+func ExampleTest_subjectFile() {
+	_ = func(t *testing.T) {
+		store := subjectfile.Must(t, "assay.yaml")
+		assay.Test(t, store, "register", assay.Nemesis("partition,kill"))
+	}
+}
+
+func ExampleScript() {
+	_ = func(t *testing.T) {
+		assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+			require.NoError(t, c.Node(0).Put("k", "durable"))
+			c.CutPower(0, 1, 2) // assay restarts the nodes, and reads the key back
+		}, assay.In("abd"))
 	}
 }
 

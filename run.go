@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/cli"
 	"github.com/assay-chaos/assay/internal/gotest"
+	"github.com/assay-chaos/assay/internal/gotest/script"
 )
 
 // Main runs the assay command for the given subjects, of which the first is the default. It does
@@ -42,8 +43,25 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 	gotest.Hunt(t, s, workload, options...)
 }
 
-// Option configures a [Test] or a [Hunt].
+// Script is like [Test], but the script chooses the operations and faults; see [Cluster]. When it returns, assay heals
+// the remaining faults, runs the workload to check recovery, and checks what the setting promises under the
+// script's faults. The test also fails if no write was acknowledged, or a fault was not verified.
+//
+// The script is called once for each seed, and again if a fault needs the cluster to be started differently, so it
+// should keep no state between calls. Assertions on t work as usual. In a simulated world the script runs under
+// testing/synctest, so time.Sleep and require.Eventually wait on the world's time. The flags -assay.nemesis and
+// -assay.jobs do not apply. See docs/how-to/go-tests.md.
+func Script(t *testing.T, s *Subject, steps func(*Cluster), options ...Option) {
+	t.Helper()
+	gotest.Script(t, s, func(session *script.Session) { steps(&Cluster{session}) }, options...)
+}
+
+// Option configures a [Test], a [Script] or a [Hunt].
 type Option = gotest.Option
+
+// Workload chooses the workload of a [Script]. The default is register, if the subject has it. The operations of a
+// [Node] need register or cas-register.
+func Workload(name string) Option { return gotest.Workload(name) }
 
 // Nemesis chooses the faults, in the syntax of --nemesis: "partition,kill:one",
 // "kill:leader@3x,survivable", "none" or "all". The default is the setting's Nemesis, or else

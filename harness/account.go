@@ -36,6 +36,8 @@ type Account struct {
 	Phases []PlannedPhase `json:"phases,omitempty"`
 	// Planned are the planned faults in time order, and then the actions that followed an outage.
 	Planned []PlannedFault `json:"planned,omitempty"`
+	// Script is nil unless a [Script] directed the run. Clients then includes its client for each node.
+	Script *ScriptRecord `json:"script,omitempty"`
 	// Upgradable are the nodes that have the variant [Upgraded], if the run has an upgrade.
 	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
@@ -218,6 +220,10 @@ var ErrWorldLost = errors.New("the world was lost")
 
 // planned returns the test's phases, without those of zero length.
 func (t *Test) planned() []PlannedPhase {
+	if t.Script != nil {
+		rest := Test{Recovery: t.Recovery}
+		return append([]PlannedPhase{{Name: history.PhaseBefore}, {Name: history.PhaseFaults}}, rest.planned()...)
+	}
 	return slices.DeleteFunc([]PlannedPhase{
 		{history.PhaseBefore, t.Before}, {history.PhaseFaults, t.During}, {history.PhaseRecovery, t.Recovery},
 	}, func(p PlannedPhase) bool { return p.For <= 0 })

@@ -42,6 +42,7 @@ type slot struct {
 	txn      history.Txn // op's transaction as requested; after success, with the results of its reads
 	op       history.Op
 	sent     history.Op // op as it was passed to the client
+	err      error      // of op, once it has completed
 	id       int        // op's ID in the recorder
 	route    uint64     // op's gen.Op.Route
 
@@ -96,7 +97,7 @@ func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
 	if op.F.Open() {
 		return cs.doOpen(ctx, s, op)
 	}
-	return cs.invokeClient(ctx, s.client, cs.test.Workload.Keys[op.Key], op)
+	return cs.invokeClient(ctx, s.client, cs.keys()[op.Key], op)
 }
 
 func (cs *clients) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
@@ -133,7 +134,7 @@ func (cs *clients) open(ctx context.Context) error {
 	return cs.world.Await(ctx, func(ctx context.Context) error {
 		ctx, cancel := cs.world.Timeout(ctx, cs.opts.OpenTimeout)
 		defer cancel()
-		for i := range cs.slots {
+		for i := range cs.test.Clients { // a script's clients connect when they are first used
 			if err := cs.conns.openPatiently(ctx, &cs.slots[i]); err != nil {
 				return err
 			}

@@ -68,7 +68,7 @@ func (cn *connector) readKey(ctx context.Context, s *slot, f history.F, key int3
 	if f == history.Poll {
 		op.Arg2 = wholeLog
 	}
-	name := cn.test.Workload.Keys[key]
+	name := cn.keys()[key]
 	err = cn.afterHistory(ctx, s, func(ctx context.Context) error {
 		if all, ok := s.client.(Lister); ok && f.ReturnsList() {
 			list, err := all.InvokeAll(ctx, name, &op)
@@ -84,7 +84,7 @@ func (cn *connector) readKey(ctx context.Context, s *slot, f history.F, key int3
 
 // readInTxn is readKey in a transaction.
 func (cn *connector) readInTxn(ctx context.Context, s *slot, f history.F, key int32) (Replica, error) {
-	txn := []Mop{{F: f, Key: cn.test.Workload.Keys[key], Value: history.Nil}}
+	txn := []Mop{{F: f, Key: cn.keys()[key], Value: history.Nil}}
 	err := cn.afterHistory(ctx, s, func(ctx context.Context) error { return Transact(ctx, s.client, txn) })
 	if f == history.Read {
 		return unlessGarbled(Replica{Present: txn[0].Value != history.Nil, Value: txn[0].Value}, err)

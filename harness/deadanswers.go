@@ -58,7 +58,7 @@ func (l *inspectionLog) probe(ctx context.Context, killed []int) {
 	if l.world.Cooperative() {
 		return
 	}
-	keys := l.test.Workload.Keys
+	keys := l.keys()
 	keys = keys[:min(len(keys), mostKeys)]
 	for _, node := range Serving(l.roster.roles, killed) {
 		l.world.Go(ctx, func(ctx context.Context) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,8 @@ type env struct {
 	secrets redact.Secrets
 	start   int64         // the world's time at the history's time 0
 	steps   atomic.Uint64 // calls of clients and of the world; see [clients.watched]
+	// keyNames are the workload's keys, and then those of a script. The list only grows.
+	keyNames atomic.Pointer[[]string]
 
 	// Only the goroutine of Run, and a task that it awaits, may add to these.
 	warnings []string
@@ -33,7 +36,22 @@ func newEnv(t Test, w World, o Options) *env {
 	e.test.Recovery = t.shortestRecovery()
 	e.rec.SetModel(t.Workload.Model)
 	e.rec.SetKeys(t.Workload.Keys)
+	keys := slices.Clip(t.Workload.Keys)
+	e.keyNames.Store(&keys)
 	return e
+}
+
+// keys returns the names of the keys so far, indexed by Op.Key.
+func (e *env) keys() []string { return *e.keyNames.Load() }
+
+// addKey returns the index of a key, which may be new. Only the goroutine of Run may call it.
+func (e *env) addKey(name string) int32 {
+	key := e.rec.Key(name)
+	if int(key) == len(e.keys()) {
+		keys := append(e.keys(), name)
+		e.keyNames.Store(&keys)
+	}
+	return key
 }
 
 // startClock sets the history's time to 0.

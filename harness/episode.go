@@ -24,6 +24,7 @@ type episode struct {
 	id        atomic.Pointer[int]       // of its fault in the history; nil: it has not begun
 	due       atomic.Int64              // when it should end; 0: it has not begun
 	extended  atomic.Int64              // see PlannedFault.Extended
+	lasted    atomic.Int64              // how long a script has held it; otherwise 0
 	released  atomic.Bool               // extended is final
 	idle      atomic.Bool               // see PlannedFault.Idle
 	ended     atomic.Bool               // it is healed, or will not begin
@@ -31,8 +32,10 @@ type episode struct {
 	readyAt   atomic.Int64              // when that wait ended; 0: it restarted no node
 
 	// Other tasks may read these once ended is set.
-	hits    *DiskHits
-	hitsErr error // why hits is unknown
+	hits     *DiskHits
+	hitsErr  error // why hits is unknown
+	applyErr error // why it was not applied or verified
+	healErr  error // why it was not healed, or that was not verified
 
 	// Only the executing task uses these.
 	injected    Fault         // Fault, or what an aim, a replacement or a trigger has selected

@@ -80,7 +80,7 @@ type fileMonitor struct {
 // watch reports the beginning of the load to a world that watches files.
 func (m *fileMonitor) watch(ctx context.Context) {
 	w, ok := m.world.(FileWatcher)
-	if !ok || len(m.episodes.all()) == 0 {
+	if !ok || (len(m.episodes.all()) == 0 && m.test.Script == nil) {
 		return
 	}
 	err := w.WatchFiles(ctx)

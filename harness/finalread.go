@@ -98,7 +98,7 @@ func (f *finalRead) once(ctx context.Context) [][]Replica {
 }
 
 func (f *finalRead) unreadRow() []Replica {
-	return slices.Repeat([]Replica{{Elsewhere: true}}, len(f.test.Workload.Keys))
+	return slices.Repeat([]Replica{{Elsewhere: true}}, len(f.keys()))
 }
 
 // untilComplete sweeps until no key is pending. After the time end it goes on only while sweeps
@@ -257,7 +257,7 @@ func (f *finalRead) sweep(
 				seen, err = b.perform(ctx, p)
 				transcribed()
 				if err != nil {
-					err = fmt.Errorf("key %q at node %d: %w", f.test.Workload.Keys[p.key], f.members[member], err)
+					err = fmt.Errorf("key %q at node %d: %w", f.keys()[p.key], f.members[member], err)
 					failures++
 					b.close()
 				} else {

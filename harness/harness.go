@@ -174,6 +174,9 @@ type Test struct {
 	// Replicas is the number of nodes that hold each key; 0 means all. It matters only if the system never sets
 	// [Replica.Elsewhere]: a node that lacks a key is then not its replica, provided that this many others hold it.
 	Replicas int
+	// Script, if not nil, replaces Faults, Before and During. The workload runs only when the script asks for it,
+	// and in the recovery phase.
+	Script Script
 }
 
 // Episode is a scheduled fault.

@@ -134,7 +134,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 	change, reconfigures := f.(Reconfiguration)
 	lease := max(e.longest, time.Duration(e.end-e.started)) + in.opts.LeaseMargin
 	err := in.stepOf(ctx, f, func(ctx context.Context) error { return f.Apply(ctx, in.world, lease) })
-	e.appliedAt = in.now()
+	e.appliedAt, e.applyErr = in.now(), err
 	if err != nil {
 		in.rec.FaultEffect(e.faultID(), in.proof("", err))
 		return
@@ -144,7 +144,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 		e.end += e.appliedAt - e.started // its length counts from now
 	}
 	evidence, err := in.verify(ctx, f, Fault.ProveApplied)
-	e.verified = err == nil
+	e.verified, e.applyErr = err == nil, err
 	in.rec.FaultEffect(e.faultID(), in.proof(evidence, err))
 	if reconfigures {
 		in.roster.leave(change.Change().Remove)
@@ -175,7 +175,8 @@ func (in *injector) verifyInForce(ctx context.Context, e *episode) {
 		return
 	}
 	evidence, err := in.verify(context.WithoutCancel(ctx), e.injected, Fault.ProveInForce)
-	e.idle.Store(in.episodes.wasIdle(e, err))
+	unusedByScript := in.test.Script != nil && errors.Is(err, ErrIdle)
+	e.idle.Store(unusedByScript || in.episodes.wasIdle(e, err))
 	in.rec.FaultInForce(e.faultID(), in.proof(evidence, err))
 }
 
@@ -206,6 +207,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 		})
 	}
 	in.rec.FaultRecovery(e.faultID(), in.proof(evidence, err), e.healed)
+	e.healErr = err
 	e.hits, e.hitsErr = in.takeDiskHits(ctx, f, e.Traits)
 	in.activity.lastHealed.Store(in.now())
 	in.activity.inForce.Add(-1)

@@ -15,7 +15,7 @@ const unusedSample = 16
 // A workload has many unused keys, and a simulated program needs one request per key, so only a sample of them is read.
 // If the node holds none of the sample, the others count as absent too. The same applies to distant clients.
 func (rr *replicaReader) inspector() func(ctx context.Context, node int) ([]Replica, error) {
-	keys := rr.test.Workload.Keys
+	keys := rr.keys()
 	read := func(ctx context.Context, node int, keys []string) ([]Replica, error) {
 		return rr.test.System.Inspect(ctx, rr.world, node, keys)
 	}

@@ -26,7 +26,9 @@ func (cs *clients) invoke(op gen.Op, options OpOptions, now int64) {
 		s.txn = op.Input.(history.Txn)
 		s.op.Arg = cs.rec.Txn(s.txn)
 	}
-	cs.recovery.invoked(&s.op)
+	if op.Worker < cs.test.Clients { // the recovery phase does not repeat a script's operations
+		cs.recovery.invoked(&s.op)
+	}
 	cs.sampler.noteKeys(op.Key, s.txn)
 	s.sent, s.options = s.op, options
 	s.route = op.Route
@@ -76,7 +78,7 @@ func (cs *clients) complete(c *Completion) error {
 			s.op.Out = cs.rec.List(history.List{history.Garbage})
 		}
 	}
-	s.op.Outcome = outcome(s.op.F, c.Err)
+	s.op.Outcome, s.err = outcome(s.op.F, c.Err), c.Err
 	if s.op.Outcome == history.Fail {
 		s.op.Out = refusal(s.op.F, c.Err)
 	}
@@ -93,7 +95,7 @@ func (cs *clients) complete(c *Completion) error {
 		bug := clientBug{c.Err}
 		if errors.As(c.Err, &bug) || errors.Is(c.Err, ErrNoTransactions) {
 			return fmt.Errorf("client of node %d, %v on key %q: %w",
-				s.node, s.op.F, cs.test.Workload.Keys[s.op.Key], bug.err)
+				s.node, s.op.F, cs.keys()[s.op.Key], bug.err)
 		}
 	}
 	s.broken = s.broken || cs.conns.mustReopen(s, c.Err)

@@ -114,6 +114,26 @@ func (t *targeter) elect(ctx context.Context, a *Aim) *election {
 			return &election{leader: found.leader, reused: true}
 		}
 	}
+	var nodes []int
+	for n := range a.Faults {
+		if a.covers(n) {
+			nodes = append(nodes, n)
+		}
+	}
+	return t.search(ctx, a, nodes)
+}
+
+// electLeader waits until the members have a leader.
+func (t *targeter) electLeader(ctx context.Context) *election {
+	a := &Aim{Faults: make([]Fault, t.world.Nodes()+t.world.Spares())}
+	if slices.Contains(declaredStates(t.world.System()), leaderState) {
+		a.State = leaderState
+	}
+	return t.search(ctx, a, t.roster.members())
+}
+
+// search polls some nodes, in ascending order, until it finds the one that an aim selects.
+func (t *targeter) search(ctx context.Context, a *Aim, nodes []int) *election {
 	if err := a.Check(t.world.System()); err != nil {
 		return &election{err: err}
 	}
@@ -124,7 +144,7 @@ func (t *targeter) elect(ctx context.Context, a *Aim) *election {
 	}
 	for end := t.now() + int64(patience); ; {
 		askedAt := t.now()
-		leader, err := t.leaders.find(ctx, a, limit)
+		leader, err := t.leaders.find(ctx, a, nodes, limit)
 		if err == nil && a.Target() == leaderState {
 			t.leaders.observe(leader, askedAt, t.now())
 		}
@@ -140,13 +160,7 @@ func (t *targeter) elect(ctx context.Context, a *Aim) *election {
 func (a *Aim) covers(node int) bool { return node < len(a.Faults) && a.Faults[node] != nil }
 
 // find looks once for the node that an aim selects.
-func (l *leaders) find(ctx context.Context, a *Aim, limit time.Duration) (int, error) {
-	var nodes []int
-	for n := range a.Faults {
-		if a.covers(n) {
-			nodes = append(nodes, n)
-		}
-	}
+func (l *leaders) find(ctx context.Context, a *Aim, nodes []int, limit time.Duration) (int, error) {
 	if a.State == "" {
 		return pollLeader(ctx, l.world, l.world.System().(Led), len(a.Faults), nodes, limit)
 	}

@@ -38,6 +38,9 @@ type load struct {
 	resting []rest
 	large   largeWrites
 
+	scripted  bool // a script is running
+	suspended bool // the script wants no operations from the generator
+
 	places   []int // the workers' nodes
 	balanced int32 // the number of membership changes when places was last balanced
 
@@ -108,6 +111,9 @@ func (l *load) offer(now int64) (next int64, err error) {
 		}
 	}()
 	next = l.wakeRested(now)
+	if l.suspended {
+		return next, nil
+	}
 	if l.quiet.paused.Load() {
 		return now + int64(quietPoll), nil
 	}
@@ -154,7 +160,7 @@ func (l *load) genContext(now int64) gen.Context {
 		Seed:    gen.Derive(l.test.seedAt(now), l.clients.invoked),
 
 		Burst:         l.bursts.at(now),
-		FaultsPending: l.timetable.pending(),
+		FaultsPending: l.scripted || l.timetable.pending(),
 	}
 }
 
@@ -207,6 +213,9 @@ func (l *load) generatorError(format string, args ...any) error {
 func (l *load) completed(c *Completion) error {
 	if err := l.clients.complete(c); err != nil {
 		return err
+	}
+	if c.Worker >= l.test.Clients { // the slot belongs to a script
+		return nil
 	}
 	s := &l.clients.slots[c.Worker]
 	l.large.completed(s)

@@ -27,6 +27,7 @@ type manifest struct {
 	stopping   *stopping
 	clients    *clients
 	failFast   *failFast
+	script     *ScriptRecord // nil without a script
 }
 
 // build builds the run manifest, converting times to the history's clock.
@@ -35,7 +36,8 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Nodes:         m.world.Nodes(),
 		Members:       m.roster.members(),
 		Roles:         m.roster.roles,
-		Clients:       m.test.Clients,
+		Clients:       len(m.clients.slots),
+		Script:        m.script,
 		OpTimeout:     m.test.OpTimeout,
 		Invoked:       int(m.clients.invoked),
 		Phases:        m.test.planned(),
@@ -101,6 +103,9 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 	p := PlannedFault{
 		ID: e.id.Load(), Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry,
 		Detail: detail, At: e.At, For: e.length, Late: m.delay.at(m.now()), Extended: time.Duration(e.extended.Load()),
+	}
+	if lasted := e.lasted.Load(); lasted > 0 {
+		p.For = time.Duration(lasted)
 	}
 	if t := e.triggered.Load(); t != nil {
 		f, p.Detail, p.At, p.For = t.Fault, m.secrets.Text(t.Fault.String()), t.At, t.For

@@ -55,7 +55,7 @@ func (cs *clients) recordOpen(s *slot, request gen.Request) {
 func (cs *clients) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	var output string
 	err := guard("Client.InvokeOpen", func() (err error) {
-		output, err = InvokeOpen(ctx, s.client, cs.test.Workload.Keys[op.Key], s.open.input)
+		output, err = InvokeOpen(ctx, s.client, cs.keys()[op.Key], s.open.input)
 		return err
 	})
 	switch {

@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"slices"
+
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -27,6 +29,7 @@ type run struct {
 	recovery   *recovery
 	clients    *clients
 	load       *load
+	director   *director
 	failFast   *failFast
 	settler    *settler
 	manifest   *manifest
@@ -77,6 +80,14 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 
 	// The clients and the load.
 	places := roster.assign(t.Clients)
+	var script *ScriptRecord
+	var scriptNodes []int
+	if t.Script != nil {
+		script = new(ScriptRecord)
+		for node := range w.Nodes() + w.Spares() {
+			scriptNodes = append(scriptNodes, node)
+		}
+	}
 	stopping := &stopping{
 		env: env, episodes: episodes, delay: delay, crashes: crashes, ready: ready, progress: progress,
 		invariants: invariants, outage: outage, quiet: quiet,
@@ -86,12 +97,16 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	clients := &clients{
 		env: env, roster: roster, leaders: leaders, sampler: sampler, quiet: quiet, stopping: stopping,
 		recovery: recovery, conns: conns,
-		slots: newSlots(places),
+		slots: newSlots(slices.Concat(places, scriptNodes)),
 	}
 	load := &load{
 		env: env, roster: roster, bursts: bursts, progress: progress, sampler: sampler, quiet: quiet,
 		timetable: timetable, stopping: stopping, recovery: recovery, clients: clients,
 		gen: t.Workload.Generator, idle: gen.NewSet(t.Clients), places: places,
+	}
+	director := &director{
+		env: env, roster: roster, episodes: episodes, targets: targets, faults: faults, stopping: stopping,
+		clients: clients, load: load, record: script,
 	}
 
 	// The final states and the result.
@@ -107,13 +122,14 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		env: env, roster: roster, episodes: episodes, delay: delay, replicas: replicas, crashes: crashes,
 		ready: ready, leaders: leaders, invariants: invariants, versions: versions, logs: logs, files: files,
 		overloads: overloads, outage: outage, quiet: quiet, stopping: stopping, clients: clients, failFast: failFast,
+		script: script,
 	}
 	return &run{
 		env: env, roster: roster, bursts: bursts, leaders: leaders, progress: progress, sampler: sampler,
 		invariants: invariants, inspected: inspected, versions: versions, logs: logs, files: files,
 		overloads: overloads, faults: faults, quiet: quiet, timetable: timetable, startup: startup,
 		stopping: stopping, recovery: recovery, clients: clients, load: load, failFast: failFast, settler: settler,
-		manifest: manifest,
-		result:   result,
+		manifest: manifest, director: director,
+		result: result,
 	}
 }

@@ -51,7 +51,7 @@ func (s *startup) prepare(ctx context.Context) error {
 		}
 	}
 	disks, ok := s.world.(DiskSyncer)
-	reorders := s.episodes.have(ReordersNames)
+	reorders := s.episodes.have(ReordersNames) || s.test.Script != nil // a script may choose such a fault
 	if !ok || s.world.Cooperative() && !needsSetup && !reorders {
 		return nil
 	}

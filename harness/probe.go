@@ -34,7 +34,7 @@ func probesOf(h *history.History, w *Workload) []*keyProbe {
 	if i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.F == history.Read || o.F == history.ReadAll }); i >= 0 {
 		read = h.Ops[i].F
 	}
-	all := make([]*keyProbe, len(w.Keys))
+	all := make([]*keyProbe, len(h.Keys))
 	note := func(p keyProbe) *keyProbe {
 		if all[p.key] == nil {
 			all[p.key] = &p

@@ -174,7 +174,7 @@ func (q *quiet) awaitAgreement(ctx context.Context) bool {
 	var keys []string
 	q.locked(func() {
 		for _, key := range slices.Sorted(maps.Keys(q.keys)) {
-			keys = append(keys, q.test.Workload.Keys[key])
+			keys = append(keys, q.env.keys()[key])
 		}
 		clear(q.keys)
 	})

@@ -29,8 +29,8 @@ func (rr *replicaReader) inspectNode(ctx context.Context, node int, keys []strin
 func (rr *replicaReader) inspectAll(ctx context.Context) ([][]Replica, error) {
 	inspect := rr.inspector()
 	// A client may need a new connection and a request for each key.
-	limit := rr.opts.FaultTimeout + time.Duration(2*len(rr.test.Workload.Keys))*rr.test.Zones.clientRoundTrip()
-	return rr.readAll(rr.test.Workload.Keys, func(node int) (row []Replica, err error) {
+	limit := rr.opts.FaultTimeout + time.Duration(2*len(rr.keys()))*rr.test.Zones.clientRoundTrip()
+	return rr.readAll(rr.keys(), func(node int) (row []Replica, err error) {
 		err = rr.stepWithin(ctx, limit, func(ctx context.Context) (err error) {
 			row, err = inspect(ctx, node)
 			return err
@@ -73,7 +73,7 @@ func (rr *replicaReader) unchanged(ctx context.Context, before [][]Replica, key 
 	for _, node := range rr.roster.serving() {
 		var row []Replica
 		err := rr.step(ctx, func(ctx context.Context) (err error) {
-			row, err = rr.test.System.Inspect(ctx, rr.world, node, rr.test.Workload.Keys[key:key+1])
+			row, err = rr.test.System.Inspect(ctx, rr.world, node, rr.keys()[key:key+1])
 			return err
 		})
 		was := &before[node][key]
@@ -110,7 +110,7 @@ func (rr *replicaReader) unsettledKeys(ctx context.Context, keys []string) (diff
 // held describes how many keys a new node holds. It returns "" if the node holds none, although another replica has a
 // value for one of its keys.
 func (rr *replicaReader) held(ctx context.Context, node int) (string, error) {
-	keys := rr.test.Workload.Keys
+	keys := rr.keys()
 	own, err := rr.test.System.Inspect(ctx, rr.world, node, keys)
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):

@@ -284,7 +284,20 @@ func (o *Options) setDefaults(t *Test) {
 func (t *Test) length() time.Duration { return t.Before + t.During + t.Recovery }
 
 // phases runs the phases in order, skipping those of zero length.
-func (r *run) phases(ctx context.Context) error {
+func (r *run) phases(ctx context.Context) (err error) {
+	if r.test.Script != nil {
+		err = r.director.run(ctx, r.phase)
+	} else {
+		err = r.followTimetable(ctx)
+	}
+	if err != nil || r.stopping.stopped || r.test.Recovery == 0 {
+		return err
+	}
+	return r.recover(ctx)
+}
+
+// followTimetable runs the phases before and during the faults.
+func (r *run) followTimetable(ctx context.Context) error {
 	t := &r.test
 	if t.Before > 0 {
 		begin := r.phase(history.PhaseBefore)
@@ -292,17 +305,12 @@ func (r *run) phases(ctx context.Context) error {
 			return err
 		}
 	}
-	if t.During > 0 {
-		begin := r.phase(history.PhaseFaults)
-		r.timetable.begin(ctx, begin)
-		if err := r.load.run(ctx, begin+int64(t.During), r.faults.over); err != nil || r.stopping.stopped {
-			return err
-		}
+	if t.During == 0 {
+		return nil
 	}
-	if t.Recovery > 0 {
-		return r.recover(ctx)
-	}
-	return nil
+	begin := r.phase(history.PhaseFaults)
+	r.timetable.begin(ctx, begin)
+	return r.load.run(ctx, begin+int64(t.During), r.faults.over)
 }
 
 func (r *run) phase(name string) (begin int64) {

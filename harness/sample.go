@@ -55,7 +55,7 @@ type reading struct {
 
 func (s *sampler) begin() {
 	if s.opts.Sample > 0 {
-		s.used, s.due = make([]bool, len(s.test.Workload.Keys)), int64(s.opts.Sample)
+		s.used, s.due = make([]bool, len(s.keys())), int64(s.opts.Sample)
 	}
 }
 
@@ -63,6 +63,9 @@ func (s *sampler) begin() {
 func (s *sampler) noteKeys(key int32, txn history.Txn) {
 	if s.used == nil {
 		return
+	}
+	if int(key) == len(s.used) { // a script has added it
+		s.used = append(s.used, false)
 	}
 	s.used[key] = true
 	for _, m := range txn {
@@ -106,7 +109,7 @@ func (s *sampler) sampleIfDue(ctx context.Context, now int64) error {
 	var keys []string
 	for key, used := range s.used {
 		if used {
-			keys = append(keys, s.test.Workload.Keys[key])
+			keys = append(keys, s.keys()[key])
 		}
 	}
 	if keys == nil {

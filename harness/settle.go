@@ -176,7 +176,7 @@ func (se *settler) readBack(ctx context.Context, replicas [][]Replica) {
 			failed = errors.Join(failed, err)
 			continue
 		}
-		for key := range se.test.Workload.Keys {
+		for key := range se.keys() {
 			if agreeOn(replicas, key) {
 				continue
 			}

@@ -80,11 +80,14 @@ func (cs *clients) standstill(client, stack string, runner bool) error {
 	if runner {
 		call = "a call to a node or to the workload's generator"
 	}
+	if runner && cs.test.Script != nil {
+		call = "the script, or " + call + ","
+	}
 	if call == "Client.Invoke" { // the runner is blocked too, so the slots are safe to read
 		for i := range cs.slots {
 			if s := &cs.slots[i]; s.inFlight && s.goroutine == client {
 				during = fmt.Sprintf(" for a %v on key %q at node %d",
-					s.sent.F, cs.test.Workload.Keys[s.sent.Key], s.node)
+					s.sent.F, cs.keys()[s.sent.Key], s.node)
 			}
 		}
 	}

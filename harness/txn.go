@@ -130,7 +130,7 @@ func (l *load) checkTxn(input any) error {
 
 // transact performs a worker's transaction, and records the results of its reads.
 func (cs *clients) transact(ctx context.Context, s *slot, op *history.Op) error {
-	keys, asked := cs.test.Workload.Keys, s.txn
+	keys, asked := cs.keys(), s.txn
 	mops := make([]Mop, len(asked))
 	for i, m := range asked {
 		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}

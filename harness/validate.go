@@ -36,7 +36,8 @@ func (t *Test) validate(w World) error {
 	bad(t.RecoverWithin < 0 || t.StartTimeout < 0, "Test.RecoverWithin and StartTimeout must not be negative")
 	bad(t.FailoverWithin < 0, "Test.FailoverWithin must not be negative")
 	bad(t.ReadBack != 0 && !t.ReadBack.ReadOnly(), "Test.ReadBack is %v: it must be a function that reads, or 0", t.ReadBack)
-	bad(t.length() <= 0, "Test.Before, During and Recovery are all 0: nothing would be tested")
+	bad(t.length() <= 0 && t.Script == nil, "Test.Before, During and Recovery are all 0: nothing would be tested")
+	bad(t.Script != nil && len(t.Faults) > 0, "Test.Script and Test.Faults exclude each other")
 	for i, e := range t.Faults {
 		bad(e.Fault == nil, "Test.Faults[%d].Fault is nil", i)
 		bad(e.At < 0 || e.At >= t.During, "Test.Faults[%d] starts at %v, outside the fault phase of %v", i, e.At, t.During)

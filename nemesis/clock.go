@@ -31,6 +31,8 @@ type Clock struct {
 	healed int64
 	// For wall clocks: how often each target had read its clock when the fault was first verified.
 	reads []*uint64
+	// scripted means that the nodes may get no further request, so earlier readings count in every world.
+	scripted bool
 }
 
 // driftWatch is how long a drift accumulates before it is measured.
@@ -238,7 +240,7 @@ func (c *Clock) own(ctx context.Context, w harness.World, i int, asked harness.C
 	}
 	readEarlier := c.noteReads(i, first[0].ClockReads)
 	now, wait := first, feltWatch
-	if must {
+	if must && !(c.scripted && readEarlier) {
 		wait = ownReading
 	}
 	err = watch(ctx, w, wait, func() (bool, error) {
@@ -253,7 +255,7 @@ func (c *Clock) own(ctx context.Context, w harness.World, i int, asked harness.C
 			return "", fmt.Errorf("as the node has read it: %w", err)
 		}
 		return ", as it reads it itself", nil
-	case must && readEarlier && !w.Cooperative():
+	case must && readEarlier && (c.scripted || !w.Cooperative()):
 		if err := c.fits(asked, now[0].ClockOffset, 0, c.inForce+int64(driftWatch), before); err != nil {
 			return "", fmt.Errorf("as the node has read it: %w", err)
 		}

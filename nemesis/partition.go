@@ -36,6 +36,8 @@ type Partition struct {
 	// cannot count it.
 	cut, restored []harness.Traffic
 	applied       int64 // when the links were cut
+	// cutByOthers are the links of overlapping partitions, which need not be open.
+	cutByOthers []harness.Link
 }
 
 var nodeShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
@@ -341,6 +343,7 @@ func (p *Partition) own(
 			wrong = append(wrong, fmt.Sprintf("%d arrived on %s, which is cut", got[i].Delivered, l))
 		case cut:
 			stopped += got[i].Sent
+		case slices.Contains(p.cutByOthers, l):
 		case got[i].Delivered == 0 && late[i].Sent >= convincing &&
 			!p.silenceExplained(ctx, w, l, now[i].Delivered, due):
 			wrong = append(wrong, fmt.Sprintf("none of %d arrived on %s, which is not cut", late[i].Sent, l))
@@ -362,8 +365,13 @@ func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Li
 		return "", fmt.Errorf("probing the network: %w", err)
 	}
 	var wrong []string
+	open := len(links) - len(cut)
 	for i, l := range links {
 		want := !slices.Contains(cut, l)
+		if want && !arrived[i] && slices.Contains(p.cutByOthers, l) {
+			open--
+			continue
+		}
 		if arrived[i] != want {
 			what := "dropped"
 			if arrived[i] {
@@ -375,7 +383,7 @@ func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Li
 	if wrong != nil {
 		return "", fmt.Errorf("of %d links %d should be cut, but: %s", len(links), len(cut), strings.Join(wrong, ", "))
 	}
-	return fmt.Sprintf("probes dropped on %d links and delivered on %d, as asked", len(cut), len(links)-len(cut)), nil
+	return fmt.Sprintf("probes dropped on %d links and delivered on %d, as asked", len(cut), open), nil
 }
 
 // Validate returns an error if the fields of a stored fault are invalid.

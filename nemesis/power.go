@@ -21,6 +21,8 @@ type Power struct {
 	Files harness.Files `json:",omitempty"`
 
 	lost *harness.DataLoss
+	// scripted makes [harness.LoseAny] lose all that it can. A script has too few writes to leave that to chance.
+	scripted bool
 }
 
 // losses are the variants that select which data is lost.
@@ -119,7 +121,11 @@ func (p *Power) Apply(ctx context.Context, w harness.World, lease time.Duration)
 	if err := p.note(ctx, w); err != nil {
 		return err
 	}
-	if err := w.LosePower(ctx, p.Targets, lossIn(p.Loss, p.Files), lease); err != nil {
+	loss := lossIn(p.Loss, p.Files)
+	if p.scripted && loss == harness.LoseAny && w.Supports(harness.CanChooseLoss) == nil {
+		loss = harness.LoseUnsynced
+	}
+	if err := w.LosePower(ctx, p.Targets, loss, lease); err != nil {
 		return err
 	}
 	return p.noteLostFiles(ctx, w)

@@ -117,7 +117,7 @@ func (k *test) command(s *experiment.Spec) []string {
 	switch {
 	case k.hunts:
 		seed, runs = k.base.Seed, k.runs
-	case s.Nemesis == k.base.Nemesis:
+	case s.Nemesis == k.base.Nemesis, s.Script != nil:
 	case slices.ContainsFunc(faults, nemesis.Spec.Leaves): // a shorter list might get a smaller cluster
 		seed, runs = k.base.Seed, int(s.Seed-k.base.Seed)+1
 	default:

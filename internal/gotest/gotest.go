@@ -34,6 +34,16 @@ type options struct {
 	zones            string
 	checker          checkers.Engine
 	quorums          string
+	workload         string
+}
+
+func collect(opts []Option) (o options) {
+	for _, change := range opts {
+		if change != nil {
+			change(&o)
+		}
+	}
+	return o
 }
 
 // Nemesis, In, Nodes, Breaks, Worlds and ScenarioFile are documented in the module's root package.
@@ -121,11 +131,9 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	if err := given.fits(t); err != nil {
 		t.Fatal(err)
 	}
-	var o options
-	for _, change := range opts {
-		if change != nil {
-			change(&o)
-		}
+	o := collect(opts)
+	if o.workload != "" && o.workload != workload {
+		t.Fatal("assay: the option Workload is for Script: Test and Hunt take the workload as an argument")
 	}
 	chosen := experiment.Default(s, experiment.Sim) // the default setting is the same in all worlds
 	chosen.Workload = workload

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -127,7 +128,8 @@ func (k *test) conclude(l *ledger.Ledger, all *series) {
 			runs, evidence, k.undecidedReport(all.undecided))
 	}
 	k.Logf("%s in the %s world, seeds %d to %d, %s (%s): held %s\n%s",
-		runs, k.base.World, first, last, load, k.base.Nemesis, checkers.ListClaims(heldClaims(l)), evidence)
+		runs, k.base.World, first, last, load, cmp.Or(k.base.Nemesis, "none"),
+		checkers.ListClaims(heldClaims(l)), evidence)
 	if note := k.base.EmulationNote(); note != "" {
 		k.Log(note)
 	}

@@ -159,6 +159,8 @@ type Plan struct {
 	Claims []checkers.Claim `json:"claims,omitempty"`
 	// Forks change the seed during a simulated run. They have no flag, so only a stored run repeats them.
 	Forks []harness.Fork `json:"forks,omitempty"`
+	// Script has the steps that a script took. They replace the schedule, and Nemesis lists their faults.
+	Script []harness.Step `json:"script,omitempty"`
 }
 
 // Test describes a run completely enough to repeat it.

@@ -93,7 +93,8 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		why := unproved(f, lasts)
 		asked, known := plan.take(f)
 		asked.Idle = asked.Idle && (f.Effect.OK || asked.Traits.Any(harness.AtSite)) && !f.InForce.OK && f.Recovery.OK
-		if why == "" && known && !asked.Traits.Any(harness.AtBoot) {
+		underLoad := !asked.Traits.Any(harness.AtBoot) && !scripted(in)
+		if why == "" && known && underLoad {
 			why = outOfTime(f, asked, phase)
 		}
 		if why == "" {
@@ -103,7 +104,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 			why = notRejoined(in.Account, f)
 		}
 		felt := withAftermath(*f, in.Account.Traits(f))
-		if why == "" && !asked.Traits.Any(harness.AtBoot) && !busy.during(felt.Start, felt.End) {
+		if why == "" && underLoad && !busy.during(felt.Start, felt.End) {
 			why = "was active while no operation was in flight"
 		}
 		if missed := clients.missed(&felt); missed != "" {

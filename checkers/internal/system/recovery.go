@@ -73,7 +73,7 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 			within = in.Account.RecoverWithin
 		}
 		r := recovery{h: h, nodes: servingIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
-		r.overloads = overloadsOf(in)
+		r.overloads, r.kinds = overloadsOf(in), workloadKinds(in)
 		for i := range h.Faults {
 			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
 				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
@@ -98,7 +98,8 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 
 type recovery struct {
 	h                 *history.History
-	nodes             []int // that must serve, ascending
+	nodes             []int       // that must serve, ascending
+	kinds             []history.F // that they must serve
 	start, end, bound int64
 	calm              int64 // from when no fault lingers
 	minTries          int
@@ -212,7 +213,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	got := make(map[nodeKind]*seen)
 	var all []nodeKind // in the order of a report
 	for _, node := range append([]int{-1}, r.nodes...) {
-		for _, f := range kindsOf(r.h) {
+		for _, f := range r.kinds {
 			all = append(all, nodeKind{node, f})
 			got[nodeKind{node, f}] = &seen{first: history.Never}
 		}
@@ -256,7 +257,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	}
 	for _, k := range all {
 		s := got[k]
-		if k.node < 0 && len(all) > len(kindsOf(r.h)) && s.tries == 0 {
+		if k.node < 0 && len(all) > len(r.kinds) && s.tries == 0 {
 			continue // every operation names its node
 		}
 		name := "a client"

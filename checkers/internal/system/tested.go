@@ -79,11 +79,18 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 				why, res.Causes = append(why, all...), append(res.Causes, cause)
 			}
 		}
-		note(verdict.IncompleteRun, absent(in), cutShort(in))
-		note(verdict.NoConcurrency, alone(in, opts))
-		note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
-		note(verdict.TooFewOperations, tooFewOps(h, opts))
-		note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
+		if scripted(in) {
+			note(verdict.IncompleteRun, scriptFailed(in), absent(in), cutShort(in))
+			note(verdict.TooFewOperations, scriptWroteNothing(h))
+			note(verdict.UnverifiedFaults, faults.missingInScript(h))
+			note(verdict.IdleClients, deadAnswers(in))
+		} else {
+			note(verdict.IncompleteRun, absent(in), cutShort(in))
+			note(verdict.NoConcurrency, alone(in, opts))
+			note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
+			note(verdict.TooFewOperations, tooFewOps(h, opts))
+			note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
+		}
 		note(verdict.UnobservedWrites, unseen(h, opts))
 		if len(why) > 0 {
 			if impatient := impatience(in); impatient != "" {

@@ -33,6 +33,9 @@ func (s *Spec) checkRanges() error {
 // boundSchedule rejects a schedule with faults that are outside the fault phase, out of order, or on nodes that
 // do not exist.
 func (s *Spec) boundSchedule() error {
+	if s.scripted() { // its steps replace the schedule
+		return nil
+	}
 	nodes := s.Nodes + nemesis.Spares(s.Nodes, s.Schedule)
 	if nodes > MaxNodes {
 		return fmt.Errorf("the schedule uses node %d, but a cluster has at most %d nodes", nodes-1, MaxNodes)

@@ -64,6 +64,9 @@ func (d *deployment) selectClaims() []checkers.Claim {
 			return c.Stillness != nil && d.workload.CanJudge(c.Claim)
 		})...)
 	}
+	if d.given.scripted() {
+		candidates = slices.DeleteFunc(candidates, needsSteadyLoad)
+	}
 	selected := slices.DeleteFunc(candidates, func(c checkers.Claim) bool { return !d.deployed.Expect(c).Holds })
 	switch {
 	case d.given.Promised:

@@ -83,6 +83,8 @@ type Options struct {
 	// For Twice: the host calls to record, and a function that receives the world.
 	record  *instrument.Record
 	started func(harness.World)
+	// player is set by ExecuteScript.
+	player *player
 
 	// Self are the arguments that make the running program a node of the reference store.
 	//
@@ -120,7 +122,11 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	if o.Again != nil {
 		second.Progress = func(s harness.Snapshot) { o.Again(min(1, s.Elapsed.Seconds()/s.Total.Seconds())) }
 	}
-	again, err := Execute(ctx, r.spec, second)
+	spec := r.spec
+	if o.player != nil {
+		spec = o.player.played()
+	}
+	again, err := Execute(ctx, spec, second)
 	if err != nil {
 		return out, fmt.Errorf("repeating the run for its message diagram: %w", err)
 	}
@@ -198,7 +204,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	} else {
 		o.Progress = reportingSteady(ctx, o.Progress)
 	}
-	return trial.Run(ctx, test, trial.Options{
+	options := trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
 		Claims:   record.Claims,
 		Unasked:  r.spec.Claims == nil,
@@ -221,7 +227,14 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		StopOn:          o.StopOn,
 		FailFast:        r.decisiveClaims(&o),
 		FailFastOnAll:   o.FailFastOnAll,
-	})
+	}
+	if o.player == nil && r.spec.scripted() {
+		o.player = newPlayer(r, &storedScript{r.spec.Script})
+	}
+	if o.player != nil {
+		o.player.direct(&test, &options)
+	}
+	return trial.Run(ctx, test, options)
 }
 
 // reportingSteady wraps a progress function, which may be nil, to notify the run's pool when the load begins.

@@ -24,6 +24,9 @@ func (s *Spec) Faults() ([]harness.Episode, error) {
 
 func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	s := &d.given
+	if s.scripted() {
+		return d.scriptSchedule()
+	}
 	if s.Schedule != nil {
 		return s.Schedule, nil
 	}
@@ -108,6 +111,9 @@ func (d *deployment) checkFaults() error {
 		if err := cluster.Check(f); err != nil {
 			return &faultError{f, err}
 		}
+	}
+	if d.given.scripted() { // further faults may follow
+		return nil
 	}
 	_, err := nemesis.Surviving(slices.Clone(d.faults), d.deployed.Survives)
 	return cmp.Or(err, nemesis.Noticeable(d.faults))

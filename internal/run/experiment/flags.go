@@ -173,8 +173,11 @@ func (s *Spec) boundPhases() error {
 	}
 	whole := rangecheck.Range[time.Duration]{Flag: "duration", Field: "before_ns + during_ns + recovery_ns",
 		Least: time.Millisecond, Most: rangecheck.Longest}
-	return rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before),
-		phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
+	err := rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before), phase("during_ns", s.During))
+	if err != nil || (s.scripted() && s.Recovery == 0) { // a script may end without a load
+		return err
+	}
+	return phase("recovery_ns", s.Recovery)
 }
 
 // ParseClaims parses a list of claims, and returns them in table order. "all" means the default

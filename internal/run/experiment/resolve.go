@@ -75,13 +75,16 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	listed := d.faults
 	d.faults = nemesis.OnNodes(listed, s.Nodes)
 	// Promises follow from the faults that can be drawn, which may differ from those listed.
-	if drawable := d.drawableFaults(); !slices.Equal(drawable, listed) {
+	if drawable := d.drawableFaults(); s.scripted() || !slices.Equal(drawable, listed) {
 		choice.Nemesis = nemesis.List(drawable)
 		narrow, err := s.Subject.Deployed(choice)
 		if err != nil {
 			return nil, err
 		}
 		d.deployed.Claimed, d.deployed.Expect = narrow.Claimed, narrow.Expect
+		if s.scripted() {
+			d.deployed.Unfit, d.deployed.Wrong, d.deployed.Measured = narrow.Unfit, narrow.Wrong, nil
+		}
 	}
 	d.drawSchedule = sync.OnceValues(d.newSchedule)
 	return d, nil
@@ -90,7 +93,11 @@ func (s *Spec) deploy() (d *deployment, err error) {
 // choice returns what the spec asks of its subject.
 func (d *deployment) choice() subject.Choice {
 	s := &d.given
-	return subject.Choice{Subject: s.Subject.Name, Setting: s.settingName(), Workload: s.Workload, Nemesis: s.Nemesis,
+	faults := s.Nemesis
+	if s.scripted() {
+		faults = nemesis.List(d.prepared())
+	}
+	return subject.Choice{Subject: s.Subject.Name, Setting: s.settingName(), Workload: s.Workload, Nemesis: faults,
 		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout, With: s.With, Release: s.Release,
 		Programs: !d.world.StateMachines, RoundTrip: s.longestRoundTrip()}
 }

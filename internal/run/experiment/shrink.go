@@ -69,6 +69,9 @@ type Shrunk struct {
 // In real time it tries the faults around the counterexample and a lighter load, and then measures how
 // often the result fails. That result is valid even with an error, unless its Recurrence is nil.
 func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
+	if s.scripted() {
+		return Shrunk{}, errors.New("the run of a script cannot be shrunk: remove steps from the script")
+	}
 	if !Simulated(s.World) {
 		return shrinkRecipe(ctx, s, claim, o)
 	}
@@ -286,7 +289,8 @@ func reset[T comparable](field *T) (changed bool) {
 func (s *Spec) Told() bool {
 	usual := *s
 	usual.SetDuration(s.Duration())
-	if s.fixedPhases || s.InTurn || len(s.Forks) > 0 || usual.Before != s.Before || usual.Recovery != s.Recovery {
+	if s.fixedPhases || s.InTurn || s.scripted() || len(s.Forks) > 0 ||
+		usual.Before != s.Before || usual.Recovery != s.Recovery {
 		return false
 	}
 	if s.Schedule == nil {

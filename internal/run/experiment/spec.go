@@ -110,6 +110,9 @@ func (s *Spec) Name() string {
 
 func (s *Spec) nameWith(d *subject.Deployed) string {
 	faults := unsafeInAName.ReplaceAllString(separators.Replace(cmp.Or(s.Nemesis, "none")), "")
+	if s.scripted() { // its faults are not known when its directory is created
+		faults = "script"
+	}
 	name := quorum.Sizes{N: d.N, R: d.R, W: d.W}.FileName(s.settingName())
 	if w := s.nonDefaultWorkload(); w != "" {
 		name += "-" + w

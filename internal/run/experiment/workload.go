@@ -110,8 +110,10 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 	return workloads.WriteOnceFor(share, writes)
 }
 
-// hasColdKeys reports whether a workload supports [workloads.Options.ColdKeys].
-func hasColdKeys(w *workloads.Workload) bool { return w.Name == "register" || w.Name == "cas-register" }
+// hasRegisters reports whether a workload's keys are plain registers, as cold keys and a script's operations need.
+func hasRegisters(w *workloads.Workload) bool {
+	return w.Name == "register" || w.Name == "cas-register"
+}
 
 // defaultColdKeys reports whether the spec is the default load on a cluster of servers, whose runs are too costly to
 // meet a stale read by chance. A load whose keys a user or a campaign has chosen uses them evenly.
@@ -124,7 +126,7 @@ func (s *Spec) defaultColdKeys() bool {
 		return false
 	}
 	w, err := s.workloadNamed(s.Workload)
-	return err == nil && hasColdKeys(&w) && s.DefaultNodes() > 1
+	return err == nil && hasRegisters(&w) && s.DefaultNodes() > 1
 }
 
 // KeyNumber returns the number of a key for use in Reread, or -1 if the run has no such key.
@@ -165,7 +167,7 @@ func (d *deployment) checkLoad() error {
 	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
 		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, "+
 			"or use the workload register", w.Name)
-	case s.ColdKeys && !hasColdKeys(w):
+	case s.ColdKeys && !hasRegisters(w):
 		return fmt.Errorf("workload %s has no cold keys: omit --cold-keys, or use the workload register", w.Name)
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
 		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, "+

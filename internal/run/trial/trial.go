@@ -76,6 +76,9 @@ type Options struct {
 	Logs *harness.LogWatch
 	// Preflight, if not nil, is called before the load.
 	Preflight harness.Preflight
+	// Revise, if not nil, is called between the run and its check. It may change the faults, the record, the claims
+	// and Judge, which depend on what a script has done.
+	Revise func(*harness.Test, *results.Test, *Options) error
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
 	//
@@ -208,10 +211,8 @@ func (t *trial) run() (*Outcome, error) {
 	} else {
 		t.record = t.opts.Record.Synced()
 	}
-	recordCuts(&t.record, t.test.Faults)
-	t.record.Claims, t.record.Assay, t.record.Started = t.opts.Claims, results.ThisBuild(), time.Now().UTC()
-	var err error
-	if t.record.Schedule, err = nemesis.Encode(t.test.Faults); err != nil {
+	t.record.Assay, t.record.Started = results.ThisBuild(), time.Now().UTC()
+	if err := t.recordPlan(); err != nil {
 		return nil, err
 	}
 	log, err := t.begin()
@@ -224,6 +225,9 @@ func (t *trial) run() (*Outcome, error) {
 	}
 	if runErr = t.secrets.Error(runErr); run == nil {
 		return nil, t.notStarted(runErr)
+	}
+	if err := t.revise(); err != nil {
+		return nil, errors.Join(runErr, err)
 	}
 	out := t.outcome(run)
 	if t.opts.Record == nil || t.opts.Dir != nil {
@@ -251,6 +255,24 @@ func (t *trial) run() (*Outcome, error) {
 	}
 	out.report.Statements = t.sent.of(&out.report)
 	return out, errors.Join(runErr, t.keep(func(d *results.Dir) error { return t.finish(d, out) }))
+}
+
+// recordPlan adds the faults and the claims to the record.
+func (t *trial) recordPlan() (err error) {
+	recordCuts(&t.record, t.test.Faults)
+	t.record.Claims = t.opts.Claims
+	t.record.Schedule, err = nemesis.Encode(t.test.Faults)
+	return err
+}
+
+func (t *trial) revise() error {
+	if t.opts.Revise == nil {
+		return nil
+	}
+	if err := t.opts.Revise(&t.test, &t.record, &t.opts); err != nil {
+		return err
+	}
+	return t.recordPlan()
 }
 
 // redactTrace removes the secrets from the nodes' messages.

@@ -10,9 +10,9 @@ import (
 )
 
 // violated returns harness.Options.Violated, for the promises that a part of a history can break. It is
-// nil in a simulated world, where waiting is cheap and stored runs must replay.
+// nil in a simulated world, where waiting is cheap and stored runs must replay, and if the promises may change.
 func (t *trial) violated(w harness.World) func(*history.History) bool {
-	if w.Cooperative() {
+	if w.Cooperative() || t.opts.Revise != nil {
 		return nil
 	}
 	var claims []checkers.Claim

@@ -142,6 +142,9 @@ func Title(t *rundir.Test) string {
 	if under == "" || under == "none" {
 		under = "no fault"
 	}
+	if len(t.Script) > 0 {
+		under = "a script with " + under
+	}
 	return fmt.Sprintf("%s under %s (%s, seed %d)", what, under, t.World, t.Seed)
 }
 

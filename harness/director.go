@@ -1,0 +1,178 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// director performs the steps of a [Script], in place of the timetable. The goroutine of Run owns it.
+type director struct {
+	*env
+	roster   *roster
+	episodes *episodeList
+	targets  *targeter
+	faults   *injector
+	stopping *stopping
+	clients  *clients
+	load     *load
+
+	origin   int64           // when the current phase began
+	faultCtx context.Context // of the episodes; nil before the fault phase
+	held     []*heldFault    // by number
+	record   *ScriptRecord
+	err      error // ends the run
+}
+
+// run performs the phases before and during the faults. It calls phase to begin each.
+func (d *director) run(ctx context.Context, phase func(name string) int64) error {
+	d.load.scripted, d.load.suspended = true, true
+	defer func() { d.load.scripted, d.load.suspended = false, false }()
+	d.origin = phase(history.PhaseBefore)
+	var result StepResult
+	for {
+		result.At = time.Duration(d.now() - d.origin)
+		step := d.next(ctx, result)
+		d.proceed(ctx, d.origin+int64(step.At), nil)
+		if d.over() {
+			return d.err
+		}
+		switch {
+		case step.Kind == StepEnd:
+			d.record.Failed = step.Failed
+			d.healAll(ctx)
+			return d.err
+		case step.Kind == StepBegin && d.faultCtx == nil:
+			d.origin = phase(history.PhaseFaults)
+			d.faultCtx = d.faults.open(ctx, d.origin)
+			result = StepResult{}
+		default:
+			result = d.perform(ctx, step)
+		}
+	}
+}
+
+func (d *director) over() bool { return d.err != nil || d.stopping.stopped }
+
+// proceed lets the world and the load run, as [load.run] does, unless the run is over.
+func (d *director) proceed(ctx context.Context, end int64, done func() bool) {
+	if !d.over() {
+		d.err = d.load.run(ctx, end, done)
+	}
+}
+
+// await proceeds until a condition holds or the limit has passed, and reports whether it holds.
+func (d *director) await(ctx context.Context, limit time.Duration, condition func() bool) bool {
+	deadline := d.now() + int64(limit)
+	d.proceed(ctx, 0, func() bool { return condition() || d.now() >= deadline })
+	return condition()
+}
+
+// next asks the script for a step. A real world keeps running meanwhile.
+func (d *director) next(ctx context.Context, previous StepResult) (step Step) {
+	if d.over() {
+		return step
+	}
+	if d.world.Cooperative() {
+		d.steps.Add(1)
+		step, d.err = d.test.Script.Next(ctx, previous)
+		return step
+	}
+	asking, cancel := context.WithCancel(ctx)
+	answered := make(chan error, 1)
+	go func() {
+		var err error
+		step, err = d.test.Script.Next(asking, previous)
+		answered <- err
+	}()
+	d.proceed(ctx, 0, func() bool { return len(answered) > 0 })
+	cancel()
+	err := <-answered
+	if !d.over() {
+		d.err = err
+	}
+	return step
+}
+
+func (d *director) perform(ctx context.Context, step Step) (result StepResult) {
+	switch step.Kind {
+	case StepOperation:
+		result = d.operate(ctx, step)
+	case StepInject:
+		result.Err = d.inject(ctx, step.Episode)
+	case StepHeal:
+		result.Err = d.healAndRejoin(ctx, step.Heals)
+	case StepLeader:
+		result.Node, result.Err = d.findLeader(ctx)
+	case StepStartLoad:
+		d.load.suspended = false
+	case StepStopLoad:
+		d.load.suspended = true
+		d.await(ctx, d.test.OpTimeout+drainGrace, func() bool { return d.clients.inFlight == 0 })
+	default:
+		result.Err = fmt.Errorf("unexpected step %q", step.Kind)
+	}
+	result.OpErr, result.Err = d.secrets.Error(result.OpErr), d.secrets.Error(result.Err)
+	return result
+}
+
+// operate performs an operation in the slot that belongs to its node.
+func (d *director) operate(ctx context.Context, step Step) StepResult {
+	if err := d.checkOperation(step); err != nil {
+		return StepResult{Err: err}
+	}
+	// Checkers treat operations that share an instant as concurrent, so time has to pass between two.
+	d.proceed(ctx, d.now()+int64(time.Microsecond), nil)
+	if d.over() {
+		return StepResult{}
+	}
+	worker := d.test.Clients + step.Node
+	op := gen.Op{Worker: worker, Key: d.addKey(step.Key), F: step.F, Arg: step.Arg, Arg2: step.Arg2}
+	d.clients.invoke(op, OpOptions{}, d.now())
+	s := &d.clients.slots[worker]
+	if d.await(ctx, d.test.OpTimeout+d.opts.FaultTimeout, func() bool { return !s.inFlight }) {
+		return StepResult{Op: s.op, OpErr: s.err}
+	}
+	if !d.over() {
+		d.err = fmt.Errorf("the client of node %d has not returned %s after its time limit",
+			step.Node, textfmt.Span(d.opts.FaultTimeout))
+	}
+	return StepResult{}
+}
+
+// longestKey is far below the limit of a history's texts.
+const longestKey = 1 << 16
+
+func (d *director) checkOperation(step Step) error {
+	switch nodes := d.world.Nodes() + d.world.Spares(); {
+	case step.Node < 0 || step.Node >= nodes:
+		return fmt.Errorf("there is no node %d: the nodes are 0 to %d", step.Node, nodes-1)
+	case len(Serving(d.roster.roles, []int{step.Node})) == 0:
+		return fmt.Errorf("node %d serves no clients", step.Node)
+	case !slices.Contains([]history.F{history.Read, history.Write, history.Delete, history.CAS}, step.F):
+		return fmt.Errorf("a register has no operation %v", step.F)
+	case step.Key == "" || len(step.Key) > longestKey:
+		return fmt.Errorf("a key must have 1 to %d bytes", longestKey)
+	case slices.Contains(d.test.Workload.Keys, step.Key):
+		return fmt.Errorf("the workload uses the key %q: choose another", step.Key)
+	}
+	return nil
+}
+
+// findLeader waits until the nodes agree on a leader.
+func (d *director) findLeader(ctx context.Context) (int, error) {
+	found := make(chan *election, 1)
+	d.world.Go(ctx, func(ctx context.Context) { found <- d.targets.electLeader(ctx) })
+	d.proceed(ctx, 0, func() bool { return len(found) > 0 })
+	if d.over() {
+		return 0, errors.New("the run ended")
+	}
+	e := <-found
+	return e.leader, e.err
+}

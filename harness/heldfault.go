@@ -1,0 +1,168 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// heldFault is an episode of a script.
+type heldFault struct {
+	*episode
+	release atomic.Bool // the script has asked to heal it
+	inForce atomic.Bool // it was applied and verified
+	healing atomic.Bool
+}
+
+// execute takes the episode through its steps. It runs as a task.
+func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
+	defer h.finish()
+	armed, disarm := context.WithCancel(ctx)
+	defer disarm()
+	in.world.Go(ctx, func(task context.Context) {
+		for !h.release.Load() && armed.Err() == nil {
+			if in.world.Sleep(task, holdPoll) != nil {
+				return
+			}
+		}
+		disarm()
+	})
+	if !in.begin(armed, h.episode, origin) {
+		return
+	}
+	disarm()
+	in.apply(ctx, h.episode)
+	h.inForce.Store(h.verified)
+	for h.verified && !h.release.Load() && in.now() < h.end {
+		if in.world.Sleep(ctx, time.Duration(overPoll)) != nil {
+			break
+		}
+	}
+	h.lasted.Store(max(1, in.now()-h.started))
+	in.verifyInForce(ctx, h.episode)
+	h.healing.Store(true)
+	in.heal(ctx, h.episode)
+	in.rejoin(ctx, h.episode)
+}
+
+// probed returns the nodes that must receive requests before the healing can be verified. Call it once healing is set.
+func (h *heldFault) probed() []int {
+	if change, ok := h.injected.(Reconfiguration); ok {
+		return change.Change().Add
+	}
+	if h.Traits.Any(Pauses) || StrikesClients(h.injected) {
+		return h.injected.Nodes()
+	}
+	return nil
+}
+
+// faultPatience exceeds the time limits of all steps of a fault together.
+func (d *director) faultPatience() time.Duration { return 10*d.startLimit() + d.test.RecoverWithin }
+
+// inject begins an episode, and returns when its fault is verified or, if it has a trigger, armed. An episode with
+// a length of its own is awaited to its end.
+func (d *director) inject(ctx context.Context, plan *Episode) error {
+	if plan == nil || plan.Fault == nil || d.faultCtx == nil {
+		return errors.New("a fault needs an Episode, and must follow StepBegin")
+	}
+	timed := *plan
+	timed.At = time.Duration(d.now() - d.origin)
+	h := &heldFault{episode: d.episodes.add(timed, timed.For)}
+	d.held = append(d.held, h)
+	d.faults.spawn(d.faultCtx, func(ctx context.Context) { h.execute(ctx, d.faults, d.origin) })
+	if _, triggered := plan.Fault.(Triggered); triggered {
+		d.proceed(ctx, d.now()+overPoll, nil)
+		return nil
+	}
+	if !d.await(ctx, d.faultPatience(), func() bool { return h.inForce.Load() || h.ended.Load() }) {
+		return fmt.Errorf("the fault did not begin within %s", textfmt.Span(d.faultPatience()))
+	}
+	switch {
+	case !h.begun():
+		_, why := h.aimed(d.secrets)
+		return fmt.Errorf("the fault has no target: %s %s", h.Fault.Kind(), why)
+	case !h.inForce.Load() && h.applied && d.load.suspended:
+		return fmt.Errorf("the fault did not take effect, and may need a workload in the background: %w", h.applyErr)
+	case !h.inForce.Load():
+		return fmt.Errorf("the fault did not take effect: %w", h.applyErr)
+	case plan.For < UntilHealed:
+		d.await(ctx, plan.For+d.faultPatience(), h.healing.Load)
+		return d.healAndRejoin(ctx, len(d.held)-1)
+	}
+	return nil
+}
+
+// rejoinPatience bounds the wait for a restarted node while other faults may keep it from becoming ready.
+const rejoinPatience = 10 * time.Second
+
+// healAndRejoin heals a fault, and waits for the restarted nodes.
+func (d *director) healAndRejoin(ctx context.Context, number int) error {
+	if number < 0 || number >= len(d.held) {
+		return fmt.Errorf("there is no fault %d to heal", number)
+	}
+	h := d.held[number]
+	if err := d.heal(ctx, h); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(d.held, func(other *heldFault) bool { return !other.ended.Load() }) {
+		d.await(ctx, rejoinPatience, h.done.Load)
+	} else {
+		d.await(ctx, d.faultPatience(), d.faults.over)
+	}
+	return nil
+}
+
+// probeInterval is the pause before each round of requests that help to verify a healing.
+const probeInterval = 50 * time.Millisecond
+
+func (d *director) heal(ctx context.Context, h *heldFault) error {
+	h.release.Store(true)
+	suspended := d.load.suspended
+	defer func() { d.load.suspended = suspended }()
+	deadline := d.now() + int64(d.faultPatience())
+	for !d.await(ctx, probeInterval, h.ended.Load) {
+		if d.over() || d.now() >= deadline {
+			return fmt.Errorf("the fault was not healed within %s", textfmt.Span(d.faultPatience()))
+		}
+		if h.healing.Load() {
+			d.probe(ctx, h.probed())
+		}
+	}
+	if h.Traits.Any(Restarts) { // otherwise the script's next operation would fail on a dead connection
+		for worker := d.test.Clients; worker < len(d.clients.slots); worker++ {
+			d.clients.slots[worker].broken = true
+		}
+	}
+	if h.healErr != nil {
+		return fmt.Errorf("the fault was not healed: %w", h.healErr)
+	}
+	return nil
+}
+
+// probe sends requests to some nodes. Without registers, it has to run the workload instead.
+func (d *director) probe(ctx context.Context, nodes []int) {
+	if len(nodes) > 0 && !slices.Contains(d.keys(), ProbeKey) {
+		d.load.suspended = false
+		return
+	}
+	for _, node := range nodes {
+		// No client writes this key, so the read cannot cause a violation that the script's own steps lack.
+		d.operate(ctx, Step{Node: node, Key: ProbeKey + "-absent", F: history.Read})
+	}
+}
+
+// healAll heals the latest fault first, so that each is verified under the conditions of its beginning.
+func (d *director) healAll(ctx context.Context) {
+	for _, h := range slices.Backward(d.held) {
+		if !h.ended.Load() {
+			_ = d.heal(ctx, h) // the history records a failure
+		}
+	}
+	d.await(ctx, d.faultPatience(), d.faults.over)
+}

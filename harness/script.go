@@ -1,0 +1,77 @@
+package harness
+
+import (
+	"context"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// A Script directs a run step by step, in place of a schedule of faults. Most tests use it through assay.Script.
+type Script interface {
+	// Next returns the next step, given the result of the previous one. It is not called after [StepEnd]. A
+	// simulated world stands still during the call, and a real one continues. An error aborts the run.
+	Next(ctx context.Context, previous StepResult) (Step, error)
+}
+
+// StepKind is what a [Step] does.
+type StepKind string
+
+// The kinds of step.
+const (
+	StepBegin     StepKind = "begin"      // ends the phase before the faults
+	StepOperation StepKind = "operation"  // performs one operation on a register
+	StepInject    StepKind = "inject"     // applies and verifies a fault
+	StepHeal      StepKind = "heal"       // heals a fault, and verifies that
+	StepLeader    StepKind = "leader"     // waits for a leader
+	StepStartLoad StepKind = "start-load" // runs the workload in the background
+	StepStopLoad  StepKind = "stop-load"  // stops it, and waits for its operations
+	StepEnd       StepKind = "end"        // heals the remaining faults, the latest first
+)
+
+// UntilHealed is the length of a script's episode that lasts until a step heals it. It also bounds that wait.
+const UntilHealed = time.Hour
+
+// ProbeKey is the register on which a scripted run checks that the system serves.
+const ProbeKey = "assay-probe"
+
+// Step is one step of a [Script]. It is plain data, so that a run directory can replay it.
+type Step struct {
+	Kind StepKind `json:"kind"`
+	// At is the earliest time of the step, from the start of the current phase.
+	At time.Duration `json:"at_ns,omitempty"`
+
+	// These describe a StepOperation. Each node has a client of its own, apart from those of the workload.
+	Node int           `json:"node,omitempty"`
+	Key  string        `json:"key,omitempty"`
+	F    history.F     `json:"f,omitempty"`
+	Arg  history.Value `json:"arg,omitempty,string"`
+	Arg2 history.Value `json:"arg2,omitempty,string"`
+
+	// Fault is the entry of a fault list that a StepInject requests, and Episode is what was drawn for it.
+	Fault   string   `json:"fault,omitempty"`
+	Episode *Episode `json:"-"`
+	// Heals is the fault of a StepHeal, as the number of StepInject before it.
+	Heals int `json:"heals,omitempty"`
+	// Failed marks the StepEnd of a script that did not pass. No claim then holds.
+	Failed bool `json:"failed,omitempty"`
+}
+
+// StepResult is the result of a [Step].
+type StepResult struct {
+	// At is when the step ended, from the start of the current phase.
+	At time.Duration
+	// Op is the completed operation of a StepOperation, and OpErr is its client's error.
+	Op    history.Op
+	OpErr error
+	// Node is the leader.
+	Node int
+	// Err is why the step could not be performed or verified.
+	Err error
+}
+
+// ScriptRecord is what the run manifest records of a [Script].
+type ScriptRecord struct {
+	// Failed is that of the last step.
+	Failed bool `json:"failed,omitempty"`
+}

@@ -1,0 +1,184 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/gotest/script"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// Workload is documented in the module's root package.
+func Workload(name string) Option { return func(o *options) { o.workload = name } }
+
+// scriptTest is one call of Script.
+type scriptTest struct {
+	test
+	script func(*script.Session)
+}
+
+// scriptRun is one seed of a script. Its Spec replays the steps.
+type scriptRun struct {
+	seeds.Result
+	calls   string
+	failure error // of the script itself
+}
+
+// Script is assay.Script.
+func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts ...Option) {
+	t.Helper()
+	o := collect(opts)
+	if o.nemesis != "" || o.scenarioFile != "" {
+		t.Fatal("assay: a script chooses its own faults: replace Nemesis and ScenarioFile with Cluster.Inject")
+	}
+	workload := o.workload
+	base, worlds := begin(t, s, workload, opts)
+	k := scriptTest{base, body}
+	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
+		return
+	}
+	if len(worlds) == 0 {
+		t.Skipf("this script of %s needs containers: go test -tags chaos", s.Name)
+	}
+	for _, world := range worlds {
+		if err := k.prepareScript(world, workload); err != nil {
+			t.Fatalf("assay: %s", advice(err))
+		}
+		k.runSeeds()
+	}
+}
+
+func (k *scriptTest) prepareScript(world, workload string) error {
+	k.began, k.opts.nemesis = time.Now(), "none"
+	err := k.prepare(world, cmp.Or(workload, "register"))
+	if err != nil && workload == "" { // the setting may have no registers
+		err = k.prepare(world, "")
+	}
+	if err != nil {
+		return err
+	}
+	k.base = experiment.Scripted(k.base)
+	// The load of the recovery phase must not supply the violation that the script is meant to show.
+	if k.opts.breaks != "" && k.opts.breaks != checkers.Recovers {
+		k.base.Recovery = 0
+	}
+	return k.base.Validate()
+}
+
+// runSeeds runs the script with one seed at a time, and passes or fails the test.
+func (k *scriptTest) runSeeds() {
+	k.Helper()
+	var all series
+	var l ledger.Ledger
+	var last scriptRun
+	for i := 0; i < k.runs || time.Since(k.began) < k.flags.during; i++ {
+		s := k.base
+		s.Seed += uint64(i)
+		last = k.runScript(s)
+		if k.Skipped() {
+			k.SkipNow()
+		}
+		last.Run = campaign.Classify(k.Context(), &last.Spec, last.Outcome, last.Err, nil)
+		last.Number = i
+		if last.failure != nil || len(last.Findings) > 0 {
+			k.reportScript(&last)
+			return
+		}
+		k.checkDeterminism(s, &last)
+		// A fault that the system did not observe is named. The claim tested requires that another one was observed.
+		campaign.Require(&l, campaign.ScopeOf(&s), last.Spec, ledger.Incidental)
+		l.Add(last.Run)
+		all.add(last.Result)
+	}
+	campaign.OmitSuspended(&l, k.base)
+	if all.crossCheck.Keys > 0 {
+		k.Log(all.crossCheck)
+	}
+	k.base.Nemesis = last.Spec.Nemesis
+	k.conclude(&l, &all)
+}
+
+// mostStarts bounds the clusters that one seed starts, in case its script requests other faults each time.
+const mostStarts = 10
+
+// runScript runs one seed. It starts again whenever the script requests a fault that needs a different cluster.
+func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
+	k.Helper()
+	simulated := experiment.Simulated(s.World)
+	r.Spec = s
+	for range mostStarts {
+		if !simulated { // it cannot be saved afterwards
+			r.Dir = k.directory(&s)
+		}
+		session := script.New(k.T, s.Nodes, simulated, k.script)
+		o := k.with(experiment.Options{Dir: r.Dir, Replay: k.command(&s)})
+		r.Spec, r.Outcome, r.Err = experiment.ExecuteScript(k.Context(), r.Spec, session, o)
+		if errors.Is(r.Err, harness.ErrStandstill) { // the script may never end
+			return r
+		}
+		r.calls, r.failure = session.Close()
+		violated := r.Outcome != nil && r.Outcome.Verdict == checkers.Broken && k.opts.breaks == ""
+		if !errors.Is(r.Err, experiment.ErrUnprepared) || r.failure != nil || violated {
+			return r
+		}
+		if r.Dir != nil {
+			_ = os.RemoveAll(r.Dir.Path()) // a directory that remains is harmless
+		}
+	}
+	return r
+}
+
+// checkDeterminism implements -assay.twice.
+func (k *scriptTest) checkDeterminism(s experiment.Spec, first *scriptRun) {
+	k.Helper()
+	if !k.flags.twice || !experiment.Simulated(s.World) {
+		return
+	}
+	second := k.runScript(s)
+	if second.Outcome == nil || second.Outcome.Hash != first.Outcome.Hash {
+		k.Fatalf("assay: two runs with seed %d differ\nFirst script\n%sSecond script\n%s",
+			s.Seed, first.calls, second.calls)
+	}
+}
+
+// reportScript fails the test, unless the run's only failure is the violation that it expects.
+func (k *scriptTest) reportScript(r *scriptRun) {
+	k.Helper()
+	where := fmt.Sprintf("with seed %d in the %s world", r.Spec.Seed, r.Spec.World)
+	var headline string
+	switch {
+	case r.failure != nil:
+		headline = fmt.Sprintf("assay: %s: %s", where, advice(r.failure))
+	case k.decisive(r.Findings).Claim == "":
+		k.saveFailedStart(r.Err) // the error names the directory from now on
+		headline = "assay: the run failed " + where
+	case r.Err == nil && k.decisive(r.Findings).Claim == k.opts.breaks:
+		k.Logf("as expected, %s is broken %s: %s\n%s", k.opts.breaks, where, k.decisive(r.Findings).Reason, r.calls)
+		return
+	default:
+		headline = fmt.Sprintf("%s is broken %s", k.decisive(r.Findings).Claim, where)
+	}
+	if r.Err != nil && !errors.Is(r.Err, experiment.ErrUnprepared) {
+		headline += "\n" + advice(r.Err)
+	}
+	if r.calls != "" {
+		headline += "\n\nScript\n" + r.calls
+	}
+	var report string
+	if r.Err == nil && experiment.Simulated(r.Spec.World) {
+		report = k.report(r.Spec, k.command(&r.Spec))
+	} else if r.Outcome != nil {
+		report = r.Outcome.Story()
+	}
+	k.Fatalf("%s\n%s", headline, report)
+}

@@ -1,0 +1,120 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// ErrUnprepared means that a script requested a fault for which the cluster must be started differently, such as
+// with a spare node or a faulty disk.
+var ErrUnprepared = errors.New("the cluster was not started for the script's faults")
+
+// Scripted returns the spec of a script whose steps are not known yet.
+func Scripted(s Spec) Spec {
+	s.Script, s.Nemesis, s.Schedule = []harness.Step{{Kind: harness.StepEnd}}, "", nil
+	return s
+}
+
+// ExecuteScript executes a [Scripted] spec with the steps of a live script, which need not set Step.Episode. It
+// returns the spec that replays those steps. After [ErrUnprepared], run the script again with that spec.
+func ExecuteScript(ctx context.Context, s Spec, script harness.Script, o Options) (Spec, *trial.Outcome, error) {
+	r, err := s.Resolve()
+	if err != nil {
+		return s, nil, err
+	}
+	o.player = newPlayer(r, &warmUp{run: r, script: script})
+	out, err := r.Execute(ctx, o)
+	return o.player.played(), out, err
+}
+
+func (s *Spec) scripted() bool { return len(s.Script) > 0 }
+
+// needsSteadyLoad reports whether a claim is about the share or the pace of operations, which a script chooses itself.
+func needsSteadyLoad(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	return d.Stillness != nil || c == checkers.Available || c == checkers.ServesBySide || c == checkers.BoundedStaleness
+}
+
+// scriptFault parses the fault of a step.
+func (s *Spec) scriptFault(entry string) (nemesis.Spec, error) {
+	alone := *s
+	alone.Nemesis = entry
+	faults, err := alone.FaultList()
+	if err != nil {
+		return nemesis.Spec{}, err
+	}
+	if len(faults) != 1 {
+		return nemesis.Spec{}, fmt.Errorf("%q has %d faults: inject one at a time", entry, len(faults))
+	}
+	return nemesis.OnNodes(faults, s.Nodes)[0], nil
+}
+
+// newSequence returns the source of a script's faults.
+func (d *deployment) newSequence() *nemesis.Sequence {
+	cluster := d.world.clusterFor(d.deployed.System, &d.given, d.faults...)
+	return cluster.Sequence(d.drawsVariant, d.given.Seed)
+}
+
+// scriptSchedule returns the episodes of the spec's steps.
+func (d *deployment) scriptSchedule() (schedule []harness.Episode, err error) {
+	sequence := d.newSequence()
+	for _, step := range d.given.Script {
+		if step.Kind != harness.StepInject {
+			continue
+		}
+		f, err := d.given.scriptFault(step.Fault)
+		if err != nil {
+			return nil, err
+		}
+		e, err := sequence.Next(f)
+		if err != nil {
+			return nil, &faultError{f, err}
+		}
+		schedule = append(schedule, e)
+	}
+	return schedule, nil
+}
+
+// prepared returns the faults of a script that the subject learns before it starts. The others must not change
+// its system, because they become known only during the run.
+func (d *deployment) prepared() []nemesis.Spec {
+	faults, _ := d.given.Plan.FaultList() // deploy reports the error
+	var prepared []nemesis.Spec
+	for _, f := range faults {
+		shapesSystem := f.Reconfigures() || f.Traits().Any(harness.FailsDisk|harness.Upgrades)
+		if shapesSystem && !slices.Contains(prepared, f.Told()) {
+			prepared = append(prepared, f.Told())
+		}
+	}
+	return prepared
+}
+
+// preparedFor reports whether the run's world and time bounds suit the faults of another run.
+func (r *Run) preparedFor(other *Run) bool {
+	configuresWorld := node.NeedsFaultyDisks
+	if r.world.Simulated {
+		configuresWorld = func(c harness.Capability) bool { return c == harness.CanDuplicate }
+	}
+	if other.spares() > r.spares() || (other.needs(configuresWorld) && !r.needs(configuresWorld)) {
+		return false
+	}
+	both := nemesis.Lingering(slices.Concat(r.schedule, other.schedule))
+	if !maps.Equal(both, nemesis.Lingering(r.schedule)) {
+		return false
+	}
+	for _, f := range other.prepared() {
+		if !slices.Contains(r.prepared(), f) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,71 @@
+package nemesis
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A Sequence draws the faults of a [harness.Script] one at a time. Unlike a schedule, it lets any faults overlap.
+type Sequence struct {
+	plan   *plan
+	seed   uint64
+	active map[int]harness.Episode // by number
+}
+
+// Sequence returns an empty sequence. Its arguments are those of [Cluster.Schedule].
+func (c Cluster) Sequence(possible func(Spec) bool, seed uint64) *Sequence {
+	l := newPlan(possible, nil, c.Nodes, harness.UntilHealed, 0)
+	l.cluster = c
+	return &Sequence{plan: l, seed: seed, active: map[int]harness.Episode{}}
+}
+
+// Next draws the next fault. Its length is [harness.UntilHealed], unless it ends by itself, as kill:quick does.
+func (q *Sequence) Next(s Spec) (harness.Episode, error) {
+	if s.When != (Timing{}) || s.Limit != (Limit{}) {
+		return harness.Episode{}, errors.New("a script decides when its faults begin and end: omit the timing or limit")
+	}
+	l, number := q.plan, len(q.plan.out)
+	l.specs = append(l.specs[:number], s)
+	p := l.blank(number, rand.New(rand.NewPCG(q.seed, uint64(number))))
+	p.name = fmt.Sprintf("%s-%d", s.Kind, number)
+	// The plan keeps the episodes far apart, so that it finds every member free.
+	p.slot = slot{at: time.Duration(number) * 2 * harness.UntilHealed, length: harness.UntilHealed}
+	p.when = Timing{From: p.at, To: p.at + p.length}
+	if !l.persist(p) {
+		return harness.Episode{}, errors.New("the cluster has no suitable nodes, or the fault cannot occur again")
+	}
+	e := l.out[number].episode()
+	e.At, e.Traits = 0, traitsOf(e.Fault)
+	for _, f := range e.Candidates() {
+		q.adapt(f)
+	}
+	q.active[number] = e
+	return e, nil
+}
+
+// Healed records that a fault has ended. Faults are numbered from 0.
+func (q *Sequence) Healed(number int) { delete(q.active, number) }
+
+// adapt prepares a fault for a run that has little load, and in which partitions overlap.
+func (q *Sequence) adapt(f harness.Fault) {
+	switch f := f.(type) {
+	case *Clock:
+		f.scripted = true
+	case *Power:
+		f.scripted = true
+	case *Partition:
+		for _, e := range q.active {
+			for _, other := range e.Candidates() {
+				if other, ok := other.(*Partition); ok {
+					f.cutByOthers = slices.Concat(f.cutByOthers, other.Links)
+					other.cutByOthers = slices.Concat(other.cutByOthers, f.Links)
+				}
+			}
+		}
+	}
+}

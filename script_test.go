@@ -1,0 +1,184 @@
+package assay_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+func reads(node assay.Node, want string) func() bool {
+	return func() bool {
+		value, err := node.Get("k")
+		return err == nil && value == want
+	}
+}
+
+func TestScriptWaitsOnTheWorldsTime(t *testing.T) {
+	seeds := 0
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		seeds++
+		healFirst, healSecond := c.Isolate(1), c.Isolate(2)
+		require.NoError(t, c.Node(0).Put("k", "new"))
+		healFirst()
+		require.Eventually(t, reads(c.Node(1), "new"), 5*time.Second, 30*time.Millisecond)
+		require.Never(t, reads(c.Node(2), "new"), time.Second, 100*time.Millisecond)
+		healSecond()
+		time.Sleep(5 * time.Second)
+		require.Condition(t, reads(c.Node(2), "new"))
+	}, assay.In("one-one"))
+	require.Equal(t, 20, seeds)
+}
+
+func TestScriptOperations(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		swap := func(old, value string) bool {
+			swapped, err := c.Node(0).CompareAndSwap("k", old, value)
+			require.NoError(t, err)
+			return swapped
+		}
+		defer c.Pause(2)()
+		require.True(t, swap("", "a"))
+		require.False(t, swap("b", "a"))
+		require.True(t, swap("a", "b"))
+		require.Condition(t, reads(c.Node(0), "b"))
+		require.NoError(t, c.Node(0).Delete("k"))
+		require.Condition(t, reads(c.Node(0), ""))
+	}, assay.In("caspaxos"))
+}
+
+// overpromised is a setting of the reference store that promises what a linearizable store does.
+func overpromised(t *testing.T, setting string) *assay.Subject {
+	p, err := sut.ProfileByName(setting)
+	require.NoError(t, err)
+	return &assay.Subject{Name: "store", Settings: []assay.Setting{{Name: "only", System: sut.New(p.For(3))}}}
+}
+
+type scriptCase struct {
+	overpromised string // the setting; "" for the reference store's abd
+	script       func(*testing.T, *assay.Cluster)
+	option       assay.Option
+	passes       bool
+	want         string
+}
+
+func put(t *testing.T, c *assay.Cluster) { require.NoError(t, c.Node(0).Put("k", "v")) }
+
+// under returns a script that uses every node during a fault.
+func under(fault string) func(*testing.T, *assay.Cluster) {
+	return func(t *testing.T, c *assay.Cluster) {
+		put(t, c)
+		c.Inject(fault)
+		for node := range c.Nodes() {
+			_ = c.Node(node).Put("k", "w") // the history has the outcome
+		}
+	}
+}
+
+var scriptCases = map[string]scriptCase{
+	"empty": {script: func(*testing.T, *assay.Cluster) {}, want: "no write of the script was acknowledged"},
+	"every write fails": {want: "no write of the script was acknowledged", script: func(t *testing.T, c *assay.Cluster) {
+		c.Isolate(0)
+		require.Error(t, c.Node(0).Put("k", "v"))
+	}},
+	"fault before the data": {want: "healed before the first write", script: func(t *testing.T, c *assay.Cluster) {
+		restart := c.Crash(1)
+		restart()
+		put(t, c)
+	}},
+	"unverified fault": {script: under("disk:lying"), want: "no node noticed"},
+	"require": {want: "an assertion of the script failed", script: func(t *testing.T, c *assay.Cluster) {
+		defer c.Isolate(0)()
+		put(t, c)
+	}},
+	"assert": {want: "an assertion of the script failed", script: func(t *testing.T, c *assay.Cluster) {
+		put(t, c)
+		assert.Condition(t, reads(c.Node(1), "other"))
+	}},
+	"panic": {want: "the script panicked: oops", script: func(_ *testing.T, c *assay.Cluster) {
+		c.Inject("join")
+		panic("oops")
+	}},
+	"deadlock":      {script: func(*testing.T, *assay.Cluster) { select {} }, want: "is blocked forever"},
+	"unknown fault": {script: under("kil"), want: "did you mean kill?"},
+	"unknown node":  {script: under("kill:n7"), want: "there is no node n7"},
+	"no node":       {script: func(_ *testing.T, c *assay.Cluster) { c.Crash() }, want: "needs one or more of the nodes"},
+	"no leader":     {script: func(_ *testing.T, c *assay.Cluster) { c.Leader() }, want: "does not report its leader"},
+	"stale read": {overpromised: "one-one", want: `n2 get "k": nothing`, script: func(t *testing.T, c *assay.Cluster) {
+		c.Isolate(2)
+		put(t, c)
+		require.Condition(t, reads(c.Node(2), ""))
+	}},
+	"unread loss": {overpromised: "abd-nofsync", want: "broken with seed 1", script: func(t *testing.T, c *assay.Cluster) {
+		put(t, c)
+		c.CutPower(0, 1, 2)
+	}},
+	"background": {overpromised: "one-one", option: assay.Breaks("linearizable"), passes: true, want: "as expected",
+		script: func(_ *testing.T, c *assay.Cluster) {
+			defer c.Background()()
+			c.Isolate(2)
+			time.Sleep(time.Second)
+		}},
+	"no anomaly":   {overpromised: "one-one", option: assay.Breaks("linearizable"), script: put, want: "none of 2 runs"},
+	"spare node":   {script: under("replace"), passes: true, want: "2 faults (replace)"},
+	"faulty disk":  {script: under("disk:eio:n1"), passes: true, want: "2 faults (disk:eio:n1)"},
+	"client links": {script: under("partition:clients"), passes: true, want: "2 faults (partition:clients)"},
+	"own length":   {script: under("kill:quick"), passes: true, want: "2 faults (kill:quick)"},
+}
+
+const scriptCaseVariable = "ASSAY_TEST_SCRIPT"
+
+func (c scriptCase) subject(t *testing.T) (*assay.Subject, assay.Option) {
+	if c.overpromised != "" {
+		return overpromised(t, c.overpromised), nil
+	}
+	return sut.Subject(), assay.In("abd")
+}
+
+// Each case runs in a child process, because most of them fail. Their saved runs must replay without the script.
+func TestScriptVerdicts(t *testing.T) {
+	if c, isChild := scriptCases[os.Getenv(scriptCaseVariable)]; isChild {
+		store, setting := c.subject(t)
+		assay.Script(t, store, func(cluster *assay.Cluster) { c.script(t, cluster) }, setting, c.option)
+		return
+	}
+	for name, c := range scriptCases {
+		t.Run(name, func(t *testing.T) {
+			runs := t.TempDir()
+			child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestScriptVerdicts$", "-test.v",
+				"-assay.runs=2", "-assay.twice", "-assay.out="+runs)
+			child.Env = append(os.Environ(), scriptCaseVariable+"="+name)
+			out, err := child.CombinedOutput()
+			require.Equal(t, c.passes, err == nil, "%s", out)
+			require.Contains(t, string(out), c.want)
+			if !c.passes && c.option == nil {
+				store, _ := c.subject(t)
+				requireReplays(t, store, runs)
+			}
+		})
+	}
+}
+
+func requireReplays(t *testing.T, store *assay.Subject, runs string) {
+	dirs, err := filepath.Glob(filepath.Join(runs, "sim-*"))
+	require.NoError(t, err)
+	require.Len(t, dirs, 1)
+	saved, err := results.Load(dirs[0])
+	require.NoError(t, err)
+	require.NotEqual(t, "held", saved.Verdicts.Verdict.String())
+	spec, err := experiment.FromRecord(saved.Test, []*assay.Subject{store})
+	require.NoError(t, err)
+	again, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, saved.Verdicts.HistoryHash, again.Hash)
+	require.Equal(t, saved.Verdicts.Verdict, again.Verdict)
+}
