@@ -2,6 +2,9 @@ package main
 
 import (
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
 )
@@ -12,4 +15,21 @@ func TestFailoverIsNotLinearizable(t *testing.T) {
 		t.Skip("the store is built for the simulator, which takes a minute at first")
 	}
 	assay.Test(t, subject, "register", assay.Nemesis("partition,kill"), assay.Breaks("linearizable"), assay.Worlds("program", "docker"))
+}
+
+// An isolated primary keeps answering, after a backup has taken over.
+func TestIsolatedPrimaryIsStale(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the store is built for the simulator, which takes a minute at first")
+	}
+	assay.Script(t, subject, func(c *assay.Cluster) {
+		time.Sleep(time.Second) // a backup replaces only a primary that has answered its pings
+		primary := c.Leader()
+		backup := c.Node((primary + 1) % c.Nodes())
+		c.Isolate(primary)
+		require.Eventually(t, func() bool { return backup.Put("k", "new") == nil }, time.Minute, 70*time.Millisecond)
+		value, err := c.Node(primary).Get("k")
+		require.NoError(t, err)
+		require.Empty(t, value)
+	}, assay.Breaks("linearizable"), assay.Worlds("program"))
 }
