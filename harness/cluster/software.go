@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/internal/realworld/gobuild"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
@@ -60,7 +61,7 @@ func (s *system) Image(ctx context.Context, arch string) (docker.Image, error) {
 }
 
 // programPath is where an image has the role's Go program.
-const programPath = "/server"
+const programPath = gobuild.ServerPath
 
 // NamedImage implements [docker.ImageSet].
 func (s *system) NamedImage(ctx context.Context, arch, name string) (docker.Image, error) {
@@ -72,12 +73,10 @@ func (s *system) NamedImage(ctx context.Context, arch, name string) (docker.Imag
 		return software.Image.Image(ctx, arch)
 	}
 	p := software.Program
-	flags := p.Flags
-	if len(p.Tags) > 0 {
-		flags = append([]string{"-tags=" + strings.Join(p.Tags, ",")}, flags...)
+	server := gobuild.Server{
+		Package: p.Package, Dir: p.Dir, Overlay: p.Overlay, Tags: p.Tags, Flags: p.Flags, Versions: p.Versions,
 	}
-	binary, err := docker.GoBinaryWith(ctx, p.Dir, p.Package, arch, p.Versions, flags...)
-	return docker.Image{Files: []docker.File{{Path: programPath, Data: binary}}, Entrypoint: []string{programPath}}, err
+	return server.Image(ctx, arch)
 }
 
 // programs is a system whose roles are all Go programs.

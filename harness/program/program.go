@@ -58,7 +58,8 @@ type Program = build.Program
 type Fix = build.Fix
 
 // A System is a system under test whose nodes are Go programs. A node.System needs only a
-// Program method to implement it.
+// Program method to implement it. Conversely, assay.Test and assay.Main build the images of a System
+// that has no Image method from its programs, unless it is [Direct].
 type System interface {
 	harness.System
 	// Program returns the program of the nodes whose container has no Image.
@@ -81,7 +82,8 @@ type Config struct {
 	// [harness.DefaultStartTimeout].
 	StartTimeout time.Duration
 	// Args and Env are passed to the client program. That is the running program, which must call
-	// assay.Main or assay.Test with System, unless System implements [WithClients].
+	// assay.Main or assay.Test with System, unless System implements [WithClients]. In a test of a
+	// main package it is the command, unless Args has -test.run.
 	Args, Env []string
 	// Override is applied to the container of every node.
 	Override nodespec.Override

@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/assay-chaos/assay/harness"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
@@ -19,6 +20,14 @@ type registration struct{}
 func (registration) Accepts(s harness.System) bool {
 	_, ok := s.(System)
 	return ok
+}
+
+func (registration) WithImages(s harness.System) nodespec.System {
+	system, ok := s.(System)
+	if _, direct := s.(Direct); !ok || direct {
+		return nil
+	}
+	return withImages{system}
 }
 
 func (registration) Supports(s harness.System, c harness.Capability) error { return Supports(s, c) }

@@ -68,6 +68,14 @@ func (w *World) StartVariant(ctx context.Context, i int, variant string) error {
 	return w.Start(ctx, i)
 }
 
+// initCommand returns a container's Init, beginning with the name of the program.
+func initCommand(c nodespec.Container) []string {
+	if len(c.Entrypoint) > 0 && c.Init[0] == c.Entrypoint[0] {
+		return c.Init
+	}
+	return slices.Concat(entrypoint(c)[:1], c.Init)
+}
+
 // initialize runs the node's program with the arguments of Init on an empty disk. When that succeeds,
 // the server starts, unless a fault keeps the node down. A failure is a crash of the node.
 func (n *node) initialize(c nodespec.Container) error {
@@ -75,11 +83,7 @@ func (n *node) initialize(c nodespec.Container) error {
 		return err
 	}
 	generation, signals := n.generation, n.Felt().Signals
-	args := c.Init
-	if len(c.Entrypoint) == 0 || args[0] != c.Entrypoint[0] {
-		args = slices.Concat(entrypoint(c)[:1], args)
-	}
-	return n.run(c, args, func(e machine.Exit) {
+	return n.run(c, initCommand(c), func(e machine.Exit) {
 		switch {
 		case e.Status != 0 || n.Felt().Signals != signals:
 			e.How += " in init"

@@ -112,7 +112,7 @@ func (su *startup) describeNodes() (err error) {
 		}
 		containers[i] = n.run
 	}
-	if system, ok := su.cfg.System.(node.JobSystem); ok {
+	if system, ok := su.cfg.declared().(node.JobSystem); ok {
 		if su.jobs, err = system.Jobs(slices.Clone(peers[:su.cfg.Nodes])); err != nil {
 			return fmt.Errorf("%s: %w", su.cfg.System.Name(), err)
 		}

@@ -46,7 +46,7 @@ func (cl *cluster) Run() string { return cl.run }
 func (cl *cluster) Name() string { return cl.name }
 
 // System implements [harness.World].
-func (cl *cluster) System() harness.System { return cl.cfg.System }
+func (cl *cluster) System() harness.System { return cl.cfg.declared() }
 
 // Nodes implements [harness.World].
 func (cl *cluster) Nodes() int { return cl.cfg.Nodes }

@@ -23,6 +23,15 @@ type Config struct {
 	Override      node.Override
 }
 
+// declared returns the user's system, which has the optional interfaces. Config.System differs from it if it is
+// an adapter that supplies the images.
+func (c *Config) declared() harness.System {
+	if adapter, ok := c.System.(interface{ AdaptedSystem() harness.System }); ok {
+		return adapter.AdaptedSystem()
+	}
+	return c.System
+}
+
 // diskMechanisms are tried in this order.
 var diskMechanisms = []node.DiskMechanism{node.FUSE, node.Ext4, node.UndoLog}
 

@@ -57,7 +57,7 @@ func (su *startup) runJob(ctx context.Context, number int) error {
 
 // suggestJob adds a remedy to the error of a node that exited with status 0 before it was ready.
 func (su *startup) suggestJob(ctx context.Context, n *member, err error) error {
-	if _, supported := su.cfg.System.(node.JobSystem); err == nil || !supported || su.cfg.Nodes == 1 {
+	if _, supported := su.cfg.declared().(node.JobSystem); err == nil || !supported || su.cfg.Nodes == 1 {
 		return err
 	}
 	c, statusErr := su.runtime.Inspect(ctx, n.id())

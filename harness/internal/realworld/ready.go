@@ -93,7 +93,7 @@ func (rd *readiness) askReady(ctx context.Context, n *member, limit time.Duratio
 	defer cancel()
 	answer := make(chan error, 1)
 	go func() {
-		if system, ok := rd.cfg.System.(harness.NodeReadier); ok {
+		if system, ok := rd.cfg.declared().(harness.NodeReadier); ok {
 			answer <- system.NodeReady(ctx, rd.world, n.number)
 		} else {
 			answer <- rd.cfg.System.Ready(ctx, n.first)
@@ -169,7 +169,7 @@ const healthTimeout = 30 * time.Second
 
 // healthy reports whether an initial node passes the system's health check.
 func (rd *readiness) healthy(ctx context.Context, number int) bool {
-	system, checks := rd.cfg.System.(node.HealthChecker)
+	system, checks := rd.cfg.declared().(node.HealthChecker)
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
 	return checks && number < rd.cfg.Nodes && system.NodeHealthy(ctx, rd.world, number) == nil

@@ -115,7 +115,7 @@ func (w *World) Supports(c harness.Capability) error {
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
 		return w.network.startLinks()
 	case harness.CanReconfigure:
-		return harness.CheckReconfigurable(w.cfg.System)
+		return harness.CheckReconfigurable(w.cfg.declared())
 	case harness.CanClock:
 		if err := w.clocks.clockable(); err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
@@ -13,6 +14,9 @@ import (
 type ProgramWorld interface {
 	// Accepts reports whether a system is a program.System. Build, Start, Clients and Invariants require one.
 	Accepts(harness.System) bool
+	// WithImages adapts a program.System to the real worlds. It returns nil for any other system, and for one whose
+	// clients work only in the program world.
+	WithImages(harness.System) node.System
 	Supports(harness.System, harness.Capability) error
 	Build(context.Context, ProgramConfig) (Programs, error)
 	Start(context.Context, ProgramConfig) (harness.World, error)

@@ -98,5 +98,7 @@ func (r *Run) startProcesses(ctx context.Context, o startOptions) (harness.World
 // processConfig describes the cluster in a world of real processes.
 func (r *Run) processConfig() linked.RealConfig {
 	sizes := quorum.Sizes{N: r.deployed.N, R: r.deployed.R, W: r.deployed.W}
-	return linked.RealConfig{Cluster: r.cluster(), Name: sizes.FileName(r.spec.Setting)}
+	cluster := r.cluster()
+	cluster.System = processSystem(cluster.System)
+	return linked.RealConfig{Cluster: cluster, Name: sizes.FileName(r.spec.Setting)}
 }

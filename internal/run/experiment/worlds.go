@@ -80,12 +80,12 @@ var worlds = []World{{
 }, {
 	Name: Docker, About: "containers, for any store; needs a container engine", Where: "in containers",
 	Containers: true, Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[node.System], supports: kernelSupports("in containers"),
+	accepts: runsAsProcesses, supports: kernelSupports("in containers"),
 	upgradable: upgradableContainers, start: (*Run).startProcesses,
 }, {
 	Name: Local, About: "the same images as local processes, without an engine; needs Linux", Where: "in the local world",
 	Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[node.System], supports: kernelSupports("in the local world"),
+	accepts: runsAsProcesses, supports: kernelSupports("in the local world"),
 	upgradable: upgradableContainers, start: (*Run).startProcesses,
 }}
 
@@ -101,6 +101,19 @@ func implements[T any](system harness.System) bool {
 func isProgramSystem(system harness.System) bool {
 	return linked.Program != nil && linked.Program.Accepts(system)
 }
+
+// processSystem returns a system as the real worlds start it, or nil if they cannot.
+func processSystem(system harness.System) node.System {
+	if s, ok := system.(node.System); ok {
+		return s
+	}
+	if linked.Program == nil {
+		return nil
+	}
+	return linked.Program.WithImages(system)
+}
+
+func runsAsProcesses(system harness.System) bool { return processSystem(system) != nil }
 
 func programSupports(system harness.System, c harness.Capability) error {
 	if linked.Program == nil {
