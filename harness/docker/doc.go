@@ -2,7 +2,7 @@
 //
 // [Start] runs a [node.System] through testcontainers-go on any reachable engine. It needs only the
 // engine's socket, and installs nothing in the node's image. Importing this package also provides the
-// local world; see [Config.Local].
+// local world; see [Config.Local]. For containers that a test has started itself, see package subject/adopt.
 //
 // docs/reference/worlds.md lists the requirements of each fault, and
 // [github.com/assay-chaos/assay/harness/internal/realworld] describes their mechanisms and limits.

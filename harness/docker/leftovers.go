@@ -116,13 +116,9 @@ func (e *engine) leftovers(ctx context.Context) (dead []Leftover, alive int, err
 	if dead, alive = sortOut(found, time.Now().AddDate(100, 0, 0)); len(dead) == 0 {
 		return nil, alive, nil
 	}
-	info, err := e.Info(ctx)
+	now, err := e.now(ctx)
 	if err != nil {
-		return nil, 0, fmt.Errorf("docker: reading the engine's clock: %w", err)
-	}
-	now, err := time.Parse(time.RFC3339Nano, info.SystemTime)
-	if err != nil {
-		return nil, 0, fmt.Errorf("docker: reading the engine's clock: %w", err)
+		return nil, 0, err
 	}
 	dead, alive = sortOut(found, now)
 	return dead, alive, nil

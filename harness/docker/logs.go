@@ -18,8 +18,14 @@ import (
 
 func (e *engine) ReadLog(ctx context.Context, id string, part backend.LogPart) ([]byte, error) {
 	o := container.LogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true}
-	if part != (backend.LogPart{}) {
-		o.Tail, o.Since, o.Until = strconv.Itoa(part.Lines), logTime(part.Since), logTime(part.Until)
+	if part.Lines > 0 {
+		o.Tail = strconv.Itoa(part.Lines)
+	}
+	if part.Since > 0 {
+		o.Since = logTime(part.Since)
+	}
+	if part.Until > 0 {
+		o.Until = logTime(part.Until)
 	}
 	stream, err := e.ContainerLogs(ctx, id, o)
 	if err != nil {
@@ -56,12 +62,23 @@ func (e *engine) ClockLead(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	asked := time.Now()
-	info, _ := e.Info(ctx) // it has no time on failure
-	at, err := time.Parse(time.RFC3339Nano, info.SystemTime)
+	at, err := e.now(ctx)
 	if err != nil {
 		return 0
 	}
 	return leadOf(at, asked, time.Now())
+}
+
+// now reads the engine's clock.
+func (e *engine) now(ctx context.Context) (now time.Time, err error) {
+	info, err := e.Info(ctx)
+	if err == nil {
+		now, err = time.Parse(time.RFC3339Nano, info.SystemTime)
+	}
+	if err != nil {
+		return now, fmt.Errorf("docker: reading the engine's clock: %w", err)
+	}
+	return now, nil
 }
 
 // leadOf estimates how far a clock is ahead of ours from a reading between two of our times. A

@@ -42,3 +42,12 @@ func (registration) Cleanup(ctx context.Context, dry bool) (linked.Leftovers, er
 	}
 	return found, err
 }
+
+func (registration) Examine(ctx context.Context, ids []string, port int) (*linked.Adopted, error) {
+	e, err := connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer e.Close()
+	return e.examine(ctx, ids, port)
+}

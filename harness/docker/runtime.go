@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -111,6 +112,12 @@ func (e *engine) Inspect(ctx context.Context, id string) (backend.State, error) 
 		s.Labels, s.StopSignal = c.Config.Labels, cmp.Or(c.Config.StopSignal, c.Config.Labels[labelStopSignal])
 	}
 	if c.NetworkSettings != nil {
+		s.Addrs = map[string]netip.Addr{}
+		for name, endpoint := range c.NetworkSettings.Networks {
+			if addr, err := netip.ParseAddr(endpoint.IPAddress); err == nil {
+				s.Addrs[name] = addr
+			}
+		}
 		for port, bindings := range c.NetworkSettings.Ports {
 			if len(bindings) > 0 {
 				s.Published[port.Int()] = net.JoinHostPort(e.publishedRoute().host, bindings[0].HostPort)

@@ -4,10 +4,12 @@ package docker
 
 import (
 	"context"
+	"errors"
 
 	"github.com/assay-chaos/assay/harness/internal/realworld"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/namespaces"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
 // Start starts a cluster and returns when every node is ready. The cluster runs until Close is
@@ -26,5 +28,12 @@ func (c Config) openEngine(ctx context.Context) (backend.Runtime, error) {
 		return nil, err
 	}
 	e.publish, e.unguarded = c.Publish, c.Unguarded
-	return e, nil
+	system, adopts := c.System.(linked.AdoptedSystem)
+	if !adopts {
+		return e, nil
+	}
+	if err := c.checkAdopted(system.Adopted()); err != nil {
+		return nil, errors.Join(err, e.Close())
+	}
+	return newAdopter(e, system.Adopted()), nil
 }

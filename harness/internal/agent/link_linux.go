@@ -7,6 +7,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net/netip"
+	"os"
 	"sync"
 	"time"
 
@@ -55,6 +56,7 @@ func newLinks(network string) (player, error) {
 		return nil, err
 	}
 	s := &links{network: prefix, from: map[netip.Addr]*link{}}
+	s.queue.owned = os.Getenv(EnvAdopted) != ""
 	s.deliveries = newDeliveries(s.locked)
 	return s, nil
 }
@@ -67,16 +69,33 @@ func (s *links) locked(work func() error) {
 }
 
 func (s *links) hello() (any, error) {
-	if n, err := openNetem(s.network); err == nil { // else the queue does it all
-		s.netem = n
-		go func() {
-			err := n.tap.read(s.timeDelayed)
-			s.locked(func() error { return err })
-		}()
+	if !s.queue.owned { // the devices of netem would outlive the agent
+		s.startNetem()
 	}
 	return nil, s.queue.open(s.network,
 		func(p held) { s.locked(func() error { return s.take(p) }) },
-		func(err error) { s.locked(func() error { return err }) })
+		s.queueFailed)
+}
+
+func (s *links) queueFailed(err error) {
+	// When an adopted node exits, the kernel discards the held packets with its interface, and rejects their verdicts.
+	if s.queue.owned && errors.Is(err, os.ErrNotExist) {
+		return
+	}
+	s.locked(func() error { return err })
+}
+
+// startNetem does nothing if the kernel lacks netem. The queue then delays the packets.
+func (s *links) startNetem() {
+	n, err := openNetem(s.network)
+	if err != nil {
+		return
+	}
+	s.netem = n
+	go func() {
+		err := n.tap.read(s.timeDelayed)
+		s.locked(func() error { return err })
+	}()
 }
 
 func (s *links) handle(_ context.Context, op string, raw json.RawMessage) (any, error) {

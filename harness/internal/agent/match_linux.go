@@ -2,6 +2,7 @@ package agent
 
 import (
 	"fmt"
+	"net"
 	"net/netip"
 	"slices"
 
@@ -47,8 +48,8 @@ func inSet(s *nftables.Set) rule {
 
 func parseNetwork(text string) (netip.Prefix, error) {
 	network, err := netip.ParsePrefix(text)
-	if err != nil || !network.Addr().Is4() || network.Bits()%8 != 0 {
-		return netip.Prefix{}, fmt.Errorf("network %q in %s: want an IPv4 network of whole bytes", text, EnvNetwork)
+	if err != nil || !network.Addr().Is4() {
+		return netip.Prefix{}, fmt.Errorf("network %q in %s: want an IPv4 network", text, EnvNetwork)
 	}
 	return network, nil
 }
@@ -56,12 +57,14 @@ func parseNetwork(text string) (netip.Prefix, error) {
 // onLinks returns the rules that do something to all packets of a network's links. The action
 // finds the link in register 1: source, then destination, either of which may be [ClientsAddr].
 func onLinks(network netip.Prefix, action rule) []rule {
-	prefix := network.Masked().Addr().AsSlice()[:network.Bits()/8]
+	compare := func(at int, op expr.CmpOp) rule {
+		mask := net.CIDRMask(network.Bits(), 32)
+		return append(loadHeader(at, 4),
+			&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 4, Mask: mask, Xor: make([]byte, 4)},
+			&expr.Cmp{Op: op, Register: 1, Data: network.Masked().Addr().AsSlice()})
+	}
 	ends := func(source, destination expr.CmpOp) rule {
-		return slices.Concat(
-			loadHeader(sourceAt, len(prefix)), rule{&expr.Cmp{Op: source, Register: 1, Data: prefix}},
-			loadHeader(destinationAt, len(prefix)), rule{&expr.Cmp{Op: destination, Register: 1, Data: prefix}},
-			loadHeader(sourceAt, 8))
+		return slices.Concat(compare(sourceAt, source), compare(destinationAt, destination), loadHeader(sourceAt, 8))
 	}
 	clients := func(word uint32) rule { // register 1 is made of the first four words
 		return rule{&expr.Immediate{Register: unix.NFT_REG32_00 + word, Data: ClientsAddr(network).AsSlice()}}

@@ -46,7 +46,8 @@ import (
 // agent: by the timeouts if it stands still, and by the flag bypass once it is gone. The
 // table goes with the namespace.
 type queue struct {
-	raw   int // a socket that sends whole IP packets
+	owned bool // the table goes with the agent instead, which needs Linux 5.12
+	raw   int  // a socket that sends whole IP packets
 	rules *nftables.Conn
 	bad   *nftables.Set
 
@@ -112,11 +113,18 @@ func listen(number uint16, flags uint32, take func(held), fail func(error)) erro
 // loopback is the index of that interface, over which injected packets come.
 var loopback = binary.NativeEndian.AppendUint32(nil, 1)
 
-func (q *queue) build(network netip.Prefix) (err error) {
-	if q.rules, err = nftables.New(nftables.AsLasting()); err != nil {
+func (q *queue) build(network netip.Prefix) error {
+	rules, socket, err := openRules()
+	if err != nil {
 		return err
 	}
-	table := q.rules.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "assay"})
+	q.rules = rules
+	table := &nftables.Table{Family: nftables.TableFamilyIPv4, Name: "assay"}
+	if !q.owned {
+		rules.AddTable(table)
+	} else if err := createOwnedTable(socket, table); err != nil {
+		return fmt.Errorf("create a table that ends with the agent (Linux 5.12): %w", err)
+	}
 	q.bad = &nftables.Set{Table: table, Name: "bad", KeyType: nftables.TypeIPAddr, HasTimeout: true}
 	if err := q.rules.AddSet(q.bad, nil); err != nil {
 		return err

@@ -97,9 +97,12 @@ func (s sweeper) round() (found int, err error) {
 		})
 	}
 	var volumes struct {
-		Volumes []struct{ Name string }
+		Volumes []listedVolume
 	}
 	if err := s.list("/volumes?", &volumes); err != nil {
+		return found + 1, errors.Join(err, all.wait())
+	}
+	if err := s.restoreAdopted(volumes.Volumes); err != nil {
 		return found + 1, errors.Join(err, all.wait())
 	}
 	for _, v := range volumes.Volumes {
@@ -110,7 +113,8 @@ func (s sweeper) round() (found int, err error) {
 }
 
 func (s sweeper) remove(c listed) error {
-	if c.Labels[LabelRole] == RoleHost && c.State == "running" {
+	undoes := c.Labels[LabelRole] == RoleHost || c.Labels[LabelUndoes] != ""
+	if undoes && c.State == "running" {
 		if err := s.call(http.MethodPost, "/containers/"+c.ID+"/stop?t=2"); err != nil {
 			return err
 		}
@@ -119,7 +123,11 @@ func (s sweeper) remove(c listed) error {
 }
 
 func (s sweeper) list(path string, into any) error {
-	filters, err := json.Marshal(map[string][]string{"label": {LabelRun + "=" + s.run}})
+	return s.listWhere(path, "label", LabelRun+"="+s.run, into)
+}
+
+func (s sweeper) listWhere(path, filter, value string, into any) error {
+	filters, err := json.Marshal(map[string][]string{filter: {value}})
 	if err != nil {
 		return err
 	}

@@ -77,6 +77,9 @@ func (ag *agents) startAgent(ctx context.Context, s backend.Spec, role string, h
 	if s.Env == nil {
 		s.Env = map[string]string{}
 	}
+	if ag.adopter != nil && (role == agent.RoleClock || role == agent.RoleProcess) {
+		s.Labels[agent.LabelUndoes] = "true"
+	}
 	s.Env[agent.EnvRole] = role
 	s.Env[supervisor.EnvProc] = supervisor.NoProc
 	c, err := ag.runtime.Create(ctx, s)

@@ -54,6 +54,9 @@ func (as *assertions) withAssertions(s backend.Spec, n *member, variable string)
 
 // keepAssertions makes the holder read the node's file before a new process may truncate it.
 func (as *assertions) keepAssertions(ctx context.Context, n *member) {
+	if as.adopter != nil {
+		return
+	}
 	if err := askHolder(ctx, n, agent.OpKeepAssertions, nil); err != nil {
 		as.lost[n.number].CompareAndSwap(nil, &err)
 	}
@@ -70,6 +73,9 @@ func askHolder(ctx context.Context, n *member, op string, into any) error {
 
 // Assertions implements [harness.AssertionReporter]. The time of an assertion is up to 100 ms late.
 func (as *assertions) Assertions(ctx context.Context) *harness.AssertionScan {
+	if as.adopter != nil { // the containers lack the volume
+		return nil
+	}
 	var c antithesis.Collector
 	var unread error
 	for _, n := range as.nodes {

@@ -5,9 +5,7 @@ package realworld
 import (
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
@@ -172,22 +170,5 @@ func (su *startup) startHolder(ctx context.Context, n *member, name string, port
 	}
 	n.holder, n.probePort = holder, hello.ProbePort
 	go su.agents.mind(holder, agent.RoleHolder, l[agent.LabelNode])
-	n.ports = map[int]string{}
-	if su.bridge.Direct {
-		for _, port := range ports {
-			n.ports[port] = net.JoinHostPort(n.addr.String(), strconv.Itoa(port))
-		}
-	} else {
-		state, err := su.runtime.Inspect(ctx, c.ID)
-		if err != nil {
-			return fmt.Errorf("published ports of %s: %w", name, err)
-		}
-		for _, port := range ports {
-			if n.ports[port] = state.Published[port]; n.ports[port] == "" {
-				return fmt.Errorf("the engine did not publish port %d of %s", port, name)
-			}
-		}
-	}
-	n.first = n.ports[ports[0]]
-	return nil
+	return su.findPorts(ctx, n, c.ID)
 }

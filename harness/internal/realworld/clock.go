@@ -180,6 +180,9 @@ func (ck *clocks) startClock(ctx context.Context, n *member) error {
 
 // clockAgent starts an agent in the process namespace of a node that runs.
 func (ck *clocks) clockAgent(ctx context.Context, n *member) (*channel, error) {
+	if err := ck.refusal(harness.CanClock); err != nil {
+		return nil, err
+	}
 	process, _, err := ck.inspect(ctx, n)
 	if err != nil {
 		return nil, err

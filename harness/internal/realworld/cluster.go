@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"strconv"
 	"sync"
@@ -25,7 +26,8 @@ type cluster struct {
 	name    string
 	exec    *harness.RealExecutor
 	runtime backend.Runtime
-	daemon  backend.Daemon // the same as runtime, or nil
+	daemon  backend.Daemon  // the same as runtime, or nil
+	adopter backend.Adopter // likewise
 	traits  backend.Traits
 	run     string // label of everything that belongs to this run
 	prefix  string // of the containers' names
@@ -55,14 +57,52 @@ func (cl *cluster) Nodes() int { return cl.cfg.Nodes }
 func (cl *cluster) Spares() int { return cl.cfg.Spares }
 
 // Addr returns the host:port at which clients in this process reach a node's first port. The
-// address does not change when the node restarts.
-func (cl *cluster) Addr(node int) string { return cl.nodes[node].first }
+// address does not change when the node restarts, unless its container is adopted.
+func (cl *cluster) Addr(node int) string { return cl.nodes[node].first() }
 
 // PortAddr returns the client address of a port in [node.Container.Ports], or "" for any other port.
-func (cl *cluster) PortAddr(node, port int) string { return cl.nodes[node].ports[port] }
+func (cl *cluster) PortAddr(node, port int) string { return cl.nodes[node].clientAddr(port) }
 
 // NodeAddr returns the address at which other nodes reach a node on the cluster's network.
 func (cl *cluster) NodeAddr(node int) netip.Addr { return cl.nodes[node].addr }
+
+// findPorts determines where clients reach a node, given the container that publishes its ports.
+func (cl *cluster) findPorts(ctx context.Context, n *member, publisher string) error {
+	ports := map[int]string{}
+	if cl.bridge.Direct {
+		for _, port := range n.run.Ports {
+			ports[port] = net.JoinHostPort(n.addr.String(), strconv.Itoa(port))
+		}
+		n.ports.Store(&ports)
+		return nil
+	}
+	state, err := cl.runtime.Inspect(ctx, publisher)
+	if err != nil {
+		return fmt.Errorf("published ports of node %d: %w", n.number, err)
+	}
+	for _, port := range n.run.Ports {
+		ports[port] = state.Published[port]
+		if ports[port] == "" {
+			return fmt.Errorf("the engine did not publish port %d of node %d", port, n.number)
+		}
+	}
+	n.ports.Store(&ports)
+	return nil
+}
+
+// refusal returns an error if the nodes are adopted containers that rule out a capability.
+func (cl *cluster) refusal(c harness.Capability) error {
+	if cl.adopter == nil {
+		return nil
+	}
+	return cl.adopter.Supports(c)
+}
+
+// exited reports whether a node is known to have no process.
+func (cl *cluster) exited(ctx context.Context, n *member) bool {
+	s, _, err := cl.inspect(ctx, n)
+	return err == nil && !s.Up
+}
 
 func (cl *cluster) check(node int) error {
 	if most := cl.cfg.Nodes + cl.cfg.Spares - 1; node < 0 || node > most {

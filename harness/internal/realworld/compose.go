@@ -13,9 +13,10 @@ import (
 func compose(name, run string, cfg Config, runtime backend.Runtime) *World {
 	w := &World{RealExecutor: harness.NewRealExecutor(), unwatch: func() bool { return false }}
 	daemon, _ := runtime.(backend.Daemon)
+	adopter, _ := runtime.(backend.Adopter)
 	w.cluster = cluster{
 		cfg: cfg, name: name, exec: w.RealExecutor, runtime: runtime, daemon: daemon, traits: runtime.Traits(),
-		run: run, prefix: cfg.Name + "-" + run, closed: make(chan struct{}),
+		adopter: adopter, run: run, prefix: cfg.Name + "-" + run, closed: make(chan struct{}),
 	}
 	cl, size := &w.cluster, cfg.Nodes+cfg.Spares
 
@@ -30,7 +31,8 @@ func compose(name, run string, cfg Config, runtime backend.Runtime) *World {
 	w.network = network{
 		cluster: cl, agents: &w.agents,
 		cuts: cuts{byID: map[string]cut{}}, silent: make([]bool, size),
-		wideArea: wideArea{receiver: w.network.receiver, address: w.network.endAddr},
+		links:    linkAgents{byNode: make([]linkAgent, size)},
+		wideArea: wideArea{receiver: w.network.lastingReceiver, address: w.network.endAddr},
 	}
 	w.clocks = clocks{cluster: cl, agents: &w.agents, losses: &w.losses, perNode: make(perNode[clock], size)}
 	w.disks = disks{cluster: cl, agents: &w.agents, images: &w.images, losses: &w.losses}
@@ -57,7 +59,14 @@ func compose(name, run string, cfg Config, runtime backend.Runtime) *World {
 	w.events = events{
 		cluster: cl, diskFaults: &w.diskFaults, limits: &w.limits, losses: &w.losses, watcher: &w.watcher,
 	}
-	w.startup = startup{
+	if adopter != nil {
+		w.startup = &adoption{
+			cluster: cl, agents: &w.agents, losses: &w.losses, network: &w.network, readiness: &w.readiness,
+			reaper: &w.reaper, watcher: &w.watcher,
+		}
+		return w
+	}
+	w.startup = &startup{
 		cluster: cl, agents: &w.agents, assertions: &w.assertions, containers: &w.containers, disks: &w.disks,
 		images: &w.images, network: &w.network, processes: &w.processes, readiness: &w.readiness, reaper: &w.reaper,
 	}

@@ -102,12 +102,10 @@ func (nw *network) applyCuts(ctx context.Context) error {
 	return nw.onFilters(links, func(filter *channel, own []int) error {
 		var args agent.CutArgs
 		for _, i := range own {
-			args.Links = append(args.Links, agent.CutLink{
-				From: nw.endAddr(links[i].From).String(),
-				To:   nw.endAddr(links[i].To).String(),
-				// Rounded up: a lease of less than a millisecond is one.
-				MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
-			})
+			ms := int64((left[i] + time.Millisecond - 1) / time.Millisecond) // rounded up, so that it is not 0
+			for _, pair := range nw.addressPairs(links[i]) {
+				args.Links = append(args.Links, agent.CutLink{From: pair[0].String(), To: pair[1].String(), MS: ms})
+			}
 		}
 		return filter.call(ctx, agent.OpCut, args, nil)
 	})

@@ -222,6 +222,13 @@
 //   - The build needs the go command and a GOROOT outside the module cache, and first recompiles
 //     nearly everything. It supports amd64 and arm64 and is tested on amd64.
 //
+// # Adopted containers
+//
+// With a [backend.Adopter], the nodes are the user's containers, and each owns its network namespace. Holders then
+// only exchange probes, from addresses of their own that are cut together with the nodes'. The counts of the nodes'
+// own packets verify the rest. A link agent joins its node's namespace, and is replaced after a restart. Package
+// subject/adopt lists the limits.
+//
 // # Leases
 //
 // Every fault is a lease that outlasts its planned duration by 10 s. The kernel expires cuts and

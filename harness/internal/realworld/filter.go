@@ -5,6 +5,7 @@ package realworld
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -20,6 +21,10 @@ import (
 // a bridge only for its first container. A cluster without partitions is still useful, so only
 // a test that asks for them gets the error.
 func (nw *network) chooseFilters(ctx context.Context, hello agent.HostHello) error {
+	if err := nw.refusal(harness.CanCut); err != nil {
+		nw.cutErr, nw.countErr = err, noCount(err.Error())
+		return nil
+	}
 	if hello.CutError == "" {
 		var onBridge bool
 		if err := nw.agents.host.call(ctx, agent.OpOnBridge, nil, &onBridge); err != nil {
@@ -51,6 +56,9 @@ func (nw *network) chooseFilters(ctx context.Context, hello agent.HostHello) err
 
 // startFilters starts a filter for each node.
 func (nw *network) startFilters(ctx context.Context) (hello agent.HostHello, err error) {
+	if nw.adopter != nil {
+		return hello, errors.New("adopted containers get new namespaces when they restart")
+	}
 	nw.filters = make([]*channel, len(nw.nodes))
 	hellos, errs := make([]agent.HostHello, len(nw.nodes)), make([]error, len(nw.nodes))
 	tasks := make([]func() error, len(nw.nodes))

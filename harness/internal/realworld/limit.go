@@ -74,7 +74,7 @@ func (lm *limits) setLimit(ctx context.Context, n *member, l harness.Limit, leas
 		return err
 	}
 	if l.Of == harness.Descriptors {
-		knock(ctx, n.first)
+		knock(ctx, n.first())
 	}
 	return nil
 }

@@ -5,8 +5,10 @@ package realworld
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -16,35 +18,37 @@ import (
 )
 
 // linkAgents has one agent per node, which impairs the links to that node. They run in the holders'
-// namespaces, so impairments survive restarts.
+// namespaces, so impairments survive restarts. An adopted node gets a new agent after each restart.
 type linkAgents struct {
 	start  sync.Once
-	byNode []*channel
+	wanted atomic.Bool // start has begun
+	byNode []linkAgent
 	err    error // why links cannot be impaired
 }
 
 // close waits for a pending start, and stops the agents.
 func (l *linkAgents) close() {
 	l.start.Do(func() { l.err = harness.ErrClosed })
-	for _, c := range l.byNode {
-		if c != nil {
-			c.close()
-		}
+	for i := range l.byNode {
+		l.byNode[i].close()
 	}
 }
 
 // startLinks starts the agents on its first call. Each sets up its queue and rules before its greeting, so
 // missing kernel features are detected here.
 func (nw *network) startLinks() error {
+	if err := nw.refusal(harness.CanImpair); err != nil {
+		return err
+	}
 	l := &nw.links
 	l.start.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), nw.cfg.StartTimeout)
 		defer cancel()
-		l.byNode = make([]*channel, len(nw.nodes))
+		l.wanted.Store(true)
 		errs := make([]error, len(nw.nodes))
 		var wg sync.WaitGroup
 		for i, n := range nw.nodes {
-			wg.Go(func() { l.byNode[i], errs[i] = nw.startLink(ctx, n) })
+			wg.Go(func() { errs[i] = nw.attachLink(ctx, n) })
 		}
 		wg.Wait()
 		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
@@ -54,22 +58,50 @@ func (nw *network) startLinks() error {
 	return l.err
 }
 
-func (nw *network) startLink(ctx context.Context, n *member) (*channel, error) {
-	l := nw.nodeLabels(agent.RoleLink, n)
-	c, _, err := nw.agents.startAgent(ctx, backend.Spec{
-		Name: fmt.Sprintf("%s-link%d", nw.prefix, n.number), Image: nw.agents.image, Labels: l,
+// reattachLink moves the agent of a restarted adopted node, if the run uses link agents.
+func (nw *network) reattachLink(ctx context.Context, n *member) error {
+	if !nw.links.wanted.Load() || nw.startLinks() != nil {
+		return nil
+	}
+	return nw.attachLink(ctx, n)
+}
+
+// attachLink gives a node's current network namespace an agent.
+func (nw *network) attachLink(ctx context.Context, n *member) error {
+	s := backend.Spec{
+		Name: fmt.Sprintf("%s-link%d", nw.prefix, n.number), Image: nw.agents.image,
+		Labels:  nw.nodeLabels(agent.RoleLink, n),
 		Env:     map[string]string{agent.EnvNetwork: nw.bridge.Subnet.String()},
 		Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN", "NET_RAW"},
-	}, agent.RoleLink, nil)
+	}
+	if nw.adopter != nil {
+		status, _, err := nw.inspect(ctx, n)
+		if err != nil || !status.Up {
+			return err
+		}
+		s.Name = fmt.Sprintf("%s-%x", s.Name, status.Incarnation)
+		s.Network, s.AutoRemove = backend.Namespace(n.id()), true
+		s.Env[agent.EnvAdopted] = "true"
+	}
+	start := func() (*channel, error) { return nw.startLink(ctx, s) }
+	err := nw.links.byNode[n.number].replace(ctx, s.Name, start, nw.exec.Now)
+	if err != nil && nw.adopter != nil && nw.exited(ctx, n) {
+		return nil // its next start attaches an agent
+	}
+	return err
+}
+
+func (nw *network) startLink(ctx context.Context, s backend.Spec) (*channel, error) {
+	c, _, err := nw.agents.startAgent(ctx, s, agent.RoleLink, nil)
 	if err != nil {
 		return nil, err
 	}
-	go nw.agents.mind(c, agent.RoleLink, l[agent.LabelNode])
+	go nw.agents.mind(c, agent.RoleLink, s.Labels[agent.LabelNode])
 	return c, nil
 }
 
 // receiver returns the agent at the end of a link.
-func (nw *network) receiver(l harness.Link) (*channel, error) {
+func (nw *network) receiver(l harness.Link) (*linkAgent, error) {
 	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(l.To)); err != nil {
 		return nil, err
 	}
@@ -79,7 +111,19 @@ func (nw *network) receiver(l harness.Link) (*channel, error) {
 	if err := nw.startLinks(); err != nil {
 		return nil, err
 	}
-	return nw.links.byNode[l.To], nil
+	return &nw.links.byNode[l.To], nil
+}
+
+// lastingReceiver returns the agent at the end of a link, provided that it is never replaced.
+func (nw *network) lastingReceiver(l harness.Link) (*channel, error) {
+	if nw.adopter != nil {
+		return nil, errors.New("adopted containers cannot have zones, because a restart would end the delays")
+	}
+	a, err := nw.receiver(l)
+	if err != nil {
+		return nil, err
+	}
+	return a.channel, nil
 }
 
 // SetLink implements [harness.World]. A message is an IPv4 packet.
@@ -92,7 +136,7 @@ func (nw *network) SetLink(ctx context.Context, l harness.Link, i harness.Impair
 		return err
 	}
 	args := agent.ImpairArgs{From: nw.endAddr(l.From), Impairment: i, Now: nw.exec.Now(), Lease: lease}
-	return c.call(ctx, agent.OpImpair, args, nil)
+	return c.impair(ctx, args)
 }
 
 // Carried implements [harness.World]. Packets are counted at the receiver, so those that met
@@ -100,8 +144,8 @@ func (nw *network) SetLink(ctx context.Context, l harness.Link, i harness.Impair
 // receiver's kernel has acted on.
 func (nw *network) Carried(ctx context.Context, l harness.Link) (carried harness.Carried, err error) {
 	c, err := nw.receiver(l)
-	if err == nil {
-		err = c.call(ctx, agent.OpCarried, nw.endAddr(l.From), &carried)
+	if err != nil {
+		return carried, err
 	}
-	return carried, err
+	return c.carried(ctx, nw.endAddr(l.From))
 }

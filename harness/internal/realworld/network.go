@@ -43,6 +43,15 @@ func (nw *network) endAddr(end int) netip.Addr {
 	return nw.NodeAddr(end)
 }
 
+// addressPairs returns the source and destination of a link's packets, and those of its probes if they differ.
+func (nw *network) addressPairs(l harness.Link) [][2]netip.Addr {
+	pairs := [][2]netip.Addr{{nw.endAddr(l.From), nw.endAddr(l.To)}}
+	if l.From != harness.Clients && l.To != harness.Clients && nw.nodes[l.From].prober.IsValid() {
+		pairs = append(pairs, [2]netip.Addr{nw.nodes[l.From].prober, nw.nodes[l.To].prober})
+	}
+	return pairs
+}
+
 // silence drops the nodes' outgoing packets if links can be cut, so that their kernel cannot close
 // connections. A lease of 0 ends the silence. The nodes must be locked.
 func (nw *network) silence(ctx context.Context, numbers []int, lease time.Duration) error {

@@ -15,9 +15,9 @@ type member struct {
 	number    int
 	name      string
 	addr      netip.Addr
-	ports     map[int]string // container port to address for clients
-	first     string         // address of the first port
+	ports     atomic.Pointer[map[int]string] // container port to address for clients
 	holder    *channel
+	prober    netip.Addr // the holder's address, if it is not addr
 	probePort int
 	run       node.Container
 	container atomic.Pointer[backend.Container] // nil: the node is a spare
@@ -38,6 +38,17 @@ func (n *member) id() string {
 	}
 	return n.name
 }
+
+// clientAddr returns the host:port at which clients reach a port of the node, or "".
+func (n *member) clientAddr(port int) string {
+	if ports := n.ports.Load(); ports != nil {
+		return (*ports)[port]
+	}
+	return ""
+}
+
+// first returns the client address of the node's first port.
+func (n *member) first() string { return n.clientAddr(n.run.Ports[0]) }
 
 // perNode is a part's state for each node, including the spares. The node's lock guards it.
 type perNode[T any] []T

@@ -3,6 +3,7 @@
 package realworld
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -24,6 +25,9 @@ const (
 // Probe implements [harness.World]. The sender's holder sends a packet, and the receiver's reports whether
 // it arrived. Both use the nodes' interfaces; no reply crosses the link.
 func (nw *network) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
+	if err := nw.refusal(harness.CanCut); err != nil {
+		return nil, err
+	}
 	arrived := make([]bool, len(links))
 	tasks := make([]func() error, len(links))
 	for i, l := range links {
@@ -56,7 +60,7 @@ func probe(ctx context.Context, from, to *member) (bool, error) {
 	sent := make(chan error, 1)
 	go func() {
 		sent <- from.holder.call(ctx, agent.OpSend, agent.SendArgs{
-			To:    net.JoinHostPort(to.addr.String(), strconv.Itoa(to.probePort)),
+			To:    net.JoinHostPort(cmp.Or(to.prober, to.addr).String(), strconv.Itoa(to.probePort)),
 			Nonce: nonce, Tries: probeTries, GapMS: probeGapMS,
 		}, nil)
 	}()

@@ -164,6 +164,9 @@ func (ps *processes) startProcess(ctx context.Context, n *member) error {
 // Wipe implements [harness.World]. The container and its volume are removed; what
 // it has logged is kept.
 func (ps *processes) Wipe(ctx context.Context, number int) error {
+	if err := ps.refusal(harness.CanReconfigure); err != nil {
+		return err
+	}
 	n, unlock, err := ps.lock(number)
 	if err != nil {
 		return err

@@ -60,6 +60,9 @@ func (p *processAgents) close() {
 
 // processAgent returns the agent of a capability. The first call starts it, and tries it out.
 func (p *processAgents) processAgent(c harness.Capability) (*channel, error) {
+	if err := p.refusal(c); err != nil {
+		return nil, err
+	}
 	a, resource, s := p.of(c)
 	a.start.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), p.cfg.StartTimeout)

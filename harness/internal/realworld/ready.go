@@ -96,7 +96,7 @@ func (rd *readiness) askReady(ctx context.Context, n *member, limit time.Duratio
 		if system, ok := rd.cfg.declared().(harness.NodeReadier); ok {
 			answer <- system.NodeReady(ctx, rd.world, n.number)
 		} else {
-			answer <- rd.cfg.System.Ready(ctx, n.first)
+			answer <- rd.cfg.System.Ready(ctx, n.first())
 		}
 	}()
 	select {
@@ -137,7 +137,7 @@ func lastAnswer(said error, silent int) string {
 // portHint names the node's own port, because errors have only the address that forwards to it.
 func (n *member) portHint() string {
 	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports",
-		n.first, n.run.Ports[0])
+		n.first(), n.run.Ports[0])
 }
 
 var _ harness.ReadyChecker = (*World)(nil)
@@ -156,12 +156,12 @@ func (rd *readiness) routeHint(ctx context.Context, n *member) string {
 	if rd.bridge.Direct || rd.bridge.Remedy == "" {
 		return ""
 	}
-	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first)
+	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first())
 	if err == nil {
 		conn.Close()
 		return ""
 	}
-	return fmt.Sprintf("; its published port %s accepts no connections: %s", n.first, rd.bridge.Remedy)
+	return fmt.Sprintf("; its published port %s accepts no connections: %s", n.first(), rd.bridge.Remedy)
 }
 
 // healthTimeout bounds one health check, as it does by default in Compose.

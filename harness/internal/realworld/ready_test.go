@@ -18,6 +18,7 @@ func TestNoticesOfANodeThatIsNotReady(t *testing.T) {
 	}
 	require.Equal(t, []float64{10, 20, 40, 80, 160}, seconds)
 
-	n := &member{first: "127.0.0.1:42505", run: node.Container{Ports: []int{6380, 9121}}}
+	n := &member{run: node.Container{Ports: []int{6380, 9121}}}
+	n.ports.Store(&map[int]string{6380: "127.0.0.1:42505"})
 	require.Contains(t, n.portHint(), "127.0.0.1:42505 is the node's port 6380")
 }

@@ -66,6 +66,13 @@ func (s *watcher) expect(node int, act backend.Action) {
 	a.acts = append(a.acts, act)
 }
 
+// assumeUp records that a node was started before its events begin.
+func (s *watcher) assumeUp(node int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.of(node).up = true
+}
+
 // expectStop must be called before a node is sent SIGTERM.
 func (s *watcher) expectStop(node int) {
 	s.mu.Lock()

@@ -42,7 +42,7 @@ type World struct {
 	reaper        reaper
 	images        images
 	containers    containers
-	startup       startup
+	startup       interface{ bringUp(context.Context) error }
 
 	close    sync.Once
 	closeErr error
@@ -91,6 +91,9 @@ func newWorld(ctx context.Context, name string, cfg Config, open backend.Open) (
 
 // Supports implements [harness.World].
 func (w *World) Supports(c harness.Capability) error {
+	if err := w.refusal(c); err != nil {
+		return err
+	}
 	if node.NeedsFaultyDisks(c) {
 		return w.disks.supports(c)
 	}

@@ -29,6 +29,8 @@ type ContainerWorld interface {
 	RealWorld
 	// Cleanup removes the resources of dead runs. If dry is set, it only lists them.
 	Cleanup(ctx context.Context, dry bool) (Leftovers, error)
+	// Examine describes existing containers for an [AdoptedSystem], given their port for clients.
+	Examine(ctx context.Context, ids []string, port int) (*Adopted, error)
 }
 
 // Leftovers is the result of [ContainerWorld.Cleanup].

@@ -47,6 +47,9 @@ func CheckDurable(s Spec) error {
 	if err != nil {
 		return err
 	}
+	if linked.IsAdopted(d.System) {
+		return errors.New("adopted containers cannot have faulty disks")
+	}
 	for n, c := range linked.Containers(d.System, s.Nodes) {
 		if c.DataDir == "" {
 			return fmt.Errorf("node %d has no data directory (the key data)", n)

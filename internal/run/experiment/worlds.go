@@ -141,7 +141,12 @@ func (w *World) checkLinked() error {
 
 // kernelSupports rejects what no real kernel can do. A started world reports what this machine lacks.
 func kernelSupports(where string) func(harness.System, harness.Capability) error {
-	return func(_ harness.System, c harness.Capability) error {
+	return func(system harness.System, c harness.Capability) error {
+		if adopted, ok := system.(linked.AdoptedSystem); ok {
+			if err := adopted.Adopted().Supports(c); err != nil {
+				return err
+			}
+		}
 		if c == harness.CanInterruptBoot {
 			return harness.ErrNoBootFaults
 		}

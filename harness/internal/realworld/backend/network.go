@@ -5,7 +5,7 @@ import "net/netip"
 // A Network is the bridge of one run.
 type Network struct {
 	Name   string
-	Subnet netip.Prefix // a /24
+	Subnet netip.Prefix // a /24, unless it is the user's
 	Direct bool         // this process reaches the subnet, and needs no published ports
 	Remedy string       // for a published port that accepts no connections; may be empty
 }

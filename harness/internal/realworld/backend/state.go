@@ -1,13 +1,17 @@
 package backend
 
-import "time"
+import (
+	"net/netip"
+	"time"
+)
 
 // State describes a container and its latest main process.
 type State struct {
 	ID         string
 	Labels     map[string]string
-	StopSignal string         // see [ParseStopSignal]
-	Published  map[int]string // the host:port at which this process reaches each port of [Spec.Publish]
+	StopSignal string                // see [ParseStopSignal]
+	Published  map[int]string        // the host:port at which this process reaches each port of [Spec.Publish]
+	Addrs      map[string]netip.Addr // by network; only a [Daemon] reports them
 
 	Running   bool // also while it is paused
 	Paused    bool

@@ -38,7 +38,7 @@ var layers = [][]string{
 	{"harness/sim", "harness/program", "harness/docker", "harness/local", "nemesis", "checkers"},
 	{"harness/cluster", "workloads", "internal/domain/failure", "internal/diagnose/violation"},
 	{"subject", "results/rundir", "internal/campaign/ledger"},
-	{"internal/diagnose/timeline", "subject/subjectfile", "store/theory"},
+	{"internal/diagnose/timeline", "subject/subjectfile", "subject/adopt", "store/theory"},
 	{"results", "store/sut"},
 	{"internal/run"},
 	{"internal/campaign"},
