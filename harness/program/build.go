@@ -110,14 +110,20 @@ func buildNamed(ctx context.Context, cfg Config, names []string, compile compile
 	if _, ok := s.(Direct); ok {
 		return p, nil
 	}
-	own, err := clientsOf(s, programs, cfg.Args)
+	candidates, err := clientsOf(s, programs, cfg.Args)
 	if err != nil {
 		return p, err
 	}
-	if p.clients, p.Clients, err = load(ctx, own, machine.Load, building); err != nil {
-		return p, fmt.Errorf("the clients of %s: %w", s.Name(), err)
+	for _, own := range candidates {
+		if err != nil {
+			building(fmt.Sprintf("using the command as the client program, because the test does not build: %v", err))
+		}
+		p.clients, p.Clients, err = load(ctx, own, machine.Load, building)
+		if err == nil {
+			return p, nil
+		}
 	}
-	return p, nil
+	return p, fmt.Errorf("the clients of %s: %w", s.Name(), err)
 }
 
 func programNamed(s System, name string) (Program, error) {

@@ -18,9 +18,9 @@ type WithClients interface {
 	Clients() Program
 }
 
-// clientsOf returns the client program: the running one, unless the system names another. It includes the
-// servers' fixes, since both may import the same module.
-func clientsOf(s System, servers []Program, args []string) (Program, error) {
+// clientsOf returns the client programs to try: the running one, unless the system names another. They include
+// the servers' fixes, since both may import the same module.
+func clientsOf(s System, servers []Program, args []string) ([]Program, error) {
 	var fixes []Fix
 	for _, p := range servers {
 		fixes = append(fixes, build.Optional(p.Fixes)...)
@@ -28,15 +28,21 @@ func clientsOf(s System, servers []Program, args []string) (Program, error) {
 	if s, ok := s.(WithClients); ok && s.Clients().Package != "" {
 		p := s.Clients()
 		p.Fixes = slices.Concat(p.Fixes, fixes)
-		return p, nil
+		return []Program{p}, nil
 	}
 	self := sources.Running()
 	if self.Package == "" {
-		return Program{}, errors.New("program: the clients cannot be built, " +
+		return nil, errors.New("program: the clients cannot be built, " +
 			"because the running program does not record its package: " +
 			"build it as a package (go run . or go test .), not from file names")
 	}
 	// A main package has a command and a test binary. The arguments show which one is meant.
 	selectsTest := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-test.run") })
-	return Program{Package: self.Package, Test: self.Test || selectsTest, Tags: self.Tags, Fixes: fixes}, nil
+	running := Program{Package: self.Package, Test: self.Test, Tags: self.Tags, Fixes: fixes}
+	if !selectsTest || self.Test {
+		return []Program{running}, nil
+	}
+	test := running
+	test.Test = true
+	return []Program{test, running}, nil // the tests may import packages that do not build for wasip1
 }

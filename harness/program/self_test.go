@@ -13,6 +13,6 @@ func TestClientsGetTheFixesOfTheServers(t *testing.T) {
 	for _, s := range []System{kv{}, struct{ System }{kv{}}} { // with and without a separate program
 		p, err := clientsOf(s, []Program{{Fixes: fixes}}, nil)
 		require.NoError(t, err)
-		require.Equal(t, build.Optional(fixes), p.Fixes)
+		require.Equal(t, build.Optional(fixes), p[0].Fixes)
 	}
 }
