@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/gotest/call"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -146,7 +147,8 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		t.Fatal(err)
 	}
 	supported := experiment.Worlds(&subject.Subject{Settings: []subject.Setting{*set}})
-	worlds := worldChoice{flag: given.world, option: o.worlds, tag: chaos, taggedFile: chaos && callerIsTagged()}.among(supported)
+	containers := chaos || linked.IsAdopted(set.Default().System) // the test has started them already
+	worlds := worldChoice{flag: given.world, option: o.worlds, tag: containers, taggedFile: chaos && callerIsTagged()}.among(supported)
 	if chaos && given.world == "" && o.worlds == nil && slices.Contains(supported, experiment.Docker) &&
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
