@@ -122,6 +122,16 @@ var scriptCases = map[string]scriptCase{
 		put(t, c)
 		c.CutPower(0, 1, 2)
 	}},
+	"unread stale replica": {overpromised: "read-repair-only", option: assay.Breaks("no-stale-read"), passes: true,
+		want: "is broken with seed 1", script: func(t *testing.T, c *assay.Cluster) {
+			c.Isolate(2)
+			put(t, c)
+			time.Sleep(10 * time.Second)
+		}},
+	"conflict": {want: "it would end the fault pause n1", script: func(_ *testing.T, c *assay.Cluster) {
+		c.Pause(1)
+		c.Crash(1)
+	}},
 	"background": {overpromised: "one-one", option: assay.Breaks("linearizable"), passes: true, want: "as expected",
 		script: func(_ *testing.T, c *assay.Cluster) {
 			defer c.Background()()

@@ -6,7 +6,7 @@ import "fmt"
 // are addressable; the sim world is not.
 type Addressable interface {
 	// Addr returns the host:port at which clients reach a node's first port. The
-	// address does not change when the node restarts.
+	// address does not change when the node restarts, unless it is an adopted container.
 	Addr(node int) string
 }
 

@@ -46,6 +46,9 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 		switch {
 		case step.Kind == StepEnd:
 			d.record.Failed = step.Failed
+			if d.hasRegisters() { // a later write would hide what the faults did to a key
+				d.load.replaced = map[int32]int32{}
+			}
 			d.healAll(ctx)
 			return d.err
 		case step.Kind == StepBegin && d.faultCtx == nil:
@@ -57,6 +60,9 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 		}
 	}
 }
+
+// hasRegisters reports whether the workload's keys are registers, which a script shows by using [ProbeKey].
+func (d *director) hasRegisters() bool { return slices.Contains(d.keys(), ProbeKey) }
 
 func (d *director) over() bool { return d.err != nil || d.stopping.stopped }
 

@@ -27,6 +27,7 @@ const firstPause = 250 * time.Millisecond
 // and every key is read at least twice: a write may still disappear when a node resynchronizes.
 func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool) error {
 	f := se.reader.begin(inspected)
+	f.replicas = se.result.Replicas
 	if len(f.probes) == 0 {
 		return nil
 	}
@@ -71,6 +72,7 @@ type finalRead struct {
 	h         *history.History
 	members   []int
 	inspected bool
+	replicas  [][]Replica // as in Result.Replicas
 	probes    []*keyProbe
 	rows      [][]Replica    // as in Result.FinalReads
 	failed    []error        // by member: its latest error
@@ -127,7 +129,7 @@ func (f *finalRead) untilComplete(ctx context.Context, end int64, early *failFas
 }
 
 // share returns the probes of a member in a round. In the first round one member is enough for a
-// key whose replicas were compared already, or that probing changes, provided that
+// key whose replicas agree, or that probing changes, provided that
 // Options.Missing can decide whether its answer is complete. Later rounds begin at different keys,
 // so that a few unreadable keys do not keep the others from being read.
 func (f *finalRead) share(pending []*keyProbe, member, round int) (mine []*keyProbe) {
@@ -136,7 +138,10 @@ func (f *finalRead) share(pending []*keyProbe, member, round int) (mine []*keyPr
 		return slices.Concat(pending[first:], pending[:first])
 	}
 	for i, p := range pending {
-		if f.opts.Missing == nil || !f.inspected && !p.changes() || i%len(f.members) == member {
+		agreed := f.inspected && agreeOn(f.replicas, int(p.key))
+		ofScript := int(p.key) >= len(f.test.Workload.Keys) // no load has read it since the faults
+		oneSuffices := p.changes() || (agreed && !ofScript)
+		if f.opts.Missing == nil || !oneSuffices || i%len(f.members) == member {
 			mine = append(mine, p)
 		}
 	}

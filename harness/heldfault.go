@@ -147,7 +147,7 @@ func (d *director) heal(ctx context.Context, h *heldFault) error {
 
 // probe sends requests to some nodes. Without registers, it has to run the workload instead.
 func (d *director) probe(ctx context.Context, nodes []int) {
-	if len(nodes) > 0 && !slices.Contains(d.keys(), ProbeKey) {
+	if len(nodes) > 0 && !d.hasRegisters() {
 		d.load.suspended = false
 		return
 	}

@@ -40,6 +40,8 @@ type load struct {
 
 	scripted  bool // a script is running
 	suspended bool // the script wants no operations from the generator
+	// replaced maps a substitute key to the generator's. It is nil unless the load must leave its earlier keys alone.
+	replaced map[int32]int32
 
 	places   []int // the workers' nodes
 	balanced int32 // the number of membership changes when places was last balanced
@@ -145,11 +147,22 @@ func (l *load) offer(now int64) (next int64, err error) {
 		if err := l.checkInstant(now); err != nil {
 			return 0, err
 		}
+		op.Key = l.substitute(op.Key)
 		l.place(op.Worker)
 		l.idle.Remove(op.Worker)
 		l.clients.invoke(op, l.drawOptions(op.F, now), now)
 	}
 	return next, nil
+}
+
+// substitute returns the key to use in place of the generator's.
+func (l *load) substitute(key int32) int32 {
+	if l.replaced == nil {
+		return key
+	}
+	fresh := l.addKey(l.test.Workload.Keys[key] + "-recovery")
+	l.replaced[fresh] = key
+	return fresh
 }
 
 func (l *load) genContext(now int64) gen.Context {
@@ -235,8 +248,14 @@ func (l *load) update(worker int) (err error) {
 		}
 	}()
 	s := &l.clients.slots[worker]
+	op := &s.op
+	if key, ok := l.replaced[op.Key]; ok {
+		offered := *op
+		offered.Key = key
+		op = &offered
+	}
 	l.gen = l.gen.Update(l.genContext(s.op.Return),
-		gen.Completion{Op: &s.op, Worker: worker, Route: s.route, Output: s.open.output})
+		gen.Completion{Op: op, Worker: worker, Route: s.route, Output: s.open.output})
 	return nil
 }
 

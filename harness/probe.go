@@ -34,6 +34,9 @@ func probesOf(h *history.History, w *Workload) []*keyProbe {
 	if i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.F == history.Read || o.F == history.ReadAll }); i >= 0 {
 		read = h.Ops[i].F
 	}
+	if read == 0 && len(h.Keys) > len(w.Keys) { // a script has written registers, and read none
+		read = history.Read
+	}
 	all := make([]*keyProbe, len(h.Keys))
 	note := func(p keyProbe) *keyProbe {
 		if all[p.key] == nil {

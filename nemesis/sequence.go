@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// A Sequence draws the faults of a [harness.Script] one at a time. Unlike a schedule, it lets any faults overlap.
+// A Sequence draws the faults of a [harness.Script] one at a time. Unlike a schedule, it lets most faults overlap.
 type Sequence struct {
 	plan   *plan
 	seed   uint64
@@ -41,11 +41,33 @@ func (q *Sequence) Next(s Spec) (harness.Episode, error) {
 	}
 	e := l.out[number].episode()
 	e.At, e.Traits = 0, traitsOf(e.Fault)
+	for earlier := range number {
+		if active, ok := q.active[earlier]; ok && overrides(e, active) {
+			l.out = l.out[:number]
+			return e, fmt.Errorf("it would end the fault %s %s: heal that one first", active.Fault.Kind(), active.Fault)
+		}
+	}
 	for _, f := range e.Candidates() {
 		q.adapt(f)
 	}
-	q.active[number] = e
+	if e.For == harness.UntilHealed {
+		q.active[number] = e
+	}
 	return e, nil
+}
+
+// overrides reports whether two episodes are certain to set the same state of a node or a link.
+func overrides(a, b harness.Episode) bool {
+	if a.Aim != nil || b.Aim != nil || atSite(a.Fault) || atSite(b.Fault) {
+		return false
+	}
+	if x, ok := a.Fault.(harness.Impairing); ok {
+		y, ok := b.Fault.(harness.Impairing)
+		return ok && slices.ContainsFunc(x.Impaired(), func(l harness.Link) bool { return slices.Contains(y.Impaired(), l) })
+	}
+	bothStop := a.Traits.Any(harness.Kills|harness.Pauses) && b.Traits.Any(harness.Kills|harness.Pauses)
+	sameKind := a.Fault.Kind() == b.Fault.Kind() && !a.Traits.Any(harness.Partitions)
+	return (bothStop || sameKind) && len(common(a.Fault.Nodes(), b.Fault.Nodes())) > 0
 }
 
 // Healed records that a fault has ended. Faults are numbered from 0.

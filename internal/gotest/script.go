@@ -85,11 +85,14 @@ func (k *scriptTest) runSeeds() {
 		s := k.base
 		s.Seed += uint64(i)
 		last = k.runScript(s)
-		if k.Skipped() {
-			k.SkipNow()
-		}
 		last.Run = campaign.Classify(k.Context(), &last.Spec, last.Outcome, last.Err, nil)
 		last.Number = i
+		if k.Skipped() {
+			last.failure = nil
+			if len(last.Findings) == 0 {
+				k.SkipNow()
+			}
+		}
 		if last.failure != nil || len(last.Findings) > 0 {
 			k.reportScript(&last)
 			return

@@ -68,6 +68,9 @@ func (d *deployment) newSequence() *nemesis.Sequence {
 func (d *deployment) scriptSchedule() (schedule []harness.Episode, err error) {
 	sequence := d.newSequence()
 	for _, step := range d.given.Script {
+		if step.Kind == harness.StepHeal {
+			sequence.Healed(step.Heals)
+		}
 		if step.Kind != harness.StepInject {
 			continue
 		}
