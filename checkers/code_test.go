@@ -171,12 +171,14 @@ func TestDropIncidental(t *testing.T) {
 func TestCodesAreDocumented(t *testing.T) {
 	page, err := os.ReadFile("../docs/reference/claims.md")
 	require.NoError(t, err)
-	_, tables, _ := strings.Cut(string(page), "\n### Broken")
-	documented := map[Code]string{}
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z0-9-]+)` \\| ([^|]+) \\|").FindAllStringSubmatch(tables, -1) {
-		documented[Code(m[1])] = m[2]
+	_, lists, _ := strings.Cut(string(page), "\n### Broken")
+	broken, unknown, _ := strings.Cut(lists, "\n### Unknown")
+	codes := func(pattern, text string) (all []Code) {
+		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+			all = append(all, Code(m[1]))
+		}
+		return all
 	}
-	all := maps.Clone(code.Anomalies)
-	maps.Copy(all, code.Unknowns)
-	require.Equal(t, all, documented)
+	require.ElementsMatch(t, slices.Collect(maps.Keys(code.Anomalies)), codes("`([a-z0-9-]+)`[,\n]", broken))
+	require.ElementsMatch(t, slices.Collect(maps.Keys(code.Unknowns)), codes("\n- `([a-z0-9-]+)`:", unknown))
 }
