@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/checkers/internal/weak"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // judged is a promise as it is tested here: a claim, of sessions with the order
@@ -62,6 +63,7 @@ func implications() []implication {
 
 // What breaks a weaker promise breaks every stronger one.
 func TestLattice(t *testing.T) {
+	testsize.Long(t)
 	const histories = 24_000
 	implications := implications()
 	broken := make([]int, len(implications)) // of the weaker one

@@ -32,6 +32,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 var update = flag.Bool("update", false, "write the output of the commands into the pages")
@@ -86,8 +88,8 @@ var build = sync.OnceValues(func() ([]byte, error) {
 
 // built returns the directory that contains the command assay.
 func built(t *testing.T) string {
-	if testing.Short() {
-		t.Skip("builds the command and runs it")
+	if !*update {
+		testsize.Long(t)
 	}
 	out, err := build()
 	require.NoError(t, err, "%s", out)

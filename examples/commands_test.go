@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -23,6 +24,7 @@ type program struct{ path, dir string }
 
 func build(t *testing.T, example string) program {
 	t.Helper()
+	testsize.Long(t)
 	p := program{filepath.Join(t.TempDir(), example), t.TempDir()}
 	out, err := exec.Command("go", "build", "-o", p.path, "./"+example).CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // change is a fault that changes the members.
@@ -143,6 +144,7 @@ func TestSystemsWithoutMembers(t *testing.T) {
 
 // A membership change excuses the exits of the nodes that it adds or removes, and nothing else.
 func TestExitsDuringAChange(t *testing.T) {
+	testsize.Long(t)
 	const before, during, after = 0, 1, 2
 	timeout := context.DeadlineExceeded
 	for name, c := range map[string]struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -17,6 +18,7 @@ import (
 // the output of check -v must contain or, after a "!", must not contain. See also
 // checkCounterexamples.
 func TestCases(t *testing.T) {
+	testsize.Long(t)
 	manifests, err := filepath.Glob("testdata/cases/*/cases.tsv")
 	require.NoError(t, err)
 	require.NotEmpty(t, manifests)

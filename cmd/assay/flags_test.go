@@ -31,6 +31,7 @@ var unbounded = map[string][]string{
 // Every number that a command takes is bounded: a new flag cannot be forgotten. The
 // command's context is over, so what is not refused ends too, with another error.
 func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
+	testsize.Long(t)
 	run := brokenRun(t)
 	t.Chdir(t.TempDir())
 	ctx, cancel := context.WithCancel(t.Context())

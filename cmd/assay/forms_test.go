@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -265,6 +266,7 @@ func TestCheckJepsenStore(t *testing.T) {
 // A run directory knows its model; and of a run whose history is cut off nothing is
 // said that rests on its end, nor is it replayed as if it were whole.
 func TestRunWhoseHistoryIsCut(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	_, stderr, code := assay(t, dir, "run", "-q", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "4s", "--out", ".")
 	require.Equal(t, held, code, stderr)

@@ -9,9 +9,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// helpPrinter returns a function that prints help in this process, which is cheaper than starting the command.
+func helpPrinter(t *testing.T) func(args ...string) string {
+	return func(args ...string) string {
+		var out strings.Builder
+		root := program().Root()
+		root.SetOut(&out)
+		root.SetArgs(args)
+		require.NoError(t, root.ExecuteContext(t.Context()))
+		return out.String()
+	}
+}
+
 func TestHelpIsShortAndStartsWithUsage(t *testing.T) {
-	dir := t.TempDir()
-	root, _, _ := assay(t, dir, "help", "all")
+	printHelp := helpPrinter(t)
+	root := printHelp("help", "all")
 	_, list, _ := strings.Cut(root, "\nTest a store:\n")
 	commands, topics, found := strings.Cut(list, "\nTopics")
 	require.True(t, found)
@@ -19,15 +31,13 @@ func TestHelpIsShortAndStartsWithUsage(t *testing.T) {
 	names := regexp.MustCompile(`(?m)^  ([a-z]+)  `)
 	require.Greater(t, len(names.FindAllString(commands, -1)), 10)
 	for _, m := range names.FindAllStringSubmatch(commands, -1) {
-		help, _, code := assay(t, dir, m[1], "--help")
-		require.Zero(t, code)
+		help := printHelp(m[1], "--help")
 		require.True(t, strings.HasPrefix(help, "Usage:\n"), help)
 		require.LessOrEqual(t, strings.Count(help, "\n"), 60, help)
 		require.Contains(t, help, "\nExamples:\n")
 	}
 	for _, m := range names.FindAllStringSubmatch(topics, -1) {
-		help, _, code := assay(t, dir, "help", m[1])
-		require.Zero(t, code)
+		help := printHelp("help", m[1])
 		require.NotEmpty(t, help)
 		require.NotContains(t, help, "Usage:")
 	}
@@ -45,11 +55,7 @@ func TestReplicationFlagsOfNodeHaveATopic(t *testing.T) {
 }
 
 func TestRareCommandsAndFlagsCanBeFound(t *testing.T) {
-	help := func(args ...string) string {
-		out, stderr, code := assay(t, t.TempDir(), args...)
-		require.Zero(t, code, stderr)
-		return out
-	}
+	help := helpPrinter(t)
 	short, full := help("--help"), help("help", "all")
 	require.Regexp(t, `^(.*\n){1,12}  run .*\n  matrix .*\n  nightly .*\n  hunt `, short)
 	require.NotContains(t, help("run", "--help"), "--start-timeout")

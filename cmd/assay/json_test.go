@@ -10,10 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
 func TestEveryReportIsAvailableAsJSON(t *testing.T) {
+	testsize.Long(t)
 	now := time.Now()
 	engine := httptest.NewServer(&volumes{now: now, runs: map[string]time.Time{"dead": now.Add(-time.Hour)}})
 	defer engine.Close()

@@ -9,10 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
 func TestLogs(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	report, _, code := assay(t, dir, strings.Fields("run -q --setting majority-lww --seed 3 --nemesis clock,kill --duration 10s")...)
 	require.Equal(t, results.ExitBroken, code)

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/cli"
 	"github.com/assay-chaos/assay/internal/dev/testutil/synthetic"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -31,8 +32,9 @@ var (
 // A history larger than memory is judged in at most 512 MB, however long. The
 // same with any length, for example
 //
-//	go test ./cmd/assay -run '^TestLongHistory$' -v -timeout 0 -long-ops 100000000
+//	ASSAY_TEST_SIZE=long go test ./cmd/assay -run '^TestLongHistory$' -v -timeout 0 -long-ops 100000000
 func TestLongHistory(t *testing.T) {
+	testsize.Long(t)
 	path := filepath.Join(t.TempDir(), "history.assay")
 	f, err := os.Create(path)
 	require.NoError(t, err)

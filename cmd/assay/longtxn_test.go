@@ -12,11 +12,13 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/cli"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
 // Each transaction reads a growing list and appends to it; the last misses the one before.
 func TestLongFileOfTransactions(t *testing.T) {
+	testsize.Long(t)
 	h := &history.History{Keys: []string{"x"}}
 	var list history.List
 	for size := 0; size < cli.StreamFrom+1<<20; size += 7 * len(list) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -83,6 +84,7 @@ func TestRunExitStatus(t *testing.T) {
 
 // The command that a run prints makes the same run again, and replay agrees.
 func TestPrintedCommandRepeatsTheRun(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	for _, args := range []string{
 		"--setting abd --nemesis partition:ring,kill --nodes 5 --seed 7 --duration 3500ms --clients 9 --rate 300 --keys 3 --op-timeout 300ms --settle 1s",
@@ -202,6 +204,7 @@ func TestCheckOutsideHistories(t *testing.T) {
 
 // Hostile input gets an error with file and line, and never a verdict.
 func TestCheckHostileInput(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	for name, c := range map[string]struct{ content, says string }{
 		"cut.edn":    {"[{:process 0, :type :invoke, :f :read", "cut.edn:1: "},

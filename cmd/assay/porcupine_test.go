@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestPorcupineCrossCheck(t *testing.T) {
+	testsize.Long(t)
 	const (
 		every   = `Porcupine agrees on [1-9]\d* of \d+ keys\.`
 		sampled = `Porcupine agrees on [1-9]\d* of \d+ sampled keys`

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -18,6 +19,7 @@ const testdata = "../../harness/history/testdata/"
 // Of every broken outside history check tells the smallest violation, keeps it
 // as a file that it judges the same, and draws a page.
 func TestCheckTellsTheSmallestViolation(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	data, err := filepath.Abs(testdata)
 	require.NoError(t, err)
@@ -96,6 +98,7 @@ func TestCounterexamplesOfARunAreJudgedTheSame(t *testing.T) {
 }
 
 func TestShrinkCommand(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	run := []string{"run", "--setting", "majority-lww", "--nemesis", "clock,kill", "--seed", "3", "--duration", "6s", "--out", "runs"}
 	stdout, stderr, code := assay(t, dir, append(run, "--shrink")...)
@@ -133,6 +136,7 @@ func TestShrinkCommand(t *testing.T) {
 }
 
 func TestConvert(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	data, err := filepath.Abs(testdata)
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -65,6 +66,7 @@ func TestAWitnessDoesNotReplaceItsHistory(t *testing.T) {
 }
 
 func TestStructuresStopOnAViolation(t *testing.T) {
+	testsize.Long(t)
 	const stopped = "The load stopped at the first violation"
 	for _, w := range verdict.Structures() {
 		dir, run := t.TempDir(), "run -q --stop-on-violation --duration 2s --seed 1 --out . --workload "+w

@@ -7,21 +7,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // The store promises too much: this test is there to show that it is found.
 func TestFailoverIsNotLinearizable(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the store is built for the simulator, which takes a minute at first")
-	}
+	testsize.Long(t)
 	assay.Test(t, subject, "register", assay.Nemesis("partition,kill"), assay.Breaks("linearizable"), assay.Worlds("program", "docker"))
 }
 
 // An isolated primary keeps answering, after a backup has taken over.
 func TestIsolatedPrimaryIsStale(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the store is built for the simulator, which takes a minute at first")
-	}
+	testsize.Long(t)
 	assay.Script(t, subject, func(c *assay.Cluster) {
 		time.Sleep(time.Second) // a backup replaces only a primary that has answered its pings
 		primary := c.Leader()

@@ -9,14 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // Node 0 is the primary, but while it is cut off the others follow node 1.
 func TestKillStrikesWhoeverIsPrimary(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the store is built for the simulator, which takes a minute at first")
-	}
+	testsize.Long(t)
 	store := &assay.Subject{Name: subject.Name, Settings: []assay.Setting{{Name: "failover", System: simulated{}}}}
 	s := experiment.Default(store, experiment.Program)
 	s.Setting, s.Seed, s.Rate, s.During = "failover", 1, 50, 7*time.Second

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // nonRoot is the test system with a user other than root.
@@ -22,6 +23,7 @@ func (s nonRoot) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestAssertionsOutliveTheirNode(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for name, cfg := range map[string]docker.Config{
 		"docker": {System: nonRoot{}, Nodes: 2},

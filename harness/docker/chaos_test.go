@@ -24,6 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 const (
@@ -448,6 +449,7 @@ func TestPublishedPorts(t *testing.T) {
 
 // TestFiveNodes is the size of a usual run, and ends it by its context.
 func TestFiveNodes(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	began := time.Now()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -77,6 +78,7 @@ func (s shellSystem) Image(ctx context.Context, arch string) (docker.Image, erro
 }
 
 func TestClockBehindAShell(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := t.Context()
 	w := start(t, docker.Config{Nodes: 1, System: shellSystem{}})
@@ -171,6 +173,7 @@ const sysWrite, sysPoll, sysPause, sysFork, sysPtrace, sysTime = 1, 7, 34, 57, 1
 
 // TestClockBySystemCall is about a program that asks the kernel itself for the time.
 func TestClockBySystemCall(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := t.Context()
 	code := forever(systemCall(sysTime, 0, 0, 0), systemCall(sysPoll, 0, 0, 3))
@@ -206,6 +209,7 @@ func TestClockThatDoesNotBite(t *testing.T) {
 
 // TestClockOfATracedProgram is refused before a run, and not found out in the middle.
 func TestClockOfATracedProgram(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	newline := []byte{0xb0, '\n'}                                                                      // mov al: it is only there to be printed
 	child := slices.Concat(systemCall(sysPtrace, 0, 0, 0), systemCall(sysWrite, 1, base+headers+1, 1)) // PTRACE_TRACEME

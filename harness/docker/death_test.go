@@ -25,6 +25,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // envVictim makes this test binary a harness that is going to die.
@@ -123,6 +124,7 @@ const everyPart = partsPerRun + 4*partsPerNode + 1 + 5 + 1
 // TestHarnessDies kills a harness in two ways with every fault in force, and
 // requires that nothing of its run remains.
 func TestHarnessDies(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for name, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "stopped dead": syscall.SIGSTOP} {
 		t.Run(name, func(t *testing.T) {
@@ -152,6 +154,7 @@ func TestHarnessDies(t *testing.T) {
 
 // TestEngineLost cuts a harness off from its engine.
 func TestEngineLost(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	cli, err := dockerclient.NewClientWithOpts(dockerclient.FromEnv)
 	require.NoError(t, err)
@@ -202,6 +205,7 @@ func forward(ctx context.Context, c *net.UnixConn, dial func(context.Context) (n
 // TestLeftovers kills a harness and its reaper, and lets the next run find what they
 // left, while another run is alive.
 func TestLeftovers(t *testing.T) {
+	testsize.Long(t)
 	alive := startVictim(t)
 	dead := startVictim(t)
 	another(t).kills(dead.run, agent.RoleReaper, -1)

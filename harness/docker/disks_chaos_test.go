@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // envFaultyDisks gives them to the victim.
@@ -271,6 +272,7 @@ func requireNoMount(t *testing.T, run string) {
 }
 
 func TestFaultyDisksGoWithAKilledHarness(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	victim := startVictim(t, envFaultyDisks+"=1")
 	require.NoError(t, victim.Process.Kill())
@@ -325,6 +327,7 @@ func (s notRoot) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestAnyUserWritesItsDataDir(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for _, faulty := range []bool{false, true} {
 		d := onDisk{t, start(t, docker.Config{Nodes: 1, System: notRoot{}, FaultyDisks: faulty})}

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -59,6 +60,7 @@ func cutClients(t *testing.T, w *docker.World) {
 }
 
 func TestCutsWithoutTheBridge(t *testing.T) {
+	testsize.Long(t)
 	t.Run("the kernel refuses its rules", func(t *testing.T) {
 		docker.DenyBridgeRules(t)
 		w := start(t, docker.Config{Nodes: nodes})
@@ -81,12 +83,14 @@ func TestCutsWithoutTheBridge(t *testing.T) {
 }
 
 func TestMountsThatDoNotPropagate(t *testing.T) {
+	testsize.Long(t)
 	docker.BlockPropagation(t)
 	_, err := docker.Start(t.Context(), docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.FUSE})
 	require.ErrorContains(t, err, "does not propagate mounts")
 }
 
 func TestStopUnderAnInit(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	tini, err := exec.LookPath("tini-static")
 	if err != nil && os.Getenv("CI") == "" {
@@ -110,6 +114,7 @@ func TestStopUnderAnInit(t *testing.T) {
 }
 
 func TestStopSignalOfTheImage(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/images"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // imageSystem runs an image as it is configured.
@@ -36,6 +37,7 @@ func (imageSystem) Container(int, []docker.Peer) docker.Container {
 
 // TestImageSources passes one file system through every source, and runs the result in both worlds.
 func TestImageSources(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("owners in the local world need root")

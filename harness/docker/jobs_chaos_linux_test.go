@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // quorum starts node 0, a job and node 1 in that order. No node is ready until node 1 runs.
@@ -41,6 +42,7 @@ func (s quorum) NodeReady(ctx context.Context, w harness.World, _ int) error {
 }
 
 func TestJobsAndStages(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	lookup := []string{"/testnode", "lookup", "n1"}
 	w := start(t, docker.Config{Local: true, Nodes: 2, System: quorum{job: lookup}})

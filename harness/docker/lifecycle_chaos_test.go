@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // staged has named images only. Node 0 starts after node 1, which has a setting for everything.
@@ -197,6 +198,7 @@ func syncedByHarness(t *testing.T, w *docker.World, node int) {
 }
 
 func TestLifecycleWithoutFUSE(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for _, m := range []docker.DiskMechanism{docker.Ext4, docker.UndoLog} {
 		t.Run(string(m), func(t *testing.T) {
@@ -212,6 +214,7 @@ func TestLifecycleWithoutFUSE(t *testing.T) {
 }
 
 func TestLifecycleFailures(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	inBothWorlds(t, func(t *testing.T, local bool) {
 		for want, change := range map[string]func(*docker.Container){
@@ -241,6 +244,7 @@ func (s twoDirs) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestExtraDataDirsAreInitializedAndWiped(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for name, cfg := range map[string]docker.Config{
 		"docker": {FaultyDisks: true}, "local": {Local: true, FaultyDisks: true}, "plain": {Local: true},

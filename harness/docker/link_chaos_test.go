@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -250,6 +251,7 @@ func linkClients(t *testing.T, w *docker.World) {
 }
 
 func TestClientLinksThroughPublishedPorts(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	linkClients(t, start(t, docker.Config{Nodes: 2, Publish: true}))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -75,6 +76,7 @@ func unprivileged(t *testing.T, hasUser bool, args ...string) *exec.Cmd {
 }
 
 func TestLocalWithoutPrivileges(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	out, err := unprivileged(t, true, "-test.v", "-test.run=^TestLocal(LinksAndDisks)?$").CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -176,6 +178,7 @@ func (r localRun) requireGone(t *testing.T) {
 }
 
 func TestLocalGoesWithAKilledHarness(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	victim := startVictim(t, envLocal+"=1", envFaultyDisks+"=1")
 	r := findLocalRun(t, victim.run)
@@ -184,6 +187,7 @@ func TestLocalGoesWithAKilledHarness(t *testing.T) {
 }
 
 func TestLocalSupervisorIsKilled(t *testing.T) {
+	testsize.Long(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	w, err := docker.Start(t.Context(), docker.Config{Local: true, System: testSystem{}, Nodes: 2})
 	require.NoError(t, err)

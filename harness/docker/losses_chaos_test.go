@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // somebody is another user of the same engine.
@@ -79,6 +80,7 @@ func requireLoss(t *testing.T, w *docker.World, fatal bool, words ...string) {
 
 // TestAgentsAreKilled kills what belongs to the world, and not to the system.
 func TestAgentsAreKilled(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, role string
@@ -124,6 +126,7 @@ func TestAgentsAreKilled(t *testing.T) {
 // TestSomebodyElse does to nodes what the run does not know, each time in the middle
 // of a fault that it undoes or disturbs.
 func TestSomebodyElse(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	other := another(t)
 	id := func(w *docker.World) string { return other.container(w.Run(), "node", 0) }
@@ -213,6 +216,7 @@ func TestSomebodyElse(t *testing.T) {
 // TestSomebodyElseAndTheWorld does to what belongs to the world, and not to the system,
 // what does not end it: it is as good as before when the run ends.
 func TestSomebodyElseAndTheWorld(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	other := another(t)
 	ctx := t.Context()

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func (d onDisk) lose(loss harness.PowerLoss) {
@@ -128,6 +129,7 @@ func (d onDisk) silent() {
 }
 
 func TestPowerWithoutFUSE(t *testing.T) {
+	testsize.Long(t)
 	docker.Withhold(t, docker.FUSE)
 	powerOnly(t, "ext4")
 }
@@ -167,6 +169,7 @@ func (s prebuilt) Image(_ context.Context, arch string) (docker.Image, error) {
 }
 
 func TestPowerIsRefused(t *testing.T) {
+	testsize.Long(t)
 	config := docker.Config{System: prebuilt{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.Ext4}
 	docker.Withhold(t, docker.Ext4)
 	_, err := docker.Start(t.Context(), config)

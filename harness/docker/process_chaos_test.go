@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -114,6 +115,7 @@ func limits(n soleNode) {
 
 // The server is neither process 1 nor root.
 func TestProcessesBehindAShell(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	n, ctx := soleNode{t, start(t, docker.Config{Nodes: 1, System: shellSystem{}})}, t.Context()
 	before := n.own("/proc/self/limits")

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -44,6 +45,7 @@ func assertingSpec(mode, faults string) experiment.Spec {
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func TestFailedAssertionOutlivesItsNode(t *testing.T) {
+	testsize.Long(t)
 	s := assertingSpec("serve", "disk:eio:n1@100ms-200ms,kill:n1@300ms-600ms,power:n1@1200ms-1500ms")
 	dir, err := results.Create(t.TempDir(), "run")
 	require.NoError(t, err)
@@ -71,6 +73,7 @@ func TestFailedAssertionOutlivesItsNode(t *testing.T) {
 }
 
 func TestAssertionsAreAClaimOnlyIfEvaluated(t *testing.T) {
+	testsize.Long(t)
 	run := func(s experiment.Spec) *trial.Outcome {
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)
@@ -89,11 +92,13 @@ func TestAssertionsAreAClaimOnlyIfEvaluated(t *testing.T) {
 }
 
 func TestFailedStartNamesTheAssertion(t *testing.T) {
+	testsize.Long(t)
 	_, err := experiment.Execute(t.Context(), assertingSpec("abort", "none"), experiment.Options{})
 	require.ErrorContains(t, err, "had violated the unreachable assertion `aborted` (example.org/asserting/main.go:15)")
 }
 
 func TestHuntReportsAssertions(t *testing.T) {
+	testsize.Long(t)
 	s := assertingSpec("serve", "kill")
 	c := hunt.Usual(s.Subject, experiment.Program)
 	c.Base.Setting, c.Base.Nemesis, c.Seeds, c.KeepGoing = "db", "kill", 3, true
@@ -105,6 +110,7 @@ func TestHuntReportsAssertions(t *testing.T) {
 }
 
 func TestMatrixShowsBrokenAssertions(t *testing.T) {
+	testsize.Long(t)
 	for faults, want := range map[string]bool{"none": false, "kill": true} {
 		m, err := matrix.Run(t.Context(), matrix.Config{Base: assertingSpec("serve", "none"), Settings: []string{"db"}, Mixes: []matrix.Mix{{Name: faults, Nemesis: faults}}, Runs: 1})
 		require.NoError(t, err)

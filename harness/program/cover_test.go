@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // callsOf returns the number of calls of a function in counts.
@@ -56,6 +57,7 @@ func script(t *testing.T, cfg Config) {
 }
 
 func TestCover(t *testing.T) {
+	testsize.Long(t)
 	for _, x := range []struct {
 		since, until time.Duration
 		puts, starts [3]int

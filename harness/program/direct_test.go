@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -82,6 +83,7 @@ func (c client) do(ctx context.Context, method, key, value string) (string, erro
 }
 
 func TestDirectClients(t *testing.T) {
+	testsize.Long(t)
 	w, err := program.Start(t.Context(), program.Config{System: direct{}, Nodes: 1, Seed: 1})
 	require.NoError(t, err)
 	defer w.Close(t.Context())
@@ -110,6 +112,7 @@ func TestDirectClients(t *testing.T) {
 
 // The nodes of this store tell each other nothing, so two of them are no register.
 func TestRunWithDirectClients(t *testing.T) {
+	testsize.Long(t)
 	s := experiment.Default(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "direct", System: direct{}}}}, experiment.Program)
 	s.Setting, s.Nemesis, s.Seed, s.Claims = "direct", "kill:one,pause:one", 1, []checkers.Claim{checkers.Linearizable}
 	s.SetDuration(4 * time.Second)

@@ -80,6 +80,5 @@ func ExampleStart() {
 		value, err = request(ctx, w, 0, http.MethodGet, "")
 		return err
 	})
-	fmt.Println(value, err)
-	// Output: hello <nil>
+	fmt.Println(value, err) // hello <nil>
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestFilesAreWatched(t *testing.T) {
@@ -30,6 +31,7 @@ func TestFilesAreWatched(t *testing.T) {
 }
 
 func TestFailedStartCarriesAllLogs(t *testing.T) {
+	testsize.Long(t)
 	_, err := Start(t.Context(), Config{System: kv{args: []string{"no such disk"}}, Nodes: 2, Seed: 1})
 	var failed *harness.StartError
 	require.ErrorAs(t, err, &failed)

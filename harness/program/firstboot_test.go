@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -27,6 +28,7 @@ func (s firstBoot) Container(int, []docker.Peer) docker.Container {
 }
 
 func TestFaultsAtBoot(t *testing.T) {
+	testsize.Long(t)
 	const held, broken, unknown = checkers.Held, checkers.Broken, checkers.Unknown
 	for _, c := range []struct {
 		mode, faults      string

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -157,6 +158,7 @@ func TestRunSetsUpDurablyAndReadsVersions(t *testing.T) {
 }
 
 func TestStartFailsClearly(t *testing.T) {
+	testsize.Long(t)
 	for want, s := range map[string]shaped{
 		"commands cannot run inside a node": {operator: "commands"},
 		"has a cycle":                       {change: func(node int, c *docker.Container) { c.After = []int{1 - node} }},
@@ -172,6 +174,7 @@ func TestStartFailsClearly(t *testing.T) {
 }
 
 func TestHashCoversEveryNamedProgram(t *testing.T) {
+	testsize.Long(t)
 	with, err := BuildFor(t.Context(), Config{System: shaped{}, Nodes: 2})
 	require.NoError(t, err)
 	without, err := BuildFor(t.Context(), Config{System: shaped{change: func(_ int, c *docker.Container) { c.Variants = nil }}, Nodes: 2})

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/subject"
@@ -59,6 +60,7 @@ func executeRacy(t testing.TB, s experiment.Spec, o experiment.Options) *trial.O
 }
 
 func TestPreemptionExposesARace(t *testing.T) {
+	testsize.Long(t)
 	verdict := func(mode string, preempt bool, seed int) checkers.Verdict {
 		return executeRacy(t, racySpec(mode, preempt, seed), experiment.Options{}).Verdict
 	}
@@ -71,6 +73,7 @@ func TestPreemptionExposesARace(t *testing.T) {
 }
 
 func TestPreemptionIsDeterministicAndStored(t *testing.T) {
+	testsize.Long(t)
 	s := racySpec("locked", true, 1)
 	s.SetDuration(time.Second)
 	out := executeRacy(t, s, experiment.Options{})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // kv is the store in testdata, which is its own clients too.
@@ -41,6 +42,7 @@ type cluster struct {
 
 func start(t *testing.T, cfg Config) cluster {
 	t.Helper()
+	testsize.Long(t)
 	if cfg.System == nil {
 		cfg.System = kv{}
 	}
@@ -395,6 +397,7 @@ func TestCrashes(t *testing.T) {
 }
 
 func TestNodesThatDoNotStart(t *testing.T) {
+	testsize.Long(t)
 	_, err := Start(t.Context(), Config{System: kv{args: []string{"no such disk"}}, Nodes: 2, Seed: 1})
 	require.Error(t, err)
 	require.Regexp(t, `node \d exited with status 1 before it was ready; the end of its log:\n.* no such disk\n`, err.Error())

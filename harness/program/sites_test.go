@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/subject"
@@ -45,6 +46,7 @@ func execute(t testing.TB, s experiment.Spec) *trial.Outcome {
 }
 
 func TestFaultsAtSites(t *testing.T) {
+	testsize.Long(t)
 	const held, broken, unknown = checkers.Held, checkers.Broken, checkers.Unknown
 	for _, c := range []struct {
 		bug, faults string
@@ -75,6 +77,7 @@ func TestFaultsAtSites(t *testing.T) {
 }
 
 func TestSitesAreCounted(t *testing.T) {
+	testsize.Long(t)
 	out := execute(t, siteSpec(narrow{bug: "none"}, "none", 1))
 	find := func(name string) harness.Site {
 		i := slices.IndexFunc(out.Run.Account.Sites, func(s harness.Site) bool { return s.Name == name })
@@ -90,6 +93,7 @@ func TestSitesAreCounted(t *testing.T) {
 }
 
 func TestCrashAtSiteReplaysAndShrinks(t *testing.T) {
+	testsize.Long(t)
 	s := siteSpec(narrow{bug: "compaction"}, "kill:site=after-remove/*@2x,clock:jump", 1)
 	out, different, err := experiment.Twice(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
@@ -101,6 +105,7 @@ func TestCrashAtSiteReplaysAndShrinks(t *testing.T) {
 }
 
 func TestDelaysNeedFailpoints(t *testing.T) {
+	testsize.Long(t)
 	s := siteSpec(direct{}, "pause:failpoint", 1)
 	_, err := s.Resolve()
 	require.ErrorContains(t, err, "has no failpoints")
@@ -108,6 +113,7 @@ func TestDelaysNeedFailpoints(t *testing.T) {
 
 // Compactions pass about one site in thirty, so a crash at any site would seldom meet one.
 func TestRareSitesArePreferred(t *testing.T) {
+	testsize.Long(t)
 	const runs = 10
 	inCompaction := 0
 	for seed := range uint64(runs) {

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -42,6 +43,7 @@ func (tracedStore) Inspect(context.Context, harness.World, int, []string) ([]har
 }
 
 func TestLogsTrace(t *testing.T) {
+	testsize.Long(t)
 	env := map[string]string{}
 	p := two(t)
 	p.Subjects = append(p.Subjects, &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: tracedStore{env}}}})

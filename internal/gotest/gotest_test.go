@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/sources"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
@@ -79,6 +80,7 @@ func again(t *testing.T, output string) []string {
 // A failure is made small, told, kept as a case that comes first from then on, and gone
 // when the store is mended.
 func TestFailureIsKeptAndReplayed(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	first, passed := planted(t, dir, "majority-lww")
 	require.False(t, passed, first)
@@ -115,6 +117,7 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 
 // The run directory of a failure goes where the flags say.
 func TestFailureLeavesItsDirectory(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	out, passed := planted(t, dir, "majority-lww", "-assay.out=kept")
 	require.False(t, passed)
@@ -193,6 +196,7 @@ func TestRunsWhatItIsAskedFor(t *testing.T) {
 
 // Faults that nobody has named leave out what the setting cannot feel.
 func TestUnfeltIsLeftOut(t *testing.T) {
+	testsize.Long(t)
 	s := store(t, "abd")
 	s.Settings[0].Unfelt = "pause,clock"
 	gotest.Run(t, s, "")
@@ -209,6 +213,7 @@ func TestBreaksFailsWhereNothingWasTested(t *testing.T) {
 // Each run has a seed of its own, and the command of the one that fails has all flags that
 // decide it.
 func TestCommandRepeatsTheRun(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	out, passed := planted(t, dir, "majority-query-tag", "-assay.runs=100", "-assay.seed=2", "-assay.nemesis=partition,kill", "-assay.duration=2s", "-assay.claims=linearizable", "-assay.setting=only", "-assay.world=sim")
 	require.False(t, passed, out)
@@ -241,6 +246,7 @@ func TestOdd(t *testing.T) {
 
 // A case is found again whatever its test is called, by the subject that it is of.
 func TestCaseIsFoundAgain(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	out, passed := child(t, "TestOdd", dir, "majority-lww")
 	require.False(t, passed, out)
@@ -275,6 +281,7 @@ func TestCaseOfNoPromise(t *testing.T) {
 // One run alone is no replay unless its seed is named, and no time is asked for that go
 // test does not give.
 func TestFlagsTogether(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	_, passed := planted(t, dir, "majority-lww")
 	require.False(t, passed)

@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // In the world of programs the clients are those of the very call of assay.Test, wherever it stands.
 // Only that call can therefore inspect its run.
 func TestClientsAreTheTest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a test, also for the simulator")
-	}
+	testsize.Long(t)
 	runs := t.TempDir()
 	goTest := func(flags ...string) ([]byte, error) {
 		return exec.CommandContext(t.Context(), "go", append([]string{"test", "-tags=mine", "-vet=off", "-v", "./testdata/tagged"}, flags...)...).CombinedOutput()

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
@@ -88,6 +89,7 @@ type fragileNode struct{ sim.Node }
 func (fragileNode) Request(uint64, any) { panic("planted") }
 
 func TestBreaksFailsOnACrash(t *testing.T) {
+	testsize.Long(t)
 	if os.Getenv(storeIs) != "" {
 		s := store(t, "one-one")
 		s.Settings[0].System = fragile{s.Settings[0].System.(*sut.System)}

@@ -18,6 +18,7 @@ var seeds = flag.Uint64("seeds", 0, "how many seeds TestSameSeedSameCalls runs t
 
 // A cluster of the store's own program does the same to the last call of its host, whatever fails.
 func TestSameSeedSameCalls(t *testing.T) {
+	testsize.Long(t)
 	for seed := uint64(1); seed <= cmp.Or(*seeds, testsize.Pick[uint64](1, 2)); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

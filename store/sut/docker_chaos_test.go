@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // lease is longer than the test keeps any fault.
@@ -61,6 +62,7 @@ func read(t *testing.T, s *System, w *docker.World, node int) (history.Value, er
 // A real cluster does what the setting promises while one node is cut off, and
 // while it is killed; it serves again afterwards.
 func TestStoreInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "abd")
@@ -102,6 +104,7 @@ func TestStoreInContainers(t *testing.T) {
 
 // A node that was down gets what it has missed by itself.
 func TestMissedWritesArriveInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "one-one")
@@ -124,6 +127,7 @@ func TestMissedWritesArriveInContainers(t *testing.T) {
 // A node whose clock is ahead wins over later writes: the store really stamps
 // with the clock that the world skews.
 func TestSkewedClockLosesWrites(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "majority-lww")

@@ -8,12 +8,14 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
 // The store's own program keeps its promises when its disks fail, and goes on when they work.
 func TestFailingDisks(t *testing.T) {
+	testsize.Long(t)
 	for _, faults := range []string{"disk:eio:sync:all,power:all", "disk:full:all"} {
 		t.Run(faults, func(t *testing.T) {
 			t.Parallel()

@@ -13,12 +13,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
 // All nodes are killed at once under load. What was acknowledged is there when
 // they are back.
 func TestKillAllInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	const writers = 12
 	ctx := context.Background()

@@ -11,11 +11,13 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // On real nodes a key lies where it lies in the simulator: k is on nodes 1, 3
 // and 4, and node 0 coordinates it without a copy.
 func TestThreeReplicasOfFiveInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx := context.Background()
 	p, err := ProfileByName("read-one-write-all") // so that all three have it when it is acknowledged

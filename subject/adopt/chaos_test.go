@@ -33,6 +33,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/redis"
 	"github.com/assay-chaos/assay/internal/dev/testutil/localimage"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
@@ -217,6 +218,7 @@ func TestRestartKeepsAddressesAndFaults(t *testing.T) {
 }
 
 func TestRunsTakeTurnsAndShareNothing(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	ctx, image := t.Context(), localimage.Of(t, "redis-server")
 	server := newRedis(t, image, unmodified, onNewNetwork(t))
@@ -250,6 +252,7 @@ func TestRunsTakeTurnsAndShareNothing(t *testing.T) {
 }
 
 func TestKilledTestRestoresContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	image := localimage.Of(t, "redis-server")
 	peers := onNewNetwork(t)

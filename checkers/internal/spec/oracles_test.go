@@ -11,6 +11,7 @@ import (
 )
 
 func TestCheckersAgreeWithOracles(t *testing.T) {
+	testsize.Long(t)
 	for _, f := range families {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // imported is what a history holds, counted.
@@ -299,6 +300,7 @@ func (e *endless) Read(p []byte) (int, error) {
 }
 
 func TestImportEndlessLine(t *testing.T) {
+	testsize.Long(t)
 	for prefix, letter := range map[string]byte{
 		"{:process 0 :error \"": 'a', "{:process 0 :error ": 'a', "[": ' ', "{:a ;": ' ',
 		`{"type":"`: 'a', `{"type":"ok"`: ' ', "INFO jepsen.util - ": 'a', "; ": ' ',

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/dev/testutil/journal"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -22,6 +23,7 @@ func crashPoints(bug string) hunt.Config {
 }
 
 func run(t *testing.T, c hunt.Config) *hunt.Report {
+	testsize.Long(t)
 	r, err := hunt.Run(t.Context(), c)
 	require.NoError(t, err)
 	return r

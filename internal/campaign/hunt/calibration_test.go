@@ -24,6 +24,7 @@ var (
 
 // Short hunts are made of runs of the swarm. Their bounds are held against what all runs show.
 func TestBoundsAreRight(t *testing.T) {
+	testsize.Long(t)
 	c := small("majority-query-tag", 200, 200)
 	c.Base.Rate, c.Base.TailDelay = 1000, 20*time.Millisecond
 	if *calibrated != "" {

@@ -32,6 +32,7 @@ var planSeed = flag.Int("plan-seed", 1, "seed of the plans of TestEveryPlanRepla
 // repeats it. Drawing is cheap and running is not, so the test draws many plans and runs a subset that
 // has every feature of them: in the full size, for each hunt separately.
 func TestEveryPlanReplays(t *testing.T) {
+	testsize.Long(t)
 	hunts := [][]string{
 		{"setting", "caspaxos", "workload", "lock"},
 		{"nemesis", "disk:bitflip,power:torn,kill", "claims", "linearizable"},
@@ -65,6 +66,7 @@ func TestEveryPlanReplays(t *testing.T) {
 
 // Runs of programs take seconds, so this test compares what determines them instead of their histories.
 func TestEveryPlanOfServersIsRestored(t *testing.T) {
+	testsize.Long(t)
 	for _, s := range hunt.ServerPlans(t) {
 		requireSame := func(restored experiment.Spec) {
 			run, err := restored.Resolve()

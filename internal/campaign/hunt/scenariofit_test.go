@@ -34,6 +34,7 @@ func drawnFrom(t *testing.T, w *swarm, n uint64) (runs []experiment.Spec) {
 
 // An entry or a value that the swarm cannot use is left out without a word.
 func TestEveryPartOfAScenarioIsDrawn(t *testing.T) {
+	testsize.Long(t)
 	var runs []experiment.Spec
 	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link")}
 	for _, w := range swarms {

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -46,6 +47,7 @@ func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
 }
 
 func TestSavedCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
+	testsize.Long(t)
 	corpusDir := t.TempDir()
 	var shards []*Report
 	for i := range 2 {
@@ -210,6 +212,7 @@ func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
 }
 
 func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {
+	testsize.Long(t)
 	for nodes, applies := range map[int]bool{1: true, 3: false} {
 		h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nodes, c.Pinned = 1, nodes, []string{"nodes"} })
 		require.Equal(t, applies, slices.Contains(h.report.opening(), "single-node"))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
@@ -57,6 +58,7 @@ func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
 
 // What is promised of a run is read from its list, so that has to tell all of its faults.
 func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
+	testsize.Long(t)
 	for name, c := range map[string]struct {
 		flags []string
 		keeps func(experiment.Spec) bool
@@ -96,6 +98,7 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 
 // Few runs of the usual swarm can decide progresses. A hunt for it alone does, under each fault.
 func TestProgressIsDecidedUnderFaults(t *testing.T) {
+	testsize.Long(t)
 	for _, c := range []struct {
 		faults, unknown string
 	}{
@@ -196,6 +199,7 @@ func TestWhatIsNotedOfARun(t *testing.T) {
 }
 
 func TestKnownCasesAreOfWhatIsHunted(t *testing.T) {
+	testsize.Long(t)
 	s := asked(t).Base
 	s.Setting, s.Workload, s.Nemesis, s.R, s.W, s.Claims = "caspaxos", "cas-register", "kill", 2, 2, []checkers.Claim{checkers.Recovers}
 	kept := Record(s)

@@ -17,6 +17,7 @@ import (
 // Reads that do not write back tell values which one replica has. On a quick network that is seldom
 // seen, but a strike shows it nearly always.
 func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
+	testsize.Long(t)
 	c := small("majority-query-tag", 1, 1)
 	c.Base.Nemesis, c.Base.Rate, c.Base.Keys = "", 1000, 4
 	c.Pinned = nil // a strike may lengthen the run

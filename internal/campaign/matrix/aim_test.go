@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -19,6 +20,7 @@ func aimedAt(setting string, claim checkers.Claim, mix string) Config {
 }
 
 func TestAimedRunsSaveCounterexamples(t *testing.T) {
+	testsize.Long(t)
 	for _, c := range []Config{
 		aimedAt("majority-query-tag", checkers.Linearizable, "none"),
 		aimedAt("write-one-read-all", checkers.FreshReads, "partition,replace"),

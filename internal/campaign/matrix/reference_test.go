@@ -38,6 +38,7 @@ func readReference(t *testing.T) (ref reference) {
 // The committed matrix still agrees: a part of it, made again, is the same. (All
 // of it is compared in CI, by .ci/run.)
 func TestReference(t *testing.T) {
+	testsize.Long(t)
 	ref := readReference(t)
 	require.Zero(t, ref.Exit, "a promise is broken in the committed matrix")
 	want := map[string]referenceCell{}

@@ -8,12 +8,14 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
 // A fix changes the programs. The known failure must then run, and pass.
 func TestKnownFailureRunsOnEditedPrograms(t *testing.T) {
+	testsize.Long(t)
 	n := newNight(config(t))
 	n.cfg.Worlds = []string{experiment.Program}
 	s := experiment.Default(n.cfg.Subject, experiment.Program)

@@ -21,6 +21,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -387,6 +388,7 @@ func TestANightIsToldAsItWas(t *testing.T) {
 
 // A failure is shrunk, becomes known, and fails again on the next night without being listed twice.
 func TestFailuresAreShrunkAndRemembered(t *testing.T) {
+	testsize.Long(t)
 	cfg := config(t)
 	cfg.Subject = &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "stale", System: sut.New(sut.Profiles()[0]),
 		Promises: []subject.Promise{{Claim: checkers.Linearizable}}}}}

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -70,6 +71,7 @@ func rerun(t *testing.T, run *results.Run, of *subject.Subject, c Config) *Repor
 }
 
 func TestFixNeedsABaseline(t *testing.T) {
+	testsize.Long(t)
 	for name, shrink := range map[string]time.Duration{"whole": 0, "shrunk": time.Hour} {
 		t.Run(name, func(t *testing.T) {
 			run, broken, fixed := losesWrites(t, shrink), version(t, "abd-nofsync", nil), version(t, "abd", nil)

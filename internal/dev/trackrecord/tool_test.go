@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -82,9 +83,7 @@ func (s *scratch) storedPage() string {
 }
 
 func TestMeasuringTheReferenceStore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command and runs it")
-	}
+	testsize.Long(t)
 	t.Parallel()
 	s := newScratch(t, map[string]string{
 		"found":        storeRow,
@@ -136,9 +135,7 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 }
 
 func TestCheckStopsAtAFindAndWritesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command and runs it")
-	}
+	testsize.Long(t)
 	t.Parallel()
 	s := newScratch(t, map[string]string{"found": storeRow, "other-reason": edited(t, storeRow, "process [0-9]", "partition #0", "runs: 4", "runs: 1")})
 	out := s.call(exitRowFailed, "--check", "--out", t.TempDir())

@@ -11,12 +11,14 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/dev/testutil/journal"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
 func TestLifeOfTheBytes(t *testing.T) {
+	testsize.Long(t)
 	for bug, c := range map[string]struct {
 		faults string
 		claim  checkers.Claim

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/diagnose/inspect"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -41,6 +42,7 @@ func (kv) Inspect(context.Context, harness.World, int, []string) ([]harness.Repl
 }
 
 func TestDeadlockedServer(t *testing.T) {
+	testsize.Long(t)
 	spec := experiment.Default(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: kv{}}}}, experiment.Program)
 	spec.Setting, spec.Nodes, spec.Nemesis, spec.Seed, spec.Claims = "only", 1, "kill@1x", 1, []checkers.Claim{checkers.Recovers}
 	spec.SetDuration(2 * time.Second)

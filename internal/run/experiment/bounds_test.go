@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -89,6 +90,7 @@ func TestTooMuchForTheMachine(t *testing.T) {
 
 // Every schedule that is drawn can be read back and run again.
 func TestDrawnSchedulesAreInBounds(t *testing.T) {
+	testsize.Long(t)
 	specs, err := nemesis.Parse("all,link,kill:stop,clock:timer-jump,disk,join,leave,replace")
 	require.NoError(t, err)
 	for _, nodes := range []int{3, 5, 7} {

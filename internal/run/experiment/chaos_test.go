@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 
 // TestABDHoldsInContainers: what is promised holds under everything at once.
 func TestABDHoldsInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	out := execute(t, "abd", "partition,kill,pause,clock", 15*time.Second)
 	require.Equal(t, checkers.Held, out.Verdict)
@@ -49,6 +51,7 @@ func (s diskless) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestAbilitiesAreTriedInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting = "abd"
@@ -78,6 +81,7 @@ func TestABDOutlastsPowerInContainers(t *testing.T) {
 // TestLastWriterWinsIsBrokenByClocksInContainers: what is not promised breaks,
 // so the test above could have failed.
 func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	out := execute(t, "majority-lww", "clock:jump", 10*time.Second)
 	require.Equal(t, checkers.Broken, out.Verdict)
@@ -111,6 +115,7 @@ func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
 // TestBankInContainers: a workload with a layer of its own runs there too, and its
 // money is all there.
 func TestBankInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "bank", "partition,kill", 1
@@ -122,6 +127,7 @@ func TestBankInContainers(t *testing.T) {
 
 // TestLockInContainers: the clocks that leases are taken by are those of the nodes.
 func TestLockInContainers(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "lock-fenced", "", 1

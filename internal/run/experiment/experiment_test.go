@@ -223,6 +223,7 @@ func TestCASPaxosHoldsInTheSimulator(t *testing.T) {
 // What is promised holds while members come and go. Every change was proved, or the
 // run would be unknown, and a run is the same each time.
 func TestMembersChangeInTheSimulator(t *testing.T) {
+	testsize.Long(t)
 	changes := map[string]int{}
 	for i, c := range []struct{ setting, faults string }{
 		{"abd", "replace,partition"}, {"abd", "leave,kill"}, {"caspaxos", "join,partition"},

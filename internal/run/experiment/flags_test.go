@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -15,6 +16,7 @@ import (
 // Whatever flag of a run has another value, another run comes of it, and its directory
 // knows the value: none is read and forgotten.
 func TestEveryFlagCounts(t *testing.T) {
+	testsize.Long(t)
 	values := map[string]string{
 		"setting": "abd", "seed": "4", "nemesis": "pause", "duration": "1s", "nodes": "4", "workload": "counter", "n": "3", "r": "1", "w": "5",
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",

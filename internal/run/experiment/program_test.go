@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -45,6 +46,7 @@ func programSpec(system harness.System) experiment.Spec {
 
 // A run of programs is kept with their hashes, and is run again with the same ones only.
 func TestProgramsAreRecorded(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(kv{})
 	of := s.Subject
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
@@ -71,6 +73,7 @@ func TestProgramsAreRecorded(t *testing.T) {
 }
 
 func TestOtherClientsAreRefused(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(kv{})
 	s.Programs.Clients = "0123456789abcdef"
 	_, err := experiment.Execute(t.Context(), s, experiment.Options{})
@@ -92,6 +95,7 @@ func (f *fickle) Container(node int, peers []docker.Peer) docker.Container {
 
 // Two runs differ as soon as a program is told something else, though no client notices.
 func TestTwiceNamesAHostCall(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(&fickle{})
 	s.Rate = 20
 	_, different, err := experiment.Twice(t.Context(), s, experiment.Options{})

@@ -8,12 +8,14 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // The search for programs runs on state machines here, because their runs are cheap.
 func TestProgramSearchLeavesTheNecessaryFault(t *testing.T) {
+	testsize.Long(t)
 	for _, c := range []struct {
 		setting, faults, needed string
 		claim                   checkers.Claim
@@ -50,6 +52,7 @@ func TestProgramSearchLeavesTheNecessaryFault(t *testing.T) {
 }
 
 func TestShrinkPrograms(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(kv{})
 	s.Nemesis, s.Rate, s.Clients, s.Claims = "power@3x,pause@2x", 9, 4, []checkers.Claim{checkers.NoLostWrites}
 	s.SetDuration(12 * time.Second)
@@ -69,6 +72,7 @@ type deleted struct{ kv }
 func (deleted) Program() program.Program { return program.Program{Package: "./testdata/deleted"} }
 
 func TestCachedPrograms(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(kv{})
 	s.Rate = 20
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})

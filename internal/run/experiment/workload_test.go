@@ -149,6 +149,7 @@ func locked(t *testing.T, workload, faults string, seed uint64) experiment.Spec 
 // A lease is broken by what time can do, and a fencing token is not. Without faults
 // the lease holds.
 func TestLeasesBreak(t *testing.T) {
+	testsize.Long(t)
 	runs := testsize.Pick(4, 12)
 	lease := func(workload, faults string) int {
 		return brokenIn(t, runs, func(seed uint64) experiment.Spec { return locked(t, workload, faults, seed) })[checkers.Linearizable]
@@ -199,6 +200,7 @@ func TestMinoritySideOfTheBankRefuses(t *testing.T) {
 
 // Two runs of one seed are the same to the byte, whatever clients do.
 func TestWorkloadsAreDeterministic(t *testing.T) {
+	testsize.Long(t)
 	for _, w := range reference.Offers() {
 		for _, setting := range []string{reference.For(w.Name), "majority-lww"} {
 			s := of(t, w.Name, "all", 5)

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
@@ -48,6 +49,7 @@ func TestZonesAddRoundTripsToLatency(t *testing.T) {
 }
 
 func TestFaultsAreVerifiedBetweenZones(t *testing.T) {
+	testsize.Long(t)
 	for _, faults := range []string{
 		"all", "partition:west", "partition:clients:east", "link:delay:5ms:west", "replace",
 		"link:loss:100%:west@0s-50s,partition:n0",

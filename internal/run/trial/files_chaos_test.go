@@ -29,6 +29,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -127,6 +128,7 @@ func (s server) underPower(t *testing.T, cfg docker.Config) (*trial.Outcome, *re
 }
 
 func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
+	testsize.Long(t)
 	for _, c := range []struct {
 		cfg           docker.Config
 		flags, reason string // no reason: the fault counts
@@ -171,6 +173,7 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 }
 
 func TestDataOutsideIsNamedUnlessCoveredOrIgnored(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	const copies, moved = "-sync -copy /copy", "-sync -dir /var/wal"
 	wal := []string{"/var/wal"}

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -281,9 +282,7 @@ func TestPageIsTheSameEveryTime(t *testing.T) {
 var millionOps = sample.Options{Clients: 108, Pause: 400 * time.Microsecond, Stale: true, Lost: true}
 
 func TestPageOfAMillionOperations(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes up a million operations")
-	}
+	testsize.Long(t)
 	run := sample.Run(millionOps)
 	require.Greater(t, len(run.History.Ops), 1_000_000)
 	var b bytes.Buffer

@@ -11,9 +11,11 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/prebuilt"
 	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestGoBinary(t *testing.T) {
+	testsize.Long(t)
 	t.Chdir(t.TempDir()) // outside every module, as a program that was installed
 	b, err := Program(t.Context(), "", prebuilt.Agent, "arm64", nil)
 	require.NoError(t, err)
@@ -47,6 +49,7 @@ func TestCgoHasARemedy(t *testing.T) {
 }
 
 func TestGoBinaryWith(t *testing.T) {
+	testsize.Long(t)
 	const pkg = "example.org/program"
 	dir := modproxy.Program(t)
 	defer os.Remove(keptProgram(pkg, runtime.GOARCH))

@@ -15,9 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/base/filehash"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestBuild(t *testing.T) {
+	testsize.Long(t)
 	program := Program{Package: "./testdata/program"}
 	file, hash, err := Build(t.Context(), program, nil)
 	require.NoError(t, err)
@@ -42,6 +44,7 @@ func TestBuild(t *testing.T) {
 
 // What is noted of a build spares the go command, and must not hide a change.
 func TestChangesAreSeen(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	old := time.Now().Add(-time.Hour)
 	write := func(name, content string) {
@@ -110,6 +113,7 @@ func TestInterruptedBuildLeavesNothing(t *testing.T) {
 
 // Other sources can be shown in place of some, and are looked at in every build.
 func TestOverlay(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	write := func(name, content string) string {
 		file := filepath.Join(dir, name)
@@ -138,6 +142,7 @@ func TestOverlay(t *testing.T) {
 }
 
 func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
+	testsize.Long(t)
 	for pkg, want := range map[string][]string{
 		"./testdata/cgo":     {"internal/build/testdata/cgo", "uses cgo", "--world local"},
 		"./testdata/bsd":     {"internal/build/testdata/bsd", "main.go:6:17: undefined: syscall.Kqueue", "//go:build !wasip1"},
@@ -279,6 +284,7 @@ func TestOldFilesAreRemoved(t *testing.T) {
 
 // A program that does not build in one directory may be tried in another.
 func TestCheckIsReportedOnce(t *testing.T) {
+	testsize.Long(t)
 	announced.Clear()
 	var reported []string
 	for range 2 {

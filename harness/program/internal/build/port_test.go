@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // goFile returns a Go file with a build constraint, which may be "". Its code is on line 4.
@@ -64,6 +65,7 @@ func countBuilds(t *testing.T) func() int {
 }
 
 func TestUnixFilesAreChosen(t *testing.T) {
+	testsize.Long(t)
 	p := programOf(t, map[string]modproxy.Files{
 		"example.org/db@v1.0.0": {
 			"lock/lock.go":       goFile("", "lock", "var Text = text"),
@@ -131,6 +133,7 @@ func TestUnixFilesAreChosen(t *testing.T) {
 }
 
 func TestErrorsNameRealFiles(t *testing.T) {
+	testsize.Long(t)
 	p := programOf(t, map[string]modproxy.Files{"example.org/db@v1.0.0": {
 		"db.go":      goFile("", "db", "var _ = lock"),
 		"db_unix.go": goFile("unix", "db", `import "syscall"; var lock = syscall.Kqueue`),
@@ -154,6 +157,7 @@ func TestErrorsNameRealFiles(t *testing.T) {
 }
 
 func TestWhatCannotRunFailsBeforeCompiling(t *testing.T) {
+	testsize.Long(t)
 	importing := func(path, code string) string {
 		return goFile("", "main", `import x "`+path+`"; func main() { `+code+` }`)
 	}
@@ -193,6 +197,7 @@ func TestWhatCannotRunFailsBeforeCompiling(t *testing.T) {
 }
 
 func TestAllObstaclesAreReportedBeforeCompiling(t *testing.T) {
+	testsize.Long(t)
 	p := programOf(t, map[string]modproxy.Files{"example.org/db@v1.0.0": {
 		"low/low.go":   goFile("", "low", `import "syscall"; func Open() { syscall.Kqueue() }`),
 		"high/high.go": goFile("", "high", `import ("syscall"; "example.org/db/low"); func Open() { low.Open(); syscall.Kevent() }`),
@@ -228,6 +233,7 @@ func TestObstaclesHaveRemediesThatApply(t *testing.T) {
 }
 
 func TestReplaceDirectivesOfAModuleWithAVersion(t *testing.T) {
+	testsize.Long(t)
 	module := func(name, goMod, code string) modproxy.Files {
 		return modproxy.Files{"go.mod": "module example.org/" + name + "\n\ngo 1.22\n" + goMod, "code.go": code}
 	}
@@ -273,6 +279,7 @@ func TestBuiltInEdit(t *testing.T) {
 }
 
 func TestOldVersionOfXSys(t *testing.T) {
+	testsize.Long(t)
 	modproxy.Serve(t, map[string]modproxy.Files{"golang.org/x/sys@v0.0.1": {
 		"go.mod":             "module golang.org/x/sys\n\ngo 1.12\n",
 		"unix/unix_linux.go": "package unix\n",

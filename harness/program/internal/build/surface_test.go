@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // portOf returns the port of a program, and the result of all that precedes the compiler.
@@ -31,6 +33,7 @@ func requireGuestCompiles(t *testing.T, p Program, paths ...string) {
 }
 
 func TestSurfaceCompiles(t *testing.T) {
+	testsize.Long(t)
 	here, err := os.Getwd()
 	require.NoError(t, err)
 	requireGuestCompiles(t, Program{Package: "./testdata/surface", Dir: here}, "syscall", "os", "net", unixPackage)

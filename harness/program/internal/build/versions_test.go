@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestVersions(t *testing.T) {
+	testsize.Long(t)
 	p := Program{Package: ".", Dir: modproxy.Program(t)}
 	contains := func(want string) (checked bool) {
 		built.Clear() // as in another process

@@ -18,6 +18,7 @@ import (
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
 
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func unhex(t testing.TB, text string) []byte {
@@ -63,12 +64,13 @@ func TestFunction(t *testing.T) {
 }
 
 func TestRearrangedProgramDoesTheSame(t *testing.T) {
+	testsize.Long(t)
 	if runtime.GOARCH != "amd64" {
 		t.Skip("only code for amd64 is rearranged")
 	}
 	dir := t.TempDir()
 	file := filepath.Join(dir, "program.wasm")
-	build := exec.Command("go", "build", "-o", file, "../wasm/testdata/language")
+	build := exec.Command("go", "build", "-trimpath", "-o", file, "../wasm/testdata/language")
 	build.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -10,10 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/program/internal/build"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // load builds a program as the world does.
 func load(t *testing.T, p build.Program) *Executable {
+	testsize.Long(t)
 	file, _, err := build.Build(t.Context(), p, nil)
 	require.NoError(t, err)
 	dir, err := build.CacheDir()
@@ -25,6 +27,7 @@ func load(t *testing.T, p build.Program) *Executable {
 
 // Where a machine differs from Linux, a right server is accused, or a wrong one is not.
 func TestSameAsLinux(t *testing.T) {
+	testsize.Long(t)
 	const probe = "./testdata/probe"
 	native := filepath.Join(t.TempDir(), "probe")
 	out, err := exec.Command("go", "build", "-o", native, probe).CombinedOutput()

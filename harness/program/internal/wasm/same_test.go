@@ -14,6 +14,8 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 var packages = flag.String("packages", "", "TestSameToTheByte also runs the tests of these packages, separated by spaces")
@@ -21,7 +23,7 @@ var packages = flag.String("packages", "", "TestSameToTheByte also runs the test
 // built returns the file that a go command makes for wasip1.
 func built(t testing.TB, command, pkg string) (file string, module []byte) {
 	file = filepath.Join(t.TempDir(), "program.wasm")
-	c := exec.Command("go", append(strings.Fields(command), "-o", file, pkg)...)
+	c := exec.Command("go", append(strings.Fields(command), "-trimpath", "-o", file, pkg)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
 	out, err := c.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -54,6 +56,7 @@ func run(t *testing.T, module []byte) (printed string, memory [32]byte) {
 }
 
 func TestSameToTheByte(t *testing.T) {
+	testsize.Long(t)
 	same := func(command, pkg string) {
 		t.Run(pkg, func(t *testing.T) {
 			_, module := built(t, command, pkg)

@@ -19,12 +19,12 @@ import (
 
 const root = "../../../.."
 
-// recorder replaces step.sh. It prints the go commands of every step, and can start no program.
-const recorder = `PATH=/nonexistent only=(all)
+// recorder replaces step.sh. It prints the go commands of every step after their test size, and can start no program.
+const recorder = `PATH=/nonexistent only=(all) ASSAY_TEST_SIZE=
 exec 3>&1 >/dev/null
-go() { (IFS=$'\t'; echo "$*" >&3); }
+go() { (IFS=$'\t'; echo "${ASSAY_TEST_SIZE:-quick}$IFS$*" >&3); }
 .ci/vm() { go test "$@"; }
-env() { while [[ $1 == *=* ]]; do shift; done; "$@"; }
+env() { while [[ $1 == *=* ]]; do [[ $1 != ASSAY_TEST_SIZE=* ]] || local "$1"; shift; done; "$@"; }
 date() { echo 1; }
 step() { shift; ("$@"); }
 end() { exit 0; }
@@ -32,7 +32,7 @@ end() { exit 0; }
 
 // A testCommand is a go test command of a tier.
 type testCommand struct {
-	module         string
+	size, module   string
 	packages, tags []string
 	run            *regexp.Regexp
 }
@@ -57,7 +57,7 @@ func commandsOf(t *testing.T, tier string) (all []testCommand) {
 }
 
 func parseTestCommand(args []string) testCommand {
-	c := testCommand{module: ".", run: regexp.MustCompile("")}
+	c := testCommand{size: args[0], module: ".", run: regexp.MustCompile("")}
 	for i, arg := range args {
 		switch {
 		case arg == "-C":
@@ -97,6 +97,20 @@ func moduleOf(dir string) string {
 		return dir
 	}
 	return moduleOf(path.Dir(dir))
+}
+
+// A skipped long test must not look like a step that passed.
+func TestTiersRunLongTests(t *testing.T) {
+	require.True(t, slices.ContainsFunc(commandsOf(t, "run"), func(c testCommand) bool {
+		return c.size == "long" && slices.Contains(c.packages, "...") && slices.Contains(c.tags, "chaos")
+	}))
+	for _, tier := range []string{"run", "nightly", "release"} {
+		for _, c := range commandsOf(t, tier) {
+			if c.run.String() != "" {
+				require.NotEqual(t, "quick", c.size, "%s selects %s of %s", tier, c.run, c.packages)
+			}
+		}
+	}
 }
 
 func TestSomeTierRunsEveryTest(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -54,8 +55,16 @@ func startProgram(ctx context.Context, c cluster) (harness.World, error) {
 	return program.Start(ctx, program.Config{System: system{}, Nodes: c.nodes, Spares: c.spares, Seed: c.seed})
 }
 
+// skipIfLong leaves only the simulator at the quick size. The other arms build a program.
+func (a arm) skipIfLong(t *testing.T) {
+	if a.name != "sim" {
+		testsize.Long(t)
+	}
+}
+
 // open starts a world that lasts as long as the test.
 func (a arm) open(t *testing.T, c cluster) harness.World {
+	a.skipIfLong(t)
 	ctx := context.WithoutCancel(t.Context())
 	w, err := a.start(ctx, c)
 	require.NoError(t, err)
@@ -80,7 +89,10 @@ func forEach(t *testing.T, chosen func(arm, variant) bool, test func(*testing.T,
 	for _, a := range arms {
 		for _, v := range variants {
 			if chosen(a, v) {
-				t.Run(a.name+"/"+v.spec, func(t *testing.T) { test(t, a, v) })
+				t.Run(a.name+"/"+v.spec, func(t *testing.T) {
+					a.skipIfLong(t)
+					test(t, a, v)
+				})
 			}
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 const (
@@ -31,6 +32,7 @@ const (
 )
 
 func TestHarnessDies(t *testing.T) {
+	testsize.Long(t)
 	chosen := func(a arm, v variant) bool { return a.real && a.can(v) && a.samples(v) }
 	forEach(t, chosen, dieInEachStep)
 	if nightly { // the disks that have loop devices

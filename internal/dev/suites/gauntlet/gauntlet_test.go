@@ -43,13 +43,19 @@ func TestDefects(t *testing.T) {
 			if f.is("run", "series", "rerun") { // The others must find it with their default faults.
 				s = exposing("sim", d)
 			}
-			row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, s).requireVerdict(d) })
+			row(t, f.name+"/"+string(d), func(w workspace) {
+				if !f.is("run") && d != replica.StaleReads {
+					testsize.Long(w.T)
+				}
+				f.run(w, s).requireVerdict(d)
+			})
 		}
 	}
 }
 
 // A promise that excepts one of the faults needs runs without that fault.
 func TestPromiseExceptsClock(t *testing.T) {
+	testsize.Long(t)
 	for _, f := range frontEnds {
 		if f.is("run", "rerun") { // They cannot choose their faults.
 			continue
@@ -84,6 +90,7 @@ func stopScripts(world string, f frontEnd) (all []script) {
 }
 
 func TestStops(t *testing.T) {
+	testsize.Long(t)
 	stride := testsize.Pick(11, 1) // coprime to the numbers of defects and phases
 	for offset, f := range frontEnds {
 		for i, s := range stopScripts("sim", f) {
@@ -97,6 +104,7 @@ func TestStops(t *testing.T) {
 
 // The deadline of a nightly run can fall into its hunt, its matrix, or the runs that measure the matrix's costs.
 func TestDeadlineInLaterStages(t *testing.T) {
+	testsize.Long(t)
 	for run := 23; run <= 49; run += testsize.Pick(10, 2) {
 		s := exposing("sim", replica.Panic)
 		s.Onset, s.Stop, s.StopRun, s.Phase = run, deadline, run, recovery
@@ -126,6 +134,7 @@ func testStop(w workspace, f frontEnd, s script, healthyRuns int) {
 
 // A failure is announced and saved before the campaign shrinks it or goes on.
 func TestKilledAfterFailure(t *testing.T) {
+	testsize.Long(t)
 	for _, f := range frontEnds {
 		if !slices.Contains(f.stops, kill) {
 			continue
@@ -144,6 +153,7 @@ func testKill(w workspace, f frontEnd, s script) {
 
 // A known failure does not hide a new one, and a store that answers nothing does not fix it.
 func TestSuccessiveNights(t *testing.T) {
+	testsize.Long(t)
 	w := newWorkspace(t)
 	night := func(d replica.Defect) *ledger.Ledger {
 		o := nightly(w, exposing("sim", d))
@@ -166,6 +176,7 @@ func TestSuccessiveNights(t *testing.T) {
 
 // The program world has a planner of its own.
 func TestPrograms(t *testing.T) {
+	testsize.Long(t)
 	for _, d := range testsize.Pick([]replica.Defect{replica.NoSync}, defects) {
 		row(t, string(d), func(w workspace) { hunt(w, exposing("program", d)).requireVerdict(d) })
 	}

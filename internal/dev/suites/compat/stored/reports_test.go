@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
@@ -75,6 +76,7 @@ func (r release) noteOnFixedCase() string {
 }
 
 func TestNightly(t *testing.T) {
+	testsize.Long(t)
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		dir = filepath.Join(dir, "nightly")
 		s, err := nightly.Load(filepath.Join(dir, "2026-01-01"))
@@ -129,6 +131,7 @@ func TestHuntShards(t *testing.T) {
 }
 
 func TestCasesInAHunt(t *testing.T) {
+	testsize.Long(t)
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		if r.huntOps == 0 {
 			return
@@ -168,6 +171,7 @@ func TestUser(t *testing.T) {
 }
 
 func TestCasesInGoTest(t *testing.T) {
+	testsize.Long(t)
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		if r.huntOps == 0 {
 			return
