@@ -25,7 +25,7 @@ import (
 type report struct {
 	triage.Source
 	Verdict, About string
-	scopes         []found // the worlds, settings and quorums that it tested
+	scopes         []*found // the worlds, settings and quorums that it tested
 }
 
 // expected is shown as the verdict of a hunt that broke only claims that were not promised.
@@ -33,7 +33,7 @@ const expected = "expected"
 
 func (r *report) addScope(world, setting string, q quorum.Sizes) {
 	plan := results.Plan{Setting: setting, N: q.N, R: q.R, W: q.W}
-	r.scopes = append(r.scopes, found{Test: results.Test{World: world, Plan: plan}})
+	r.scopes = append(r.scopes, &found{Test: results.Test{World: world, Plan: plan}})
 }
 
 func (s *Server) onDisk(rel string) string { return filepath.Join(s.dir, filepath.FromSlash(rel)) }
@@ -52,7 +52,7 @@ func (s *Server) firstLink(dir string, names ...string) string {
 func (s *Server) readNights(nights []report, log *triage.Log) {
 	for i := range nights {
 		n := &nights[i]
-		n.Link = s.firstLink(n.Path, rundir.PageFile, "summary.md")
+		n.Link = s.firstLink(n.Path, rundir.PageFile, nightlyFile)
 		if !s.runs.isFile(path.Join(n.Path, "summary.json")) {
 			continue
 		}
@@ -78,7 +78,7 @@ func (s *Server) readNights(nights []report, log *triage.Log) {
 func (s *Server) readHunts(hunts []report, log *triage.Log) {
 	for i := range hunts {
 		h := &hunts[i]
-		h.Link = s.firstLink(h.Path, rundir.PageFile, "hunt.txt", "hunt.json")
+		h.Link = s.firstLink(h.Path, rundir.PageFile, "hunt.txt", huntFile)
 		r, err := hunt.Load(s.onDisk(h.Path))
 		if err != nil {
 			h.Verdict, h.About = damaged, err.Error()

@@ -28,7 +28,7 @@ type evidenceLine struct {
 }
 
 // asRuns describes an occurrence to the filters, once for each of its settings.
-func asRuns(o *triage.Occurrence) []found {
+func asRuns(o *triage.Occurrence) []*found {
 	f := found{Path: o.Path, When: o.When, Test: *o.Test, Verdict: "failed", anomalies: []string{o.Code().Name()}}
 	for _, k := range o.Keys {
 		if k.Claim != "" {
@@ -38,11 +38,13 @@ func asRuns(o *triage.Occurrence) []found {
 	if f.Test.R == 0 || f.Test.W == 0 { // A failure without a run directory has an unresolved plan.
 		f.Test.N = 0
 	}
-	all := []found{f}
+	own := f
+	all := []*found{&own}
 	f.Test.N = 0 // The quorums of the other settings were not recorded.
 	for _, f.Test.Setting = range o.Settings {
 		if f.Test.Setting != o.Test.Setting {
-			all = append(all, f)
+			other := f
+			all = append(all, &other)
 		}
 	}
 	return all
@@ -56,7 +58,7 @@ func newCard(f *triage.Failure, q query) *card {
 		faults, anomalies []string
 	)
 	for _, o := range slices.Backward(f.Occurrences) {
-		matching := slices.DeleteFunc(asRuns(o), func(r found) bool { return !q.matches(&r) })
+		matching := slices.DeleteFunc(asRuns(o), func(r *found) bool { return !q.matches(r) })
 		if len(matching) == 0 {
 			continue
 		}

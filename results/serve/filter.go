@@ -13,11 +13,13 @@ import (
 // query is the parameters of the index.
 type query struct{ url.Values }
 
-// facets are the parameters that choose among the values that occur.
-var facets = []struct {
+// A facet is a parameter that chooses among the values that occur.
+type facet struct {
 	name, label string
 	of          func(*found) string
-}{
+}
+
+var facets = []facet{
 	{"setting", "setting", func(f *found) string { return f.Test.Setting }},
 	{"quorums", "N/R/W", quorumsOf},
 	{"world", "world", func(f *found) string { return f.Test.World }},
@@ -57,6 +59,9 @@ func (q query) matches(f *found) bool {
 			return false
 		}
 	}
+	if q.Get("text") == "" {
+		return q.during(f.When)
+	}
 	words := []string{f.Path, f.Test.Name, f.Test.System, f.claims(), fmt.Sprint(f.Test.Seed), f.Test.Plan.Nemesis}
 	text := strings.Join(append(words, f.anomalies...), " ")
 	return q.during(f.When) && strings.Contains(strings.ToLower(text), strings.ToLower(q.Get("text")))
@@ -66,7 +71,8 @@ func (q query) matches(f *found) bool {
 // world that was not recorded matches every world.
 func (q query) covers(r *report) bool {
 	unfiltered := q.inScope(found{})
-	return q.during(r.When) && (unfiltered || r.Verdict == damaged || slices.ContainsFunc(r.scopes, func(f found) bool {
+	return q.during(r.When) && (unfiltered || r.Verdict == damaged || slices.ContainsFunc(r.scopes, func(scope *found) bool {
+		f := *scope
 		f.Test.World = cmp.Or(f.Test.World, q.Get("world"))
 		return q.inScope(f)
 	}))
@@ -100,11 +106,11 @@ type filter struct {
 	Chosen      string
 }
 
-func (q query) filters(runs []found) (all []filter) {
-	for _, x := range facets {
+func (q query) filters(of []facet, runs []*found) (all []filter) {
+	for _, x := range of {
 		values := map[string]bool{q.Get(x.name): true}
-		for i := range runs {
-			values[x.of(&runs[i])] = true
+		for _, f := range runs {
+			values[x.of(f)] = true
 		}
 		delete(values, "")
 		all = append(all, filter{x.name, x.label, slices.Sorted(maps.Keys(values)), q.Get(x.name)})

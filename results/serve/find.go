@@ -2,14 +2,12 @@ package serve
 
 import (
 	"io/fs"
-	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
 
@@ -53,68 +51,54 @@ func (f *found) judged(v *results.Verdicts) {
 func (f *found) claims() string { return strings.Join(f.Broken, ", ") }
 
 type contents struct {
-	Runs                    []found
+	Runs                    []*found
 	Matrices, Nights, Hunts []report
 	Failures                []*triage.Failure
 	markers                 []triage.Source // of unfinished campaigns
+	reusable                bool            // false if a report had an error, which may be temporary
 }
 
-// deepest is how far down the folder is searched.
-const deepest = 6
-
-// find looks through the folder.
-func (s *Server) find() (contents, error) {
-	var c contents
-	err := fs.WalkDir(s.root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return nil // what cannot be read is not there
-		}
-		if d.IsDir() {
-			if strings.Count(name, "/") >= deepest || name != "." && strings.HasPrefix(d.Name(), ".") {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		info, err := d.Info()
-		if err != nil || !info.Mode().IsRegular() {
-			return nil
-		}
-		f := found{Path: path.Dir(name), When: info.ModTime()}
-		r := report{Source: triage.Source{Path: f.Path, When: f.When}}
-		switch d.Name() {
-		case "test.json":
-			switch run, err := results.Peek(s.onDisk(f.Path)); {
-			case err == nil:
-				f.Test, f.When = run.Test, run.Test.Started
-				f.judged(run.Verdicts)
-			case s.runs.isFile(f.Path + "/" + rundir.HistoryFile): // its page says what is wrong
-				f.Verdict = damaged
-			default: // somebody else's file
-				return nil
-			}
-			c.Runs = append(c.Runs, f)
-		case "matrix.html":
-			r.Path, r.Link = name, "/file/"+escape(name)
-			c.Matrices = append(c.Matrices, r)
-		case "summary.md":
-			c.Nights = append(c.Nights, r)
-		case "hunt.json":
-			c.Hunts = append(c.Hunts, r)
-		case string(campaign.NightlyMarker), string(campaign.HuntMarker), string(campaign.MatrixMarker):
-			c.markers = append(c.markers, triage.Source{Path: name, When: f.When})
-		}
-		return nil
-	})
-	s.triage(&c)
-	return c, err
+// catalog caches the contents of the folder between requests.
+type catalog struct {
+	mu       sync.Mutex
+	top      directory
+	contents contents
 }
 
-// triage groups the failures, and sorts each list with the newest entry first.
+// current returns the contents of the folder, and calls complete on them if they have changed.
+// The caller may modify the lists of reports, but nothing else.
+func (k *catalog) current(folder fs.FS, complete func(*contents)) contents {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	changed := k.top.refresh(folder, time.Now())
+	if changed || !k.contents.reusable {
+		k.contents = contents{}
+		k.top.collect(&k.contents)
+		complete(&k.contents)
+	}
+	c := k.contents
+	c.Matrices, c.Nights, c.Hunts = slices.Clone(c.Matrices), slices.Clone(c.Nights), slices.Clone(c.Hunts)
+	return c
+}
+
+// find returns the contents of the folder, with the newest entry of each list first.
+func (s *Server) find() contents {
+	c := s.catalog.current(s.root.FS(), s.triage)
+	for _, marker := range c.markers { // No file changes when a campaign is killed.
+		s.markUnfinished(&c, marker)
+	}
+	for _, list := range [][]report{c.Matrices, c.Nights, c.Hunts} {
+		slices.SortStableFunc(list, func(a, b report) int { return b.When.Compare(a.When) })
+	}
+	return c
+}
+
+// triage sorts the runs, reads the reports and groups the failures.
 func (s *Server) triage(c *contents) {
-	slices.SortStableFunc(c.Runs, func(a, b found) int { return b.When.Compare(a.When) })
+	slices.SortStableFunc(c.Runs, func(a, b *found) int { return b.When.Compare(a.When) })
 	var log triage.Log
-	for i := range slices.Backward(c.Runs) {
-		if f := &c.Runs[i]; f.verdicts != nil {
+	for _, f := range slices.Backward(c.Runs) {
+		if f.verdicts != nil {
 			from := triage.Source{Path: f.Path, Link: runLink(f.Path), When: f.When}
 			f.onlyExpected = log.AddRun(from, &f.Test, f.verdicts)
 		}
@@ -122,11 +106,7 @@ func (s *Server) triage(c *contents) {
 	s.readNights(c.Nights, &log)
 	s.readMatrices(c.Matrices)
 	s.readHunts(c.Hunts, &log)
-	for _, marker := range c.markers {
-		s.markUnfinished(c, marker)
-	}
 	c.Failures = log.Failures()
-	for _, list := range [][]report{c.Matrices, c.Nights, c.Hunts} {
-		slices.SortStableFunc(list, func(a, b report) int { return b.When.Compare(a.When) })
-	}
+	reports := slices.Concat(c.Matrices, c.Nights, c.Hunts)
+	c.reusable = !slices.ContainsFunc(reports, func(r report) bool { return r.Verdict == damaged })
 }

@@ -107,7 +107,7 @@ var columns = []struct {
 
 // sorted sorts runs by a column's label, descending if it starts with "-", and returns the headings. The default is
 // newest first.
-func sorted(runs []found, q query) []column {
+func sorted(runs []*found, q query) []column {
 	by, down := strings.CutPrefix(q.Get("sort"), "-")
 	var heads []column
 	for _, c := range columns {
@@ -120,11 +120,11 @@ func sorted(runs []found, q query) []column {
 			} else {
 				next = "-" + c.label
 			}
-			slices.SortStableFunc(runs, func(a, b found) int {
+			slices.SortStableFunc(runs, func(a, b *found) int {
 				if down {
 					a, b = b, a
 				}
-				return cmp.Compare(c.of(&a), c.of(&b))
+				return cmp.Compare(c.of(a), c.of(b))
 			})
 		}
 		head.Link = q.with("sort", next) + "#runs"
@@ -164,11 +164,11 @@ func (m *index) addFilters(c contents) {
 			runs = append(runs, asRuns(o)...)
 		}
 	}
-	m.MoreFilters = m.Query.filters(runs)[mainFacets:]
+	m.MoreFilters = m.Query.filters(facets[mainFacets:], runs)
 	for _, r := range slices.Concat(c.Nights, c.Hunts, c.Matrices) {
 		runs = append(runs, r.scopes...)
 	}
-	m.Filters = m.Query.filters(runs)[:mainFacets]
+	m.Filters = m.Query.filters(facets[:mainFacets], runs)
 	m.MoreChosen = m.Query.Get("text") != "" || m.Query.showsExpected() ||
 		slices.ContainsFunc(m.MoreFilters, func(f filter) bool { return f.Chosen != "" })
 }
@@ -191,13 +191,13 @@ func (m *index) addFailures(all []*triage.Failure) {
 	}
 }
 
-func (m *index) addRuns(all []found) {
-	var shown []found
+func (m *index) addRuns(all []*found) {
+	var shown []*found
 	q, verdicts := m.Query, map[string]int{}
 	for _, r := range all {
-		matches := q.matches(&r)
+		matches := q.matches(r)
 		if matches || r.Verdict == damaged { // No filter can rule out a run that cannot be read.
-			verdicts[verdictOf(&r)]++
+			verdicts[verdictOf(r)]++
 		}
 		if matches && r.onlyExpected && !q.showsExpected() {
 			m.Hidden++
@@ -215,8 +215,8 @@ func (m *index) addRuns(all []found) {
 		m.Rows = append(m.Rows, indexRow{
 			Link: runLink(r.Path), Name: r.Path, Started: minute(r.When),
 			World: r.Test.World, Setting: r.label(), Workload: r.Test.Workload,
-			Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
-			Verdict: verdictOf(&r), Claims: r.Broken, Expected: r.onlyExpected,
+			Nemesis: strings.ReplaceAll(faultsOf(r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
+			Verdict: verdictOf(r), Claims: r.Broken, Expected: r.onlyExpected,
 		})
 	}
 }

@@ -40,6 +40,8 @@ type Server struct {
 	log  *slog.Logger
 	mux  *http.ServeMux
 	runs *runs
+
+	catalog catalog
 	// patience is how long a client may take to read the next part of an answer.
 	patience time.Duration
 }
@@ -51,6 +53,7 @@ func New(dir string, log *slog.Logger) (*Server, error) {
 		return nil, fmt.Errorf("serve: opening the results directory: %w", err)
 	}
 	s := &Server{dir: dir, root: root, log: log, mux: http.NewServeMux(), runs: newRuns(dir, root), patience: patience}
+	s.catalog.top = directory{rel: ".", listing: stamp{file: dir}}
 	s.mux.HandleFunc("GET /{$}", s.index)
 	s.mux.HandleFunc("GET /run/{path...}", s.run)
 	s.mux.HandleFunc("GET /compare", s.compare)
@@ -120,12 +123,7 @@ func (s *Server) index(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	found, err := s.find()
-	if err != nil {
-		s.fail(w, r, err)
-		return
-	}
-	m := newIndex(found, q)
+	m := newIndex(s.find(), q)
 	s.send(w, r, func(w io.Writer) error { return indexTemplate.Execute(w, m) })
 }
 

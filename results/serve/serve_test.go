@@ -19,7 +19,7 @@ import (
 
 // folder makes a results folder with a broken run and one that held, and a secret
 // beside it.
-func folder(t *testing.T) string {
+func folder(t testing.TB) string {
 	base := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(base, "secret.txt"), []byte("secret"), 0o644))
 	dir := filepath.Join(base, "results")

@@ -19,7 +19,7 @@ func (s *Server) markUnfinished(c *contents, marker triage.Source) {
 	case campaign.HuntMarker:
 		list = &c.Hunts
 	case campaign.MatrixMarker:
-		list, name = &c.Matrices, path.Join(dir, "matrix.html")
+		list, name = &c.Matrices, path.Join(dir, matrixFile)
 	}
 	at := slices.IndexFunc(*list, func(r report) bool { return r.Path == name })
 	if at < 0 {

@@ -113,7 +113,7 @@ func (all *failingTests) add(o *Occurrence, l *Log) {
 		}
 	}
 	*all = append(*all, &failingTest{deployment{t.World, t.Setting, t.N, t.R, t.W}, key, o.Claim(), 1,
-		l.passes[key], l.nightlyPasses(o)})
+		l.passes.of(t, key), l.nightlyPasses(o)})
 }
 
 // evidence returns the passes in a period without failures, and whether they suffice for every deployment.

@@ -52,7 +52,7 @@ func (l *Log) AddRun(from Source, t *results.Test, v *results.Verdicts) (onlyExp
 	if v.Interrupted() {
 		return false
 	}
-	l.addPass(t, pass{Source: from, claims: held, runs: 1})
+	l.passes.add(t, pass{Source: from, claims: held, runs: 1})
 	return expected != nil && !undecided
 }
 
@@ -146,23 +146,15 @@ func (l *Log) addHunted(from Source, f *hunt.Failure, group int) *Occurrence {
 
 // addFix adds a known failure that the ledger of a campaign shows to be fixed.
 func (l *Log) addFix(from Source, k *campaign.Known) {
-	l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, conclusive: true})
+	l.passes.add(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, conclusive: true})
 }
 
 // addRepetition adds a simulated known failure that did not recur. Earlier releases did not record whether that run
 // was decided, so callers require other decided runs: a system that serves nothing has not been fixed.
 func (l *Log) addRepetition(from Source, k *campaign.Known) {
 	if experiment.Simulated(k.Test.World) {
-		l.addPass(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, accepted: true})
+		l.passes.add(&k.Test, pass{Source: from, claims: k.Claims, runs: 1, accepted: true})
 	}
-}
-
-func (l *Log) addPass(t *results.Test, p pass) {
-	if l.passes == nil {
-		l.passes = map[recipe][]pass{}
-	}
-	key := recipeOf(t)
-	l.passes[key] = append(l.passes[key], p)
 }
 
 func (l *Log) addOccurrence(from Source, t *results.Test, findings ...ledger.Finding) *Occurrence {

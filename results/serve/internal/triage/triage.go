@@ -99,7 +99,7 @@ func (f *Failure) admits(o *Occurrence) bool {
 func assign(all []*Failure, o *Occurrence) []*Failure {
 	var byKey, byCause *Failure
 	unseen := slices.Clone(o.Keys)
-	sameCause := func(x *Occurrence) bool { return x.cause == o.cause && o.cause != huntCause{} }
+	sameCause := func(x *Occurrence) bool { return x.cause == o.cause }
 	for _, f := range all {
 		if !f.admits(o) {
 			continue
@@ -108,7 +108,7 @@ func assign(all []*Failure, o *Occurrence) []*Failure {
 		if slices.ContainsFunc(unseen, has) {
 			byKey, unseen = f, slices.DeleteFunc(unseen, has)
 		}
-		if slices.ContainsFunc(f.Occurrences, sameCause) {
+		if o.cause != (huntCause{}) && slices.ContainsFunc(f.Occurrences, sameCause) {
 			byCause = f
 		}
 	}
@@ -127,7 +127,7 @@ func assign(all []*Failure, o *Occurrence) []*Failure {
 // Log collects what failed and what passed. The zero value is empty.
 type Log struct {
 	occurrences []*Occurrence
-	passes      map[recipe][]pass
+	passes      passIndex
 	nights      []night
 	latest      time.Time
 }
