@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestFaultsSaysWhatAWorldCannotDo(t *testing.T) {
@@ -43,6 +45,7 @@ func TestCheckKnowsWhatWasSurvivable(t *testing.T) {
 }
 
 func TestCheckJudgesWhatItKeptOfARunAlike(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	_, complaint, code := assay(t, dir, "run", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "8s", "--rate", "100", "--out", "runs")
 	require.Zero(t, code, complaint)

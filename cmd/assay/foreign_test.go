@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -27,6 +28,7 @@ func requireSafe(t *testing.T, output string) {
 }
 
 func TestForeignTextInHistoriesIsEscaped(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	type op map[string]any
 	for _, text := range foreign {

@@ -209,6 +209,7 @@ var forms = []form{
 // What people have is judged rightly or refused with what to do, never judged by a
 // misunderstanding.
 func TestFormsThatPeopleHave(t *testing.T) {
+	testsize.Long(t)
 	tried := make(map[string]bool)
 	for _, f := range forms {
 		tried[f.file] = true

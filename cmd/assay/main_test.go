@@ -135,6 +135,7 @@ func TestReplayNoticesAnotherHistory(t *testing.T) {
 // The same seed gives the same table to the byte, whatever the number of
 // workers, and every counterexample that it names is there.
 func TestMatrixIsTheSameToTheByte(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	args := strings.Fields("matrix --nodes 3 --prices=false --settings one-one,majority-lww,abd --nemesis none,clock --runs 3 --seed 5")
 	first, stderr, code := assay(t, dir, append(args, "--workers", "1")...)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -34,6 +35,7 @@ func savedRuns(t *testing.T, dir string) (paths []string) {
 }
 
 func TestRunsKeepGoingSavesWhatDidNotHold(t *testing.T) {
+	testsize.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	r, code := series(t, dir, sometimesBroken+"--runs 8 --keep-going --jobs 1")

@@ -31,6 +31,7 @@ func withForm(t *testing.T, name string) string {
 }
 
 func TestKeptFilesOfAQueueAreNoMultiset(t *testing.T) {
+	testsize.Long(t)
 	dir := withForm(t, "drain-reordered.edn")
 	endsWith(t, dir, results.ExitBroken, "check --model queue --out kept h.edn")
 	for _, file := range []string{"counterexample-linearizable.jsonl", "history.assay"} {
@@ -42,6 +43,7 @@ func TestKeptFilesOfAQueueAreNoMultiset(t *testing.T) {
 }
 
 func TestASemaphoreHasThePermitsOfItsRun(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	const run = " sim-caspaxos-3-2-2-semaphore-none-1"
 	endsWith(t, dir, results.ExitHeld, "run -q --workload semaphore --duration 2s --seed 1 --out .")

@@ -7,10 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
 func TestReportedCommandExplainsTheFailure(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	report, _ := planted(t, dir, "majority-lww", "-assay.out=runs")
 	command := regexp.MustCompile(`Explain it: +go test .* -v '?(-assay\.explain=([^'\s]+))`).FindStringSubmatch(report)

@@ -264,6 +264,7 @@ func TestCaseIsFoundAgain(t *testing.T) {
 
 // A case accuses nobody of what is no promise, or none any more.
 func TestCaseOfNoPromise(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	out, passed := planted(t, dir, "majority-lww", "-assay.claims=no-lost-write")
 	require.False(t, passed, out)

@@ -5,9 +5,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestRerun(t *testing.T) {
+	testsize.Long(t)
 	dir := t.TempDir()
 	planted(t, dir, "majority-lww", "-assay.out=kept")
 	runs, err := filepath.Glob(filepath.Join(dir, "kept", "*"))

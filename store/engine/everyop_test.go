@@ -13,6 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // operations are what can be done with files, and whether anybody does it here.
@@ -145,6 +147,7 @@ func (f tornFile) Close() error {
 // works the engine does. Nothing of Pebble is left behind: the bubble ends only when
 // every goroutine has.
 func TestEveryOperationFails(t *testing.T) {
+	testsize.Long(t)
 	for _, op := range operations {
 		for _, how := range []struct {
 			name  string

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func causal(n int) Config {
@@ -432,6 +433,7 @@ func TestCausalMistakes(t *testing.T) {
 // A put that would make too many siblings is refused for certain by the replica
 // that is asked first. It is not when another one may have taken it.
 func TestTooManySiblings(t *testing.T) {
+	testsize.Long(t)
 	cfg := causal(3)
 	cfg.Nodes, cfg.AntiEntropy = 5, 0
 	c, err := newCluster(cfg)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // collecting is a setting that collects tombstones, with times so short that a
@@ -23,6 +25,7 @@ func collecting(cfg Config) Config {
 // of the members: what was deleted stays deleted, and in the end no tombstone is
 // left.
 func TestRandomCollection(t *testing.T) {
+	testsize.Long(t)
 	repaired := abd(3)
 	repaired.AntiEntropy, repaired.ReadRepair = 20*time.Millisecond, ReadRepairAsync
 	of5 := threeOfFive()

@@ -25,6 +25,7 @@ func sloppy(stamps Stamps, r, w int) Config {
 // least as new at some replica, and with anti-entropy at all of them. No stray
 // may be left, and none may be taken out before all replicas have it.
 func TestRandomHandoff(t *testing.T) {
+	testsize.Long(t)
 	repaired := func(cfg Config) Config {
 		cfg.AntiEntropy = time.Second
 		return cfg

@@ -30,6 +30,7 @@ func gossiping(cfg Config) Config {
 // repeated and overtaking packets, partitions, crashes, and disks that are lost
 // for good: no acknowledged write is lost, and the registers stay linearizable.
 func TestRandomChanges(t *testing.T) {
+	testsize.Long(t)
 	repaired := abd(3)
 	repaired.AntiEntropy, repaired.ReadRepair = 50*time.Millisecond, ReadRepairAsync
 	of5 := threeOfFive()

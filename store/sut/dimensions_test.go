@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -41,6 +42,7 @@ func holds(t *testing.T, args string) *trial.Outcome {
 }
 
 func TestDimensionsReachTheirMarks(t *testing.T) {
+	testsize.Long(t)
 	for args, marks := range map[string][]string{
 		"--nemesis kill:syncing:one@1x":                         {"ended-while-syncing"},
 		"--nemesis kill:sending:one@500ms":                      {"ended-while-sending", "ended-with-requests"},

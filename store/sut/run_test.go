@@ -191,6 +191,7 @@ func TestConvergence(t *testing.T) {
 
 // A run is a function of the test and the seed.
 func TestRunsAreDeterministic(t *testing.T) {
+	testsize.Long(t)
 	seen := make(map[[32]byte]uint64)
 	for seed := range uint64(100) {
 		p := sut.Profiles()[seed%uint64(len(sut.Profiles()))]

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -66,6 +67,7 @@ func bytesOf(t *testing.T, r *Report) string {
 }
 
 func TestShardsAndJobsChangeNoByte(t *testing.T) {
+	testsize.Long(t)
 	c := small("abd", 130, 60)
 	whole, shards := run(t, c), inShards(t, c, 2)
 	require.Equal(t, "held", whole.Word(), whole.Text(80))

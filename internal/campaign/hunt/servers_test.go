@@ -118,6 +118,7 @@ func FuzzCorpus(f *testing.F) {
 }
 
 func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
+	testsize.Long(t)
 	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.KeepGoing = 20, true })
 	failing := func(claim checkers.Claim, cause string, blocks []int, lines ...string) *observation {
 		o := serverRun(specs[0], blocks, append(lines, "elected")...)

@@ -304,6 +304,7 @@ func TestNoEngineIsNotGreen(t *testing.T) {
 
 // A night that is interrupted says what it has seen so far.
 func TestInterrupted(t *testing.T) {
+	testsize.Long(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	cfg := config(t)

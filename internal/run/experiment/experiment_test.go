@@ -204,6 +204,7 @@ func TestCausalSiblingsHoldInTheSimulator(t *testing.T) {
 
 // CASPaxos too, with compare-and-sets.
 func TestCASPaxosHoldsInTheSimulator(t *testing.T) {
+	testsize.Long(t)
 	for _, nodes := range []int{3, 5} {
 		for seed := range uint64(20) {
 			s := spec("caspaxos", "all", seed)

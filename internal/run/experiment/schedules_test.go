@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -96,6 +97,7 @@ func TestWithoutALeaderNothingWasTested(t *testing.T) {
 }
 
 func TestAimedFaultsAreShrunk(t *testing.T) {
+	testsize.Long(t)
 	s := ledSpec(t, "abd-nofsync", "pause:leader,kill:all@after=pause,faulty=3", func(time.Duration, int) int { return 1 })
 	s.Rate = 100
 	small, err := experiment.Shrink(t.Context(), s, checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})

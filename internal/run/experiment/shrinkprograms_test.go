@@ -92,6 +92,7 @@ func TestCachedPrograms(t *testing.T) {
 }
 
 func TestNodeFlags(t *testing.T) {
+	testsize.Long(t)
 	s := programSpec(kv{})
 	s.NodeArgs, s.NodeEnv = []string{"--refuse"}, []string{"A=b c"}
 	require.Subset(t, s.Command(), []string{"--arg=--refuse", "--env", "A=b c"})

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -220,6 +221,7 @@ func TestTotalStallBreaksRecovers(t *testing.T) {
 }
 
 func TestHuntsOfSlowSystems(t *testing.T) {
+	testsize.Long(t)
 	for how, want := range map[slowness]int{
 		{election: 6 * time.Second, rejoin: time.Second}: results.ExitHeld,
 		{election: forever, hangs: true}:                 results.ExitBroken,

@@ -12,11 +12,13 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
 )
 
 func TestStructuresHoldOverCompareAndSet(t *testing.T) {
+	testsize.Long(t)
 	for _, workload := range verdict.Structures() {
 		for seed := range uint64(3) {
 			for _, r := range execute1(t, of(t, workload, "all", seed)).Results {

@@ -92,6 +92,7 @@ func TestChangesAreSeen(t *testing.T) {
 
 // The go command does not clean up when it is interrupted.
 func TestInterruptedBuildLeavesNothing(t *testing.T) {
+	testsize.Long(t)
 	dir, tmp := t.TempDir(), t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.org/program\n\ngo 1.26\n"), 0o644))

@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestHangingDisk(t *testing.T) {
+	testsize.Long(t)
 	const read, write, sync = harness.DiskRead, harness.DiskWrite, harness.DiskSync
 	for _, c := range []struct {
 		call           string
