@@ -23,7 +23,7 @@ var packages = flag.String("packages", "", "TestSameToTheByte also runs the test
 // built returns the file that a go command makes for wasip1.
 func built(t testing.TB, command, pkg string) (file string, module []byte) {
 	file = filepath.Join(t.TempDir(), "program.wasm")
-	c := exec.Command("go", append(strings.Fields(command), "-trimpath", "-o", file, pkg)...)
+	c := exec.Command("go", append(strings.Fields(command), "-o", file, pkg)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
 	out, err := c.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -69,7 +69,7 @@ func TestSameToTheByte(t *testing.T) {
 			require.Equal(t, wantMemory, gotMemory)
 		})
 	}
-	same("build", "./testdata/language")
+	same("build -trimpath", "./testdata/language")
 	for pkg := range strings.FieldsSeq(*packages) {
 		same("test -c -vet=off", pkg)
 	}
@@ -77,7 +77,7 @@ func TestSameToTheByte(t *testing.T) {
 
 // A release of Go whose functions have another shape would be right, and slow.
 func TestShapeIsKnown(t *testing.T) {
-	_, module := built(t, "build", "./testdata/language")
+	_, module := built(t, "build -trimpath", "./testdata/language")
 	r := &reader{b: module[len(wasmHeader):]}
 	for r.take(1)[0] != codeSection {
 		r.take(int(r.uint()))
@@ -99,7 +99,7 @@ func TestShapeIsKnown(t *testing.T) {
 }
 
 func TestAdaptedFileIsKept(t *testing.T) {
-	file, _ := built(t, "build", "./testdata/language")
+	file, _ := built(t, "build -trimpath", "./testdata/language")
 	cache := t.TempDir()
 	first, err := AdaptFile(file, cache)
 	require.NoError(t, err)
@@ -112,7 +112,7 @@ func TestAdaptedFileIsKept(t *testing.T) {
 }
 
 func BenchmarkAdapt(b *testing.B) {
-	_, module := built(b, "build", "./testdata/language")
+	_, module := built(b, "build -trimpath", "./testdata/language")
 	b.SetBytes(int64(len(module)))
 	for b.Loop() {
 		_, err := Adapt(module)
