@@ -14,12 +14,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // The child process counts the containers itself, because the reaper would remove them once it has exited.
 func TestFailedScriptRemovesItsContainers(t *testing.T) {
 	testsize.Long(t)
+	need.Engine(t)
 	if how := os.Getenv(scriptCaseVariable); how != "" {
 		failInContainers(t, how)
 		return

@@ -7,7 +7,7 @@
 # results/ci/TIER, or below $ASSAY_CI_DIR.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-export CI=true # a test that lacks a browser or a compiler fails instead of skipping
+export ASSAY_TEST_STRICT=1 # a test that lacks a facility fails instead of skipping
 export CGO_ENABLED=0
 
 list= resume= only=() known=() rows=() failed=0

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	_ "github.com/assay-chaos/assay/harness/docker" // for need.Engine
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -17,6 +19,7 @@ import (
 // byte, which say so.
 func TestEveryCommandOverAStoreInContainers(t *testing.T) {
 	t.Parallel()
+	need.Engine(t)
 	p := build(t, "primarybackup")
 	// The store's image is built of its package, which has to be found from there.
 	root, err := filepath.Abs("..")

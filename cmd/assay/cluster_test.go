@@ -25,6 +25,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/trust"
@@ -231,6 +232,7 @@ func TestClusterMistakes(t *testing.T) {
 //
 //	go test ./cmd/assay -run StorePage -update
 func TestStorePage(t *testing.T) {
+	need.Program(t, "curl")
 	const page = "../../docs/reference/store.md"
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 )
@@ -16,6 +17,7 @@ import (
 // The store never syncs. It has one node here, so that no failover can be what loses the writes.
 func TestPowerLosesWritesInContainers(t *testing.T) {
 	testsize.Long(t)
+	need.Engine(t)
 	s := experiment.Default(subject, experiment.Docker)
 	s.Setting, s.Nodes, s.Nemesis, s.Seed = "failover", 1, "power:all", 1
 	s.Before, s.During, s.Recovery = 2*time.Second, 3*time.Second, time.Second

@@ -24,6 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -98,6 +99,7 @@ func start(t testing.TB, cfg docker.Config) *docker.World {
 	}
 	cfg.Logf = t.Logf
 	cfg.Local = cfg.Local || *allLocal
+	need.World(t, need.Cluster{Local: cfg.Local, FaultyDisks: cfg.FaultyDisks, DiskMechanism: cfg.DiskMechanism})
 	began := time.Now()
 	w, err := docker.Start(t.Context(), cfg)
 	require.NoError(t, err)
@@ -451,6 +453,7 @@ func TestPublishedPorts(t *testing.T) {
 func TestFiveNodes(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	began := time.Now()
 	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Nodes: 5, Logf: t.Logf})
@@ -468,6 +471,7 @@ func TestFiveNodes(t *testing.T) {
 // TestStartFails leaves nothing behind either.
 func TestStartFails(t *testing.T) {
 	t.Parallel()
+	need.Engine(t)
 	var seen []string
 	system := brokenSystem{run: func(peers []docker.Peer) { seen = append(seen, peers[0].Addr.String()) }}
 	_, err := docker.Start(t.Context(), docker.Config{System: system, Nodes: 1, Name: "assay-broken"})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -80,6 +81,7 @@ func (s shellSystem) Image(ctx context.Context, arch string) (docker.Image, erro
 func TestClockBehindAShell(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Program(t, "ldd")
 	ctx := t.Context()
 	w := start(t, docker.Config{Nodes: 1, System: shellSystem{}})
 	require.NoError(t, w.Supports(harness.CanClock))

@@ -24,6 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
@@ -126,6 +127,7 @@ const everyPart = partsPerRun + 4*partsPerNode + 1 + 5 + 1
 func TestHarnessDies(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	for name, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "stopped dead": syscall.SIGSTOP} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,6 +158,7 @@ func TestHarnessDies(t *testing.T) {
 func TestEngineLost(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	cli, err := dockerclient.NewClientWithOpts(dockerclient.FromEnv)
 	require.NoError(t, err)
 	defer cli.Close()
@@ -206,6 +209,7 @@ func forward(ctx context.Context, c *net.UnixConn, dial func(context.Context) (n
 // left, while another run is alive.
 func TestLeftovers(t *testing.T) {
 	testsize.Long(t)
+	need.Engine(t)
 	alive := startVictim(t)
 	dead := startVictim(t)
 	another(t).kills(dead.run, agent.RoleReaper, -1)

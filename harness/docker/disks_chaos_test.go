@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -274,6 +275,7 @@ func requireNoMount(t *testing.T, run string) {
 func TestFaultyDisksGoWithAKilledHarness(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.EngineFUSE(t)
 	victim := startVictim(t, envFaultyDisks+"=1")
 	require.NoError(t, victim.Process.Kill())
 	began := time.Now()
@@ -289,6 +291,7 @@ func (diskless) Container(int, []docker.Peer) docker.Container { return docker.C
 
 func TestFaultyDisksNeedADataDir(t *testing.T) {
 	t.Parallel()
+	need.EngineFUSE(t)
 	_, err := docker.Start(t.Context(), docker.Config{System: diskless{}, Nodes: 1, FaultyDisks: true})
 	require.ErrorContains(t, err, "has no data directory")
 }

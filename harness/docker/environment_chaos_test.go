@@ -4,11 +4,9 @@ package docker_test
 
 import (
 	"context"
-	"debug/elf"
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"regexp"
 	"runtime"
 	"testing"
@@ -19,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -84,6 +83,7 @@ func TestCutsWithoutTheBridge(t *testing.T) {
 
 func TestMountsThatDoNotPropagate(t *testing.T) {
 	testsize.Long(t)
+	need.EngineFUSE(t)
 	docker.BlockPropagation(t)
 	_, err := docker.Start(t.Context(), docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.FUSE})
 	require.ErrorContains(t, err, "does not propagate mounts")
@@ -92,11 +92,7 @@ func TestMountsThatDoNotPropagate(t *testing.T) {
 func TestStopUnderAnInit(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
-	tini, err := exec.LookPath("tini-static")
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("needs tini-static")
-	}
-	require.NoError(t, err)
+	tini := need.Program(t, "tini-static")
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	image.Files = append(image.Files, docker.File{Path: "/tini", Source: tini})
@@ -150,14 +146,7 @@ func TestHarnessInAContainer(t *testing.T) {
 		}
 		return
 	}
-	self, err := os.Executable()
-	require.NoError(t, err)
-	program, err := elf.Open(self)
-	if err != nil || program.Section(".interp") != nil {
-		require.Empty(t, os.Getenv("CI"), "CI must run this test: set CGO_ENABLED=0")
-		t.Skip("needs a static test binary for Linux: set CGO_ENABLED=0")
-	}
-	defer program.Close()
+	self := need.StaticBinary(t)
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	ref := docker.ImportImage(t, append(image.Files, docker.File{Path: "/test", Source: self}), "/test", "")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // Tests that call the first four functions must not be parallel.
@@ -64,6 +65,7 @@ func override(t *testing.T, role string, adjust func(*backend.Spec)) {
 
 // ImportImage makes an image with a STOPSIGNAL, for the time of a test.
 func ImportImage(t *testing.T, files []File, entrypoint, stopSignal string) string {
+	need.Engine(t)
 	e, err := connect(t.Context())
 	require.NoError(t, err)
 	ref := imageRegistry + "/test:" + strings.ToLower(t.Name())
@@ -83,6 +85,7 @@ func ImportImage(t *testing.T, files []File, entrypoint, stopSignal string) stri
 
 // EnsureImage gives the engine an image of files, and returns its reference.
 func EnsureImage(t *testing.T, img Image) string {
+	need.Engine(t)
 	e, err := connect(t.Context())
 	require.NoError(t, err)
 	defer e.Close()

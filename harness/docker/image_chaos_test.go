@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/images"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -39,9 +40,7 @@ func (imageSystem) Container(int, []docker.Peer) docker.Container {
 func TestImageSources(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("owners in the local world need root")
-	}
+	need.Root(t) // for the owners of files in the local world
 	const value = `a "b" $c \d`
 	image, err := images.Source{Programs: []string{"stat", "id", "sleep"}}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
@@ -82,9 +81,7 @@ func TestImageSources(t *testing.T) {
 	require.NoError(t, err)
 	run("dockerfile", built)
 
-	if _, err := exec.LookPath("docker"); err != nil {
-		t.Skip("saving an image needs the docker command")
-	}
+	need.Program(t, "docker")
 	out, err := exec.CommandContext(t.Context(), "docker", "save", "-o", filepath.Join(dir, "saved.tar"), built.Ref).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	saved, err := images.Source{Archive: filepath.Join(dir, "saved.tar")}.Image(t.Context(), runtime.GOARCH)

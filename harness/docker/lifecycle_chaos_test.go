@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -78,10 +78,14 @@ func (s staged) NodeReady(ctx context.Context, world harness.World, node int) er
 }
 
 func inBothWorlds(t *testing.T, test func(t *testing.T, local bool)) {
-	t.Run("docker", func(t *testing.T) { test(t, false) })
-	if runtime.GOOS == "linux" {
-		t.Run("local", func(t *testing.T) { test(t, true) })
-	}
+	t.Run("docker", func(t *testing.T) {
+		need.Engine(t)
+		test(t, false)
+	})
+	t.Run("local", func(t *testing.T) {
+		need.Local(t)
+		test(t, true)
+	})
 }
 
 func TestLifecycle(t *testing.T) {

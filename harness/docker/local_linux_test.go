@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
@@ -50,6 +51,7 @@ func TestLocalLinksAndDisks(t *testing.T) {
 }
 
 func TestLocalEquipped(t *testing.T) {
+	need.LocalFUSE(t)
 	system := unlimited{equippedSystem{dir: t.TempDir()}}
 	equipped(soleNode{t, start(t, docker.Config{Local: true, Nodes: 1, System: system})}, system.dir)
 }
@@ -66,6 +68,7 @@ func (s unlimited) Container(node int, peers []docker.Peer) docker.Container {
 // unprivileged runs this program again in a user namespace, where it has no capability. Without a
 // user of its own there, it cannot make another one.
 func unprivileged(t *testing.T, hasUser bool, args ...string) *exec.Cmd {
+	need.UserNamespaces(t)
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWUSER}
 	if hasUser {
@@ -78,6 +81,7 @@ func unprivileged(t *testing.T, hasUser bool, args ...string) *exec.Cmd {
 func TestLocalWithoutPrivileges(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.LocalFUSE(t)
 	out, err := unprivileged(t, true, "-test.v", "-test.run=^TestLocal(LinksAndDisks)?$").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	require.Contains(t, string(out), "--- PASS: TestLocalLinksAndDisks")
@@ -99,6 +103,7 @@ func (misspelt) Container(int, []docker.Peer) docker.Container {
 }
 
 func TestLocalStartFails(t *testing.T) {
+	need.Local(t)
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	_, err := docker.Start(t.Context(), docker.Config{Local: true, System: misspelt{}, Nodes: 2})
@@ -180,6 +185,7 @@ func (r localRun) requireGone(t *testing.T) {
 func TestLocalGoesWithAKilledHarness(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.LocalFUSE(t)
 	victim := startVictim(t, envLocal+"=1", envFaultyDisks+"=1")
 	r := findLocalRun(t, victim.run)
 	require.NoError(t, victim.Process.Kill())
@@ -188,6 +194,7 @@ func TestLocalGoesWithAKilledHarness(t *testing.T) {
 
 func TestLocalSupervisorIsKilled(t *testing.T) {
 	testsize.Long(t)
+	need.Local(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	w, err := docker.Start(t.Context(), docker.Config{Local: true, System: testSystem{}, Nodes: 2})
 	require.NoError(t, err)

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -170,6 +171,7 @@ func (s prebuilt) Image(_ context.Context, arch string) (docker.Image, error) {
 
 func TestPowerIsRefused(t *testing.T) {
 	testsize.Long(t)
+	need.Engine(t)
 	config := docker.Config{System: prebuilt{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.Ext4}
 	docker.Withhold(t, docker.Ext4)
 	_, err := docker.Start(t.Context(), config)

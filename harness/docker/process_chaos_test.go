@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -117,6 +118,7 @@ func limits(n soleNode) {
 func TestProcessesBehindAShell(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Program(t, "ldd")
 	n, ctx := soleNode{t, start(t, docker.Config{Nodes: 1, System: shellSystem{}})}, t.Context()
 	before := n.own("/proc/self/limits")
 	f := n.shortOf(harness.Limit{Of: harness.Descriptors})
@@ -162,6 +164,7 @@ func (s equippedSystem) Container(node int, peers []docker.Peer) docker.Containe
 
 func TestEquippedContainer(t *testing.T) {
 	t.Parallel()
+	need.EngineFUSE(t)
 	dir := t.TempDir()
 	n, ctx := soleNode{t, start(t, docker.Config{Nodes: 1, System: equippedSystem{dir: dir}})}, t.Context()
 	equipped(n, dir)

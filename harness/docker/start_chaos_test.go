@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // slowSystem answers what it is told to the question whether a node serves.
@@ -37,6 +38,7 @@ func TestReadyIsAskedAgain(t *testing.T) {
 
 func TestNotReadySaysTheLastAnswer(t *testing.T) {
 	t.Parallel()
+	need.Engine(t)
 	var asked atomic.Int32
 	_, err := docker.Start(t.Context(), docker.Config{Nodes: 1, StartTimeout: patience, System: slowSystem{ready: func(ctx context.Context, _ string) error {
 		if asked.Add(1) == 1 {

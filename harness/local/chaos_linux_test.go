@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/local"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -47,6 +48,7 @@ func (server) Ready(ctx context.Context, addr string) error {
 }
 
 func TestImportRegistersOnlyThisWorld(t *testing.T) {
+	need.Local(t)
 	require.Nil(t, linked.Docker)
 	w, err := linked.Local.Start(t.Context(), linked.RealConfig{Cluster: linked.Cluster{System: server{}, Nodes: 2}})
 	require.NoError(t, err)
@@ -62,6 +64,7 @@ func TestImportRegistersOnlyThisWorld(t *testing.T) {
 }
 
 func TestStartNamesTheRemedy(t *testing.T) {
+	need.Local(t)
 	_, err := local.Start(t.Context(), local.Config{System: server{}})
 	require.ErrorContains(t, err, "local.Config.Nodes is 0")
 	_, err = local.Start(t.Context(), local.Config{System: server{ref: "assay.invalid/none"}, Nodes: 1})

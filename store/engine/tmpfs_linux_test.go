@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // What TestDiskFailsAndComesBack shows with injected errors, on a real file
@@ -19,7 +21,7 @@ func TestRealDiskFull(t *testing.T) {
 	disk := t.TempDir()
 	err := syscall.Mount("tmpfs", disk, "tmpfs", 0, fmt.Sprintf("size=%d", size))
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
-		t.Skip("mounting a small tmpfs is not allowed here: run as root to see a real disk fill up")
+		need.Facility(t, "permission to mount a tmpfs", err)
 	}
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, syscall.Unmount(disk, syscall.MNT_DETACH)) })

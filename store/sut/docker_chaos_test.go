@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -30,6 +31,7 @@ func await(t *testing.T, f func() error) {
 }
 
 func startDocker(t *testing.T, profile string) (*System, *docker.World) {
+	need.Engine(t)
 	p, err := ProfileByName(profile)
 	require.NoError(t, err)
 	s := New(p)

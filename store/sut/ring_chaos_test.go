@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -19,6 +20,7 @@ import (
 func TestThreeReplicasOfFiveInContainers(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	ctx := context.Background()
 	p, err := ProfileByName("read-one-write-all") // so that all three have it when it is acknowledged
 	require.NoError(t, err)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/theory"
 )
@@ -26,6 +27,7 @@ func (m mixed) Container(id int, peers []docker.Peer) docker.Container {
 // Nodes in containers say that they run with the setting that theory speaks of.
 func TestNodesInContainersHaveTheSetting(t *testing.T) {
 	t.Parallel()
+	need.Engine(t)
 	settings := Subject().Settings
 	var m mixed
 	for i := range settings {

@@ -2,7 +2,6 @@ package images
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // fakeDebian puts stand-ins for Debian's tools in PATH. They offer version 2.1 of the packages kv and
@@ -42,10 +42,7 @@ func fakeDebian(t *testing.T) (prefix string) {
 }
 
 func TestVersionOfPackages(t *testing.T) {
-	if _, err := exec.LookPath("find"); err != nil {
-		require.Empty(t, os.Getenv("CI"), "the stand-ins need find")
-		t.Skip("the stand-ins need find")
-	}
+	need.Program(t, "find")
 	prefix := fakeDebian(t)
 	build := func(version string, packages ...string) (map[string]docker.File, error) {
 		image, err := Source{Programs: []string{"kv"}, Paths: []string{prefix + "/share"}, Packages: packages, Version: version}.make(t.Context(), runtime.GOARCH)

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // startServer starts the installed redis-server on loopback, and returns a driver for it.
@@ -24,6 +25,7 @@ func startServer(t *testing.T) (Driver, driver.Cluster) {
 	d, c := Driver{Password: "secret"}, driver.Cluster{{Name: "n0", Addr: l.Addr().String(), Serves: true}}
 	require.NoError(t, l.Close())
 	_, port, _ := net.SplitHostPort(c[0].Addr)
+	need.Program(t, "redis-server")
 	server := exec.CommandContext(t.Context(), "redis-server", "--bind", "127.0.0.1", "--port", port, "--dir", t.TempDir(), "--save", "", "--requirepass", d.Password)
 	require.NoError(t, server.Start(), "on Debian: apt-get install redis-server")
 	t.Cleanup(func() { server.Wait() })

@@ -19,6 +19,7 @@ import (
 	"github.com/vishvananda/netns"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 var needNetem = flag.Bool("netem", false, "fail if delays are not made by netem")
@@ -35,6 +36,7 @@ func inNamespaces(t *testing.T) bool {
 	if os.Getenv(inside) != "" {
 		return true
 	}
+	need.UserNamespaces(t)
 	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.v", "-test.run=^"+t.Name()+"$", "-netem="+flag.Lookup("netem").Value.String())
 	cmd.Env = append(os.Environ(), inside+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{

@@ -8,9 +8,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 func TestRun(t *testing.T) {
+	need.Program(t, "git")
 	repo := t.TempDir()
 	setup := exec.Command("sh", "-ec", `git init -q; mkdir module
 		for i in 0 1 2 3 4 5 6 7; do

@@ -21,6 +21,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 const (
@@ -87,7 +89,7 @@ func actionSteps(t *testing.T) []step {
 
 // run executes the step as a runner does, and returns its output.
 func (s step) run(t *testing.T, env ...string) (string, error) {
-	cmd := exec.CommandContext(t.Context(), "bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", s.Run)
+	cmd := exec.CommandContext(t.Context(), need.Program(t, "bash"), "--noprofile", "--norc", "-eo", "pipefail", "-c", s.Run)
 	cmd.Env = append(os.Environ(), env...)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -95,9 +97,7 @@ func (s step) run(t *testing.T, env ...string) (string, error) {
 
 // install serves the release on loopback, installs it with the action, and returns the executable.
 func (r release) install(t *testing.T, env ...string) (program string, err error) {
-	if _, err := exec.LookPath("curl"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("the action needs curl")
-	}
+	need.Program(t, "curl")
 	server := httptest.NewServer(http.FileServerFS(r.files))
 	defer server.Close()
 	dir := t.TempDir()

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/base/sources"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // commands are the arguments of a short run in each world. Each must exit with status 0.
@@ -49,6 +50,7 @@ func runInEmptyDirectory(t *testing.T, program string, env []string, names ...st
 // repository, and fetches all other modules from the user's module cache if they are there.
 func publish(t *testing.T) (repo string, env []string) {
 	repo = t.TempDir()
+	need.Checkout(t)
 	for name := range strings.SplitSeq(run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"), "\x00") {
 		info, err := os.Lstat(filepath.Join(root, name))
 		if err != nil || !info.Mode().IsRegular() {

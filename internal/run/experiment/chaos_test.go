@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -53,6 +54,7 @@ func (s diskless) Container(node int, peers []docker.Peer) docker.Container {
 func TestAbilitiesAreTriedInContainers(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting = "abd"
 	d, err := s.Deployed()
@@ -145,6 +147,7 @@ func execute(t *testing.T, setting, faults string, length time.Duration) *trial.
 
 func executeSpec(t *testing.T, s experiment.Spec) *trial.Outcome {
 	t.Helper()
+	need.Engine(t)
 	require.NoError(t, s.Validate())
 	dir, err := results.Create(t.TempDir(), s.Name())
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -39,6 +40,7 @@ func (imageless) Container(int, []node.Peer) node.Container {
 func TestImageIsBuiltFromTheProgram(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Local(t)
 	s := programSpec(imageless{})
 	require.Equal(t, []string{"program", "docker", "local"}, experiment.Worlds(s.Subject))
 	s.World, s.Nemesis = experiment.Local, "none"

@@ -28,6 +28,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -111,6 +112,7 @@ func (s server) underPower(t *testing.T, cfg docker.Config) (*trial.Outcome, *re
 	dir, err := results.Create(t.TempDir(), "run")
 	require.NoError(t, err)
 	cfg.System, cfg.Nodes, cfg.FaultyDisks, cfg.Seed = s, max(cfg.Nodes, 1), true, 1
+	need.World(t, need.Cluster{Local: cfg.Local, FaultyDisks: cfg.FaultyDisks, DiskMechanism: cfg.DiskMechanism})
 	power := &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0}}}
 	if cfg.DiskMechanism == docker.FUSE && s.flags == "" {
 		power.Loss = harness.LoseUnsynced // A random loss may be empty.
@@ -205,6 +207,7 @@ func TestDataOutsideIsNamedUnlessCoveredOrIgnored(t *testing.T) {
 
 func TestVolumeBelowDataDirIsRefused(t *testing.T) {
 	t.Parallel()
+	need.Engine(t)
 	client, err := engine.NewClientWithOpts(engine.FromEnv, engine.WithAPIVersionNegotiation())
 	require.NoError(t, err)
 	var empty bytes.Buffer

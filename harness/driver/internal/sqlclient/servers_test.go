@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // A server is an installed database that runs on loopback in a temporary directory.
@@ -42,7 +44,9 @@ func newServer(t *testing.T) server {
 
 func (s server) command(pattern string, args ...string) *exec.Cmd {
 	found, _ := filepath.Glob(pattern)
-	require.NotEmpty(s.t, found, "%s is not installed", pattern)
+	if len(found) == 0 {
+		need.Facility(s.t, pattern, os.ErrNotExist)
+	}
 	cmd := exec.Command(found[len(found)-1], args...)
 	cmd.Dir, cmd.Env = s.dir, []string{"PATH=/usr/bin:/bin", "TMPDIR=" + s.dir}
 	if os.Geteuid() == 0 { // the servers refuse to run as root

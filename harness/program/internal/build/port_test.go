@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -50,9 +51,7 @@ func buildAgain(t *testing.T, p Program) string {
 func countBuilds(t *testing.T) func() int {
 	actual, err := exec.LookPath("go")
 	require.NoError(t, err)
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("needs sh")
-	}
+	need.Program(t, "sh")
 	dir := t.TempDir()
 	log := filepath.Join(dir, "log")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "go"), []byte("#!/bin/sh\necho $1 >>'"+log+"'\nexec '"+actual+"' \"$@\"\n"), 0o755))

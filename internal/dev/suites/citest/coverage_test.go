@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 const root = "../../../.."
@@ -38,6 +40,7 @@ type testCommand struct {
 }
 
 func commandsOf(t *testing.T, tier string) (all []testCommand) {
+	need.Program(t, "bash")
 	dir := t.TempDir()
 	script, err := os.ReadFile(filepath.Join(root, ".ci", tier))
 	require.NoError(t, err)

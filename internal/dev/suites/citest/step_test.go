@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 const tier = `#!/usr/bin/env bash
@@ -24,6 +26,8 @@ end
 `
 
 func TestTierContinuesAndResumes(t *testing.T) {
+	need.Program(t, "bash")
+	need.Program(t, "git")
 	repo, state := t.TempDir(), t.TempDir()
 	library, err := os.ReadFile(root + "/.ci/step.sh")
 	require.NoError(t, err)

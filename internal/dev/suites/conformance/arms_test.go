@@ -8,8 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -62,9 +64,18 @@ func (a arm) skipIfLong(t *testing.T) {
 	}
 }
 
+// needs skips the test if this machine cannot run the cluster.
+func (a arm) needs(t *testing.T, c cluster) {
+	if a.real {
+		faulty := slices.ContainsFunc(c.needs, node.NeedsFaultyDisks)
+		need.World(t, need.Cluster{Local: a.name == "local", FaultyDisks: faulty})
+	}
+}
+
 // open starts a world that lasts as long as the test.
 func (a arm) open(t *testing.T, c cluster) harness.World {
 	a.skipIfLong(t)
+	a.needs(t, c)
 	ctx := context.WithoutCancel(t.Context())
 	w, err := a.start(ctx, c)
 	require.NoError(t, err)

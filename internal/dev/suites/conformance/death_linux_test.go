@@ -18,7 +18,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
@@ -43,6 +45,8 @@ func TestHarnessDies(t *testing.T) {
 }
 
 func dieInEachStep(t *testing.T, a arm, v variant) {
+	need.Engine(t) // for the footprint
+	a.needs(t, cluster{needs: []harness.Capability{harness.CanLosePower}})
 	for _, step := range []string{rising, healing} {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()

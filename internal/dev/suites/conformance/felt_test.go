@@ -65,13 +65,15 @@ func (a arm) run(t *testing.T, v variant, wrap func(harness.World) harness.World
 		outage := &nemesis.Power{Kill: nemesis.Kill{Targets: lie.Targets}, Loss: harness.LoseUnsynced}
 		episodes = append(episodes, harness.Episode{At: episode / 2, For: episode / 4, Fault: outage})
 	}
+	c := clusterFor(v.size(), *seed, episodes)
+	a.needs(t, c)
 	out, err := trial.Run(t.Context(), harness.Test{
 		Name: t.Name(), Seed: *seed, System: system{}, Faults: episodes,
 		Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 200}),
 		Clients:  2 * v.size(), OpTimeout: episode / 4,
 		Before: episode / 2, During: 2 * episode, Recovery: episode / 2,
 	}, trial.Options{Start: func(ctx context.Context) (harness.World, error) {
-		w, err := a.start(ctx, clusterFor(v.size(), *seed, episodes))
+		w, err := a.start(ctx, c)
 		return wrap(w), err
 	}})
 	require.NoError(t, err)

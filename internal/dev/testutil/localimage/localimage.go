@@ -3,7 +3,6 @@ package localimage
 
 import (
 	"net/netip"
-	"os/exec"
 	"runtime"
 	"testing"
 
@@ -13,14 +12,15 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/images"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // Of returns the name of an image that has a program of this machine. It skips the test if that is not installed.
 func Of(t testing.TB, program string) string {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil || runtime.GOOS != "linux" {
-		t.Skipf("this test needs Linux with %s installed", program)
-	}
+	need.Linux(t)
+	need.Program(t, program)
+	need.Engine(t)
 	root, err := images.Source{Programs: []string{program}}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	dockerfile := docker.File{Path: "/Dockerfile", Data: []byte("FROM scratch\nCOPY . /\n")}

@@ -12,13 +12,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // run runs a command of Debian's gcc, musl-tools, rustc or binutils-aarch64-linux-gnu.
 func run(t *testing.T, command string, more ...string) {
 	t.Helper()
 	args := append(strings.Fields(command), more...)
-	out, err := exec.Command(args[0], args[1:]...).CombinedOutput()
+	out, err := exec.Command(need.Program(t, args[0]), args[1:]...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 }
 

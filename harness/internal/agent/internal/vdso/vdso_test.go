@@ -24,6 +24,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	program "github.com/assay-chaos/assay/harness/internal/agent/internal/vdso/testdata/teller"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 const lease = time.Hour // longer than any test
@@ -86,8 +87,8 @@ func start(t testing.TB, cmd *exec.Cmd) *teller {
 		require.NoError(t, cmd.Wait(), "the program must outlive what was done to its clock")
 	})
 	p.tell("go") // it runs
-	if _, _, err := p.Read(); errors.Is(err, fs.ErrPermission) && os.Getenv("CI") == "" {
-		t.Skipf("this system forbids a process to write to its child's memory, which needs CAP_SYS_PTRACE: %v", err)
+	if _, _, err := p.Read(); errors.Is(err, fs.ErrPermission) {
+		need.Facility(t, "access to the memory of a child process (CAP_SYS_PTRACE)", err)
 	}
 	return p
 }
@@ -163,7 +164,7 @@ func TestClockOfAChild(t *testing.T) {
 
 // TestClockOfAShell is about a program in C, and the children that it forks.
 func TestClockOfAShell(t *testing.T) {
-	shell := start(t, exec.Command("bash", "-c", `while read; do (printf '%(%s)T000000000 0\n' -1); done`))
+	shell := start(t, exec.Command(need.Program(t, "bash"), "-c", `while read; do (printf '%(%s)T000000000 0\n' -1); done`))
 	shell.set(NewSetting(-time.Hour, 0, lease))
 	shell.requireAhead("time", -time.Hour)
 	shell.set(Setting{})

@@ -1,0 +1,34 @@
+package need
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// recorder notes how a test would have ended.
+type recorder struct {
+	testing.TB
+	end string
+}
+
+func (r *recorder) Skipf(format string, args ...any) { r.end = "skip: " + fmt.Sprintf(format, args...) }
+func (r *recorder) Fatalf(format string, args ...any) {
+	r.end = "fail: " + fmt.Sprintf(format, args...)
+}
+
+func TestOnlyOurVariableForbidsSkipping(t *testing.T) {
+	t.Setenv("CI", "true")
+	self, err := os.Executable()
+	require.NoError(t, err)
+	for strict, want := range map[string]string{"": "skip", "1": "fail"} {
+		t.Setenv(Variable, strict)
+		r := &recorder{TB: t}
+		require.Equal(t, self, Program(r, "assay-absent", self))
+		require.Empty(t, r.end)
+		Program(r, "assay-absent")
+		require.Regexp(t, "^"+want+": needs assay-absent.*not found", r.end)
+	}
+}
