@@ -6,9 +6,12 @@ The linked file has the cause, the confirmation and, if one is known, a command.
 To *cut the power* in a confirmation, keep the data on a loop-mounted ext4 image with default options,
 kill the server, copy the mounted image, and restart on the copy.`
 
+// discovered reports whether the row is an unpublished bug that was confirmed without the simulator.
+func (r *Row) discovered() bool { return r.Link == "" && r.Confirmation != "" }
+
 // finds adds the section on the bugs that assay found without knowing of them, unless there are none.
 func (b *markdown) finds(rows []*Row) {
-	first := where(rows, func(r *Row) bool { return r.Link == "" && r.Confirmation != "" })
+	first := where(rows, (*Row).discovered)
 	known := where(rows, func(r *Row) bool { return r.Link != "" && r.Kind == kindFound })
 	if len(first)+len(known) == 0 {
 		return

@@ -36,7 +36,8 @@ func (rec *record) page() string {
 	b.results("Documented limits",
 		"These systems behave as their documentation says, so these rows do not count as bugs.", "limit", limits)
 	b.results("Not confirmed by the maintainers",
-		"No published report describes these violations. They do not count.", "violation", unconfirmed)
+		"No published report describes these violations. They do not count.", "violation",
+		where(unconfirmed, func(r *Row) bool { return !r.discovered() }))
 	if rows := where(rec.rows, func(r *Row) bool { return r.Kind == kindNotReproduced }); len(rows) > 0 {
 		b.block("## Not reproduced")
 		b.table([]string{"bug", "what goes wrong"}, rows, func(r *Row) []string {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -38,6 +39,9 @@ func TestStoredRecordIsCurrent(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(root, pageFile))
 	require.NoError(t, err)
 	require.Equal(t, rec.page(), string(page), "run: go run ./%s --page", toolDir)
+	for _, r := range rec.rows {
+		require.LessOrEqual(t, strings.Count(string(page), "/"+r.ID+"/"+summaryFile), 1, "%s is listed twice", r.ID)
+	}
 }
 
 func storedSummary(t *testing.T, rec *record, id string) string {
