@@ -32,10 +32,10 @@ func build(t *testing.T, example string) program {
 }
 
 // call runs a command and returns what it printed; its status must be as expected.
-func (p program) call(t *testing.T, status int, args string) string {
+func (p program) call(t *testing.T, status int, args string, verbatim ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
-	c := exec.CommandContext(t.Context(), p.path, strings.Fields(args)...)
+	c := exec.CommandContext(t.Context(), p.path, append(strings.Fields(args), verbatim...)...)
 	c.Dir, c.Stdout, c.Stderr = p.dir, &out, &errs
 	if err := c.Run(); err != nil {
 		require.ErrorAs(t, err, new(*exec.ExitError))

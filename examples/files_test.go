@@ -75,7 +75,7 @@ func TestSubjectFiles(t *testing.T) {
 				t.Parallel() // a run mostly waits
 				file, err := filepath.Abs(known.file)
 				require.NoError(t, err)
-				report := program{binary, t.TempDir()}.call(t, known.status, "run -q --seed 1 -f "+file+" --world "+world+" "+known.flags)
+				report := program{binary, t.TempDir()}.call(t, known.status, "run -q --seed 1 --world "+world+" "+known.flags, "-f", file)
 				for _, pattern := range known.shows {
 					require.Regexp(t, pattern, report)
 				}

@@ -74,7 +74,7 @@ func TestDeadlockedServer(t *testing.T) {
 		in, err := look(run, spec, inspect.Request{Goroutines: true, Disk: disk})
 		require.NoError(t, err)
 		require.True(t, in.Matches())
-		require.Regexp(t, `(?s)the violation of recovers\n.*node 0: up, after 1 restart, .*goroutine \d+ \[sync.Mutex.Lock\]:.*main.put\(\.\.\.\)\n\t\S+main.go:\d+\n`, in.Text(100))
+		require.Regexp(t, `(?s)the violation of recovers\n.*node 0: up, after 1 restart, .*goroutine \d+ \[sync.Mutex.Lock\]:.*main.put\(\.\.\.\)\n\t[^\n]+main.go:\d+\n`, in.Text(100))
 		require.NotEmpty(t, in.Report().Nodes[0].Goroutines)
 		require.FileExists(t, filepath.Join(disk, "node-0", "written", "data", "started"))
 		require.NoFileExists(t, filepath.Join(disk, "node-0", "durable", "data", "started"))
