@@ -1,4 +1,4 @@
-# Shared by the tiers run, nightly and release:
+# Shared by the tiers run, nightly and release, and by readme:
 #
 #	.ci/TIER [--list] [--resume] [STEP...]
 #
@@ -9,6 +9,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export ASSAY_TEST_STRICT=1 # a test that lacks a facility fails instead of skipping
 export CGO_ENABLED=0
+next_go=go1.27.3 # the release after the one in go.mod
 
 list= resume= only=() known=() rows=() failed=0
 for argument; do
@@ -19,8 +20,13 @@ for argument; do
 	*) only+=("$argument") ;;
 	esac
 done
-commit=$(git rev-parse --short HEAD)
-sources=$commit-$({ git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r git hash-object; } | git hash-object --stdin)
+if [[ -e .git ]]; then
+	commit=$(git rev-parse --short HEAD)
+	sources=$commit-$({ git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r git hash-object; } | git hash-object --stdin)
+else
+	[[ ! $resume ]] || { echo '--resume needs a git checkout' >&2; exit 2; }
+	commit='a source archive' sources=unknown
+fi
 state=${ASSAY_CI_DIR:-results/ci}/$(basename "$0")
 mkdir -p "$state"
 out=$(realpath "$state")/runs # for the run directories of steps

@@ -14,3 +14,15 @@ jobs:
     with:
       tier: run
       minutes: 90
+  # An unprepared runner, without sudo. It restricts user namespaces, so the step database-local is omitted.
+  readme:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+      - run: .ci/readme matrix tests examples chaos nightly serve quorums database

@@ -11,4 +11,4 @@ jobs:
     uses: ./.github/workflows/tier.yml
     with:
       tier: nightly
-      minutes: 180
+      minutes: 240

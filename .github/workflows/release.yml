@@ -15,7 +15,7 @@ jobs:
     uses: ./.github/workflows/tier.yml
     with:
       tier: nightly
-      minutes: 180
+      minutes: 240
   # This tier takes hours and installs Debian's kernels, so it needs a self-hosted Debian runner.
   release:
     needs: [run, nightly]
@@ -38,7 +38,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod would select 1.26.0, without the later fixes
+          check-latest: true
           cache: false
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3

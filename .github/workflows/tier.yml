@@ -29,9 +29,15 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod would select 1.26.0, without the later fixes
+          check-latest: true
       - name: Allow the user namespaces of the local world
         run: sudo sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Remove the hosted runner's MySQL, which conflicts with MariaDB
+        if: inputs.tier == 'nightly' && runner.environment == 'github-hosted'
+        run: |
+          sudo env DEBIAN_FRONTEND=noninteractive apt-get purge -y -q '?and(?installed,?name(^mysql-))'
+          sudo rm -rf /etc/mysql /var/lib/mysql
       # Earlier failures run first, and are reported as ongoing or fixed.
       - if: inputs.tier == 'nightly'
         uses: actions/cache/restore@v5

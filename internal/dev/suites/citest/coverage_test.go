@@ -116,9 +116,14 @@ func TestTiersRunLongTests(t *testing.T) {
 	}
 }
 
-func TestSomeTierRunsEveryTest(t *testing.T) {
-	commands := slices.Concat(commandsOf(t, "run"), commandsOf(t, "nightly"), commandsOf(t, "release"))
-	declaration, tests := regexp.MustCompile(`(?m)^func (Test\w+)\(\w+ \*testing\.T\)`), 0
+func commandsOfAllTiers(t *testing.T) []testCommand {
+	return slices.Concat(commandsOf(t, "run"), commandsOf(t, "nightly"), commandsOf(t, "release"))
+}
+
+type declaredTest struct{ file, name string }
+
+func declaredTests(t *testing.T) (tests []declaredTest) {
+	declaration := regexp.MustCompile(`(?m)^func (Test\w+)\(\w+ \*testing\.T\)`)
 	require.NoError(t, fs.WalkDir(os.DirFS(root), ".", func(file string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && (d.Name() == "testdata" || d.Name() == ".git") {
 			return fs.SkipDir
@@ -128,12 +133,44 @@ func TestSomeTierRunsEveryTest(t *testing.T) {
 		}
 		source, err := os.ReadFile(filepath.Join(root, file))
 		for _, m := range declaration.FindAllStringSubmatch(string(source), -1) {
-			tests++
-			if !slices.ContainsFunc(commands, func(c testCommand) bool { return c.runs(file, m[1]) }) {
-				t.Errorf("no script in .ci runs %s of %s", m[1], file)
-			}
+			tests = append(tests, declaredTest{file, m[1]})
 		}
 		return err
 	}))
-	require.Greater(t, tests, 1000)
+	require.Greater(t, len(tests), 1000)
+	return tests
+}
+
+func TestSomeTierRunsEveryTest(t *testing.T) {
+	commands := commandsOfAllTiers(t)
+	for _, test := range declaredTests(t) {
+		if !slices.ContainsFunc(commands, func(c testCommand) bool { return c.runs(test.file, test.name) }) {
+			t.Errorf("no script in .ci runs %s of %s", test.name, test.file)
+		}
+	}
+}
+
+// alternatives expands a pattern such as ^Test(A|B)$ to one pattern for each name.
+func alternatives(pattern string) (all []string) {
+	prefix, rest, _ := strings.Cut(pattern, "(")
+	names, suffix, _ := strings.Cut(rest, ")")
+	for name := range strings.SplitSeq(names, "|") {
+		all = append(all, prefix+name+suffix)
+	}
+	return all
+}
+
+func TestSelectedTestsExist(t *testing.T) {
+	tests := declaredTests(t)
+	for _, c := range commandsOfAllTiers(t) {
+		for _, pattern := range alternatives(c.run.String()) {
+			if pattern == "" || pattern == "^$" {
+				continue
+			}
+			c.run = regexp.MustCompile(pattern)
+			if !slices.ContainsFunc(tests, func(test declaredTest) bool { return c.runs(test.file, test.name) }) {
+				t.Errorf("a script in .ci selects %s, which matches no test in %v", pattern, c.packages)
+			}
+		}
+	}
 }
