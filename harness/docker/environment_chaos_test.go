@@ -93,6 +93,7 @@ func TestStopUnderAnInit(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
 	tini := need.Program(t, "tini-static")
+	need.Engine(t)
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	image.Files = append(image.Files, docker.File{Path: "/tini", Source: tini})
@@ -112,6 +113,7 @@ func TestStopUnderAnInit(t *testing.T) {
 func TestStopSignalOfTheImage(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
+	need.Engine(t)
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	ref := docker.ImportImage(t, image.Files, "/testnode", "SIGINT")
@@ -147,6 +149,7 @@ func TestHarnessInAContainer(t *testing.T) {
 		return
 	}
 	self := need.StaticBinary(t)
+	need.Engine(t)
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	ref := docker.ImportImage(t, append(image.Files, docker.File{Path: "/test", Source: self}), "/test", "")
