@@ -14,16 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/api/types/filters"
-	"github.com/docker/docker/api/types/network"
-	"github.com/docker/docker/api/types/volume"
-	dockerclient "github.com/docker/docker/client"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
@@ -474,13 +468,12 @@ func TestStartFails(t *testing.T) {
 	need.Engine(t)
 	var seen []string
 	system := brokenSystem{run: func(peers []docker.Peer) { seen = append(seen, peers[0].Addr.String()) }}
-	_, err := docker.Start(t.Context(), docker.Config{System: system, Nodes: 1, Name: "assay-broken"})
+	name := "broken" + strconv.Itoa(os.Getpid())
+	_, err := docker.Start(t.Context(), docker.Config{System: system, Nodes: 1, Name: "assay-" + name})
 	require.ErrorContains(t, err, "its process has exited")
 	require.ErrorContains(t, err, "usage: testnode", "the end of the node's log")
 	require.Len(t, seen, 1)
-	for _, name := range everything(t, filters.NewArgs(filters.Arg("label", agent.LabelRun))) {
-		require.NotContains(t, name, "assay-broken")
-	}
+	require.Empty(t, leftOf(t, name))
 }
 
 // brokenSystem's nodes exit at once.
@@ -502,7 +495,9 @@ func leftOf(t *testing.T, run string) []string {
 	if left := leftHere(run); left != nil {
 		return left
 	}
-	return everything(t, filters.NewArgs(filters.Arg("label", agent.LabelRun+"="+run)))
+	left, err := docker.ObjectsOf(run)
+	require.NoError(t, err)
+	return left
 }
 
 // leftHere lists the logs and volumes of a local run: one for each thing that an engine would have.
@@ -511,29 +506,4 @@ func leftHere(run string) []string { return glob(os.TempDir(), "assay-local-*", 
 func glob(pattern ...string) []string {
 	paths, _ := filepath.Glob(filepath.Join(pattern...)) // the patterns are well-formed
 	return paths
-}
-
-func everything(t *testing.T, f filters.Args) []string {
-	t.Helper()
-	ctx := context.Background() // cleanups ask too
-	cli, err := dockerclient.NewClientWithOpts(dockerclient.FromEnv, dockerclient.WithAPIVersionNegotiation())
-	require.NoError(t, err)
-	defer cli.Close()
-	var left []string
-	containers, err := cli.ContainerList(ctx, container.ListOptions{All: true, Filters: f})
-	require.NoError(t, err)
-	for _, c := range containers {
-		left = append(left, "container "+strings.Join(c.Names, ","))
-	}
-	networks, err := cli.NetworkList(ctx, network.ListOptions{Filters: f})
-	require.NoError(t, err)
-	for _, n := range networks {
-		left = append(left, "network "+n.Name)
-	}
-	volumes, err := cli.VolumeList(ctx, volume.ListOptions{Filters: f})
-	require.NoError(t, err)
-	for _, v := range volumes.Volumes {
-		left = append(left, "volume "+v.Name)
-	}
-	return left
 }

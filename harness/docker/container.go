@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"path"
 	"slices"
 	"strconv"
 
@@ -31,6 +32,24 @@ func equip(h *container.HostConfig, s backend.Spec) {
 	}
 	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, container.DeviceMapping{PathOnHost: d, PathInContainer: d, CgroupPermissions: "rw"})
+	}
+}
+
+// addBinds mounts the volumes and the host's directories.
+func addBinds(h *container.HostConfig, s backend.Spec) {
+	for _, b := range s.Binds {
+		switch {
+		case b.Shared:
+			h.Binds = append(h.Binds, b.Source+":"+b.Target+":rshared")
+		case path.IsAbs(b.Source):
+			h.Binds = append(h.Binds, b.Source+":"+b.Target)
+		default:
+			// The engine recreates a volume that a sweep has just removed. The labels let the next sweep find it.
+			h.Mounts = append(h.Mounts, mount.Mount{
+				Type: mount.TypeVolume, Source: b.Source, Target: b.Target,
+				VolumeOptions: &mount.VolumeOptions{Labels: s.Labels},
+			})
+		}
 	}
 }
 
@@ -95,7 +114,7 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 			}
 		}
 	}
-	c, err := e.containers.CreateContainer(ctx, req)
+	c, err := e.containers.CreateContainer(withPlatform(ctx, s.Platform), req)
 	if err == nil && len(s.Files) > 0 {
 		err = e.addFiles(ctx, c.GetContainerID(), files)
 	}
@@ -112,13 +131,7 @@ func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
 		h.UsernsMode = "host"
 	}
 	h.Sysctls = s.Sysctls
-	for _, b := range s.Binds {
-		bind := b.Source + ":" + b.Target
-		if b.Shared {
-			bind += ":rshared"
-		}
-		h.Binds = append(h.Binds, bind)
-	}
+	addBinds(h, s)
 	h.AutoRemove = s.AutoRemove
 	if s.HostCgroups {
 		h.CgroupnsMode = container.CgroupnsModeHost

@@ -43,7 +43,13 @@ func TestMain(m *testing.M) {
 		os.Exit(1) // it is killed before
 	}
 	realtime.Overlap()
-	os.Exit(m.Run())
+	checkLeaks := docker.WatchLeaks()
+	status := m.Run()
+	if err := checkLeaks(); err != nil {
+		fmt.Fprintln(os.Stderr, "FAIL:", err)
+		status = 1
+	}
+	os.Exit(status)
 }
 
 // victim starts a world with every fault in force, says which, and waits.

@@ -15,7 +15,7 @@
 //   - DOCKER_HOST, or tc.host in ~/.testcontainers.properties. If both are set, they must agree.
 //   - DOCKER_CONTEXT, then the current context, which is exported in this process as DOCKER_HOST,
 //     DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
-//   - /var/run/docker.sock, then the sockets of rootless Docker.
+//   - /var/run/docker.sock, then the sockets of rootless Docker, and if none exists, those of Podman.
 //
 // Clients use the nodes' addresses on the engine's machine, and in one of its containers, which then
 // joins the run's network. Elsewhere, or with TESTCONTAINERS_HOST_OVERRIDE, they use published ports.

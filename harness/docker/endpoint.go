@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/docker/docker/client"
@@ -103,4 +104,27 @@ func (c dockerContext) export() error {
 	}
 	return errors.Join(os.Setenv(client.EnvOverrideHost, c.host), os.Setenv(client.EnvOverrideCertPath, c.certs),
 		os.Setenv(client.EnvTLSVerify, verify))
+}
+
+// defaultSockets returns the sockets of Docker, which testcontainers searches, and those of Podman.
+func defaultSockets() (docker, podman []string) {
+	userDir := cmp.Or(os.Getenv("XDG_RUNTIME_DIR"), fmt.Sprintf("/run/user/%d", os.Getuid()))
+	docker = []string{"/var/run/docker.sock", userDir + "/docker.sock"}
+	if home, err := os.UserHomeDir(); err == nil {
+		docker = append(docker, home+"/.docker/run/docker.sock", home+"/.docker/desktop/docker.sock")
+	}
+	return docker, []string{userDir + "/podman/podman.sock", "/run/podman/podman.sock"}
+}
+
+// fallbackSocket returns the first of the fallbacks that exists, or "" if a preferred socket does.
+func fallbackSocket(preferred, fallbacks []string) string {
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	i := slices.IndexFunc(fallbacks, exists)
+	if i < 0 || slices.ContainsFunc(preferred, exists) {
+		return ""
+	}
+	return fallbacks[i]
 }

@@ -25,15 +25,16 @@ import (
 // containers, and Docker's client does the rest.
 type engine struct {
 	*client.Client
-	containers *testcontainers.DockerProvider
-	host       *url.URL // where the engine listens
-	arch       string   // as Go names it
-	desktop    bool     // the engine runs in Docker Desktop's virtual machine
-	podman     bool
-	self       ownContainer
-	auth       func(ctx context.Context, ref string) (string, error) // see registryAuth
-	hubPrefix  string                                                // replaces Docker Hub, if not empty
-	agentImage string                                                // set before the first container is created
+	containers     *testcontainers.DockerProvider
+	host           *url.URL // where the engine listens
+	arch           string   // as Go names it
+	desktop        bool     // the engine runs in Docker Desktop's virtual machine
+	podman         bool
+	rootlessPodman bool
+	self           ownContainer
+	auth           func(ctx context.Context, ref string) (string, error) // see registryAuth
+	hubPrefix      string                                                // replaces Docker Hub, if not empty
+	agentImage     string                                                // set before the first container is created
 
 	publish, unguarded bool // see [Config]
 }
@@ -52,10 +53,19 @@ var prepareEnv = sync.OnceValues(func() (dockerContext, error) {
 		return dockerContext{}, nil // tc.host takes precedence
 	}
 	c, err := currentContext()
-	if err != nil || c.host == "" {
+	if err != nil {
 		return c, err
 	}
-	return c, c.export()
+	if c.host != "" {
+		return c, c.export()
+	}
+	if os.Getenv(client.EnvOverrideHost) != "" || testcontainers.ReadConfig().Config.Host != "" {
+		return c, nil
+	}
+	if socket := fallbackSocket(defaultSockets()); socket != "" {
+		return c, os.Setenv(client.EnvOverrideHost, "unix://"+socket)
+	}
+	return c, nil
 })
 
 // pingTimeout bounds a simple query of the engine.
@@ -111,16 +121,31 @@ func connect(ctx context.Context) (*engine, error) {
 		return nil, fmt.Errorf("docker: the engine at %s runs %s containers: switch it to Linux containers",
 			address, version.Os)
 	}
+	provider.SetClient(platformClient{provider.Client()})
 	e := &engine{
 		Client: cli, containers: provider, host: host, arch: version.Arch, auth: registryAuth,
 		desktop:   strings.Contains(version.Platform.Name, "Docker Desktop"),
 		podman:    slices.ContainsFunc(version.Components, func(c types.ComponentVersion) bool { return c.Name == "Podman Engine" }),
 		hubPrefix: testcontainers.ReadConfig().Config.HubImageNamePrefix,
 	}
+	if e.podman {
+		e.rootlessPodman, err = e.isRootless(ctx)
+		if err != nil {
+			cli.Close()
+			return nil, noEngine(address, err)
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	e.self = e.findSelf(ctx, selfCandidates())
 	return e, nil
+}
+
+func (e *engine) isRootless(ctx context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, findTimeout)
+	defer cancel()
+	info, err := e.Info(ctx)
+	return slices.Contains(info.SecurityOptions, "name=rootless"), err
 }
 
 // sameEngine reports whether two addresses lead to one engine.
@@ -189,15 +214,20 @@ func dial(ctx context.Context, address string) (*client.Client, types.Version, e
 	return cli, version, nil
 }
 
+// noEngine returns an [ErrNoEngine] with the remedy for its cause. The address is empty if none was selected.
 func noEngine(address string, cause error) error {
+	remedy := "Start that engine, or correct DOCKER_HOST"
 	if address == "" {
 		address = "the default addresses (DOCKER_HOST is not set)"
+		remedy = "Start Docker Engine (https://docs.docker.com/engine/install) or Podman's socket " +
+			"(`systemctl --user start podman.socket`), or set DOCKER_HOST"
 	}
-	return fmt.Errorf("docker: %w reachable at %s: %w\n"+
-		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, "+
-		"check that this user can access its socket, "+
-		"or set DOCKER_HOST to a remote engine. --world sim and, on Linux, --world local need no engine",
-		ErrNoEngine, address, cause)
+	if strings.Contains(cause.Error(), "permission denied") { // not every client library wraps the error
+		remedy = "This user may not use the engine's socket: join its group (`sudo usermod -aG docker $USER`) " +
+			"and log in again, or set DOCKER_HOST to a rootless engine"
+	}
+	return fmt.Errorf("docker: %w reachable at %s: %w\n%s. On Linux, --world local needs no engine",
+		ErrNoEngine, address, cause, remedy)
 }
 
 // socketPath is where the engine's machine has its socket, for mounting it into

@@ -2,6 +2,8 @@ package docker
 
 import (
 	"context"
+	"io/fs"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,4 +19,19 @@ func TestEngineThatHangs(t *testing.T) {
 	interrupt()
 	_, err := connect(ctx)
 	require.ErrorIs(t, err, context.Canceled)
+}
+
+func TestRemedyFitsTheCause(t *testing.T) {
+	require.ErrorContains(t, noEngine("", fs.ErrNotExist), "podman.socket")
+	denied := noEngine("", fs.ErrPermission)
+	require.ErrorContains(t, denied, "join its group")
+	require.NotContains(t, denied.Error(), "install")
+}
+
+func TestFallbackSocket(t *testing.T) {
+	present := t.TempDir()
+	absent := filepath.Join(present, "absent")
+	require.Equal(t, present, fallbackSocket([]string{absent}, []string{absent, present}))
+	require.Empty(t, fallbackSocket([]string{absent, present}, []string{present}))
+	require.Empty(t, fallbackSocket([]string{absent}, []string{absent}))
 }

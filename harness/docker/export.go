@@ -33,7 +33,7 @@ func exportImage(ctx context.Context, img Image, logf backend.Logf, use func(nam
 	if err != nil {
 		return err
 	}
-	found, err := e.ImageInspect(ctx, ref)
+	found, err := e.inspectImage(ctx, ref, img.Platform)
 	if err != nil {
 		return err
 	}
@@ -58,19 +58,23 @@ func exportImage(ctx context.Context, img Image, logf backend.Logf, use func(nam
 	if strings.ContainsAny(image.Key, "/.") || image.Key == "" {
 		return fmt.Errorf("the engine reports the invalid image ID %q", found.ID)
 	}
+	source := found.ID
+	if img.Platform != "" {
+		source = ref // the containerd store does not resolve the ID of a single platform
+	}
 	image.Read = func(extract func(io.Reader) error) error {
 		logf("exporting image %s from the engine (%d MB)", ref, found.Size>>20)
-		return e.export(ctx, found.ID, extract)
+		return e.export(ctx, source, img.Platform, extract)
 	}
 	return use(image)
 }
 
 // export reads the file system of an image through a container that never starts.
-func (e *engine) export(ctx context.Context, id string, read func(io.Reader) error) (err error) {
+func (e *engine) export(ctx context.Context, ref, platform string, read func(io.Reader) error) (err error) {
 	config := &container.Config{
-		Image: id, Entrypoint: []string{"none"}, NetworkDisabled: true, Labels: map[string]string{labelImage: "export"},
+		Image: ref, Entrypoint: []string{"none"}, NetworkDisabled: true, Labels: map[string]string{labelImage: "export"},
 	}
-	c, err := e.ContainerCreate(context.WithoutCancel(ctx), config, nil, nil, nil, "")
+	c, err := e.ContainerCreate(context.WithoutCancel(ctx), config, nil, nil, ociPlatform(platform), "")
 	if err != nil {
 		return err
 	}

@@ -7,9 +7,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +22,7 @@ import (
 	"github.com/docker/docker/api/types/image"
 
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/filelock"
 )
 
 // labelImage marks the images that this package makes.
@@ -55,22 +59,83 @@ func (e *engine) EnsureImage(ctx context.Context, name string, img Image, logf b
 	if found, err := e.hasImage(ctx, ref, ""); found || err != nil {
 		return ref, err
 	}
-	changes, err := importChanges(img)
-	if err != nil {
-		return "", fmt.Errorf("docker: image %s: %w", name, err)
-	}
-	logf("building image %s (%d MB)", ref, backend.ImageSize(img)>>20)
-	if err := backend.StreamImage(img.Files, func(archive io.Reader) error {
-		return e.importImage(ctx, ref, archive, append(changes, "LABEL "+labelImage+"="+name))
-	}); err != nil {
+	if err := e.importOnce(ctx, name, ref, img, logf); err != nil {
 		return "", fmt.Errorf("docker: build image %s: %w", ref, err)
 	}
-	e.removeOldImages(ctx, name, ref)
 	return ref, nil
 }
 
+// importOnce imports an image, unless a concurrent run does. A second import would replace the tag, which the
+// containerd image store does by first deleting it.
+func (e *engine) importOnce(ctx context.Context, name, ref string, img Image, logf backend.Logf) error {
+	changes, err := e.importChanges(img)
+	if err != nil {
+		return err
+	}
+	unlock, err := lockImport(ctx, ref)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if found, err := e.hasImage(ctx, ref, ""); found || err != nil {
+		return err
+	}
+	logf("building image %s (%d MB)", ref, backend.ImageSize(img)>>20)
+	err = backend.StreamImage(img.Files, func(archive io.Reader) error {
+		return e.importImage(ctx, ref, archive, append(changes, "LABEL "+labelImage+"="+name))
+	})
+	if err != nil && strings.Contains(err.Error(), "already exists") {
+		// The lock does not exclude other users of the engine.
+		if found, _ := e.hasImage(ctx, ref, ""); found {
+			return nil
+		}
+	}
+	if err == nil {
+		e.removeOldImages(ctx, name, ref)
+	}
+	return err
+}
+
+// lockImport waits until no other run of this user imports ref. Without a writable cache directory it does not wait.
+func lockImport(ctx context.Context, ref string) (unlock func(), err error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return func() {}, nil
+	}
+	dir := filepath.Join(cache, "assay", "imports")
+	_ = os.MkdirAll(dir, 0o700) // locking fails too
+	// The reference ends in a hash. Two digits of it bound the number of files.
+	file := filepath.Join(dir, ref[len(ref)-2:]+".lock")
+	for {
+		lock, err := filelock.Try(file)
+		if err == nil {
+			return func() { lock.Close() }, nil
+		}
+		if !errors.Is(err, filelock.ErrHeld) {
+			return func() {}, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, fmt.Errorf("wait for another run's import: %w", context.Cause(ctx))
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+// instruction appends a literal value to the beginning of an instruction, such as "USER " or "ENV A=".
+// Podman has no escapes, and removes quotes only from the value of an assignment.
+func (e *engine) instruction(prefix, value string) string {
+	switch {
+	case !e.podman:
+		return prefix + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`).Replace(value) + `"`
+	case strings.HasSuffix(prefix, "="):
+		return prefix + `"` + value + `"`
+	}
+	return prefix + value
+}
+
 // importChanges returns the configuration as instructions of a Dockerfile.
-func importChanges(img Image) (changes []string, err error) {
+func (e *engine) importChanges(img Image) (changes []string, err error) {
 	for instruction, words := range map[string][]string{"ENTRYPOINT": img.Entrypoint, "CMD": img.Cmd} {
 		if len(words) > 0 {
 			list, _ := json.Marshal(words) // strings never fail
@@ -84,7 +149,7 @@ func importChanges(img Image) (changes []string, err error) {
 			err = fmt.Errorf("the value of %q has a line break, which an engine cannot import: "+
 				"set it in the Container", prefix)
 		}
-		changes = append(changes, prefix+`"`+strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`).Replace(value)+`"`)
+		changes = append(changes, e.instruction(prefix, value))
 	}
 	for _, name := range slices.Sorted(maps.Keys(img.Env)) {
 		if name == "" || strings.ContainsAny(name, "= \t\"'\\$") {
@@ -96,6 +161,9 @@ func importChanges(img Image) (changes []string, err error) {
 		if c[1] != "" {
 			add(c[0], c[1])
 		}
+	}
+	if e.podman && img.StopSignal != "" {
+		add("STOPSIGNAL ", img.StopSignal) // Podman reports a default signal, which would hide the label
 	}
 	return changes, err
 }

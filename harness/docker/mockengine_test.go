@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -16,6 +17,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/docker/docker/api/types/container"
@@ -32,9 +35,9 @@ var apiVersion = regexp.MustCompile(`^/v[0-9.]+`)
 // serveEngine starts a mock engine, which answers 404 to what routes lacks, and returns its address.
 func serveEngine(t *testing.T, routes map[string]http.HandlerFunc) string {
 	mux := http.NewServeMux()
-	mux.HandleFunc("/_ping", func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Api-Version", "1.48") })
+	mux.HandleFunc("/_ping", func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Api-Version", "1.49") })
 	mux.HandleFunc("/version", reply(`{"Os":"linux","Arch":"arm64","Components":[{"Name":"Podman Engine"}]}`))
-	mux.HandleFunc("/info", reply(`{"ID":"mock"}`))
+	mux.HandleFunc("/info", reply(`{"ID":"mock","SecurityOptions":["name=rootless"]}`))
 	for pattern, h := range routes {
 		mux.HandleFunc(pattern, h)
 	}
@@ -124,6 +127,57 @@ func TestImportFails(t *testing.T) {
 	require.ErrorContains(t, err, "no space left")
 }
 
+func TestConcurrentRunsImportOnce(t *testing.T) {
+	for _, cache := range []string{"HOME", "XDG_CACHE_HOME", "LocalAppData"} {
+		t.Setenv(cache, t.TempDir())
+	}
+	const runs = 4
+	var lookups, imports atomic.Int32
+	allMissed := make(chan struct{})
+	e := mockEngine(t, map[string]http.HandlerFunc{
+		"POST /images/create": func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body)
+			imports.Add(1)
+		},
+		"GET /images/assay.invalid/": func(w http.ResponseWriter, r *http.Request) {
+			if imports.Load() > 0 {
+				reply(`{}`)(w, r)
+				return
+			}
+			if lookups.Add(1) == runs {
+				close(allMissed)
+			}
+			<-allMissed
+			http.NotFound(w, r)
+		},
+	})
+	var wg sync.WaitGroup
+	for range runs {
+		wg.Go(func() {
+			_, err := e.EnsureImage(t.Context(), "node", Image{Files: []File{{Path: "/a"}}}, t.Logf)
+			assert.NoError(t, err)
+		})
+	}
+	wg.Wait()
+	require.EqualValues(t, 1, imports.Load())
+}
+
+func TestImportChangesForPodman(t *testing.T) {
+	e := &engine{podman: true}
+	changes, err := e.importChanges(Image{User: "redis", WorkDir: "/a b", Env: map[string]string{"A": "$b"}})
+	require.NoError(t, err)
+	require.Equal(t, []string{`ENV A="$b"`, "USER redis", "WORKDIR /a b"}, changes)
+}
+
+func TestImageWithSeveralPlatforms(t *testing.T) {
+	e := mockEngine(t, map[string]http.HandlerFunc{"GET /images/": func(w http.ResponseWriter, r *http.Request) {
+		reply(cmp.Or(r.FormValue("platform"), `{"os":"linux","architecture":"arm64"}`))(w, r)
+	}})
+	found, err := e.hasImage(t.Context(), "redis:7", "linux/amd64")
+	require.NoError(t, err)
+	require.True(t, found)
+}
+
 // writeContext stores a context as the docker command does.
 func writeContext(t *testing.T, dir, name, host string) {
 	meta := filepath.Join(dir, "contexts", "meta", fmt.Sprintf("%x", sha256.Sum256([]byte(name))))
@@ -168,12 +222,12 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 		e, err := connect(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, address, e.DaemonHost())
-		require.True(t, e.podman)
+		require.Equal(t, backend.Traits{Arch: "arm64", StrictOwners: true, ForwardsInside: true}, e.Traits())
 		_, err = e.EnsureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
 		require.NoError(t, err)
 		for _, s := range []backend.Spec{
 			{Name: "reaper", Image: e.agentImage, Agent: true, Binds: []backend.Bind{{Source: "/a", Target: "/a"}}},
-			{Name: "node", Image: "mine:dev"},
+			{Name: "node", Image: "mine:dev", Platform: "linux/amd64"},
 		} {
 			_, err = e.Create(t.Context(), s)
 			require.NoError(t, err)
@@ -181,8 +235,8 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 		return
 	}
 	type request struct {
-		Image      string
-		HostConfig struct{ SecurityOpt []string }
+		Image, Platform string
+		HostConfig      struct{ SecurityOpt []string }
 	}
 	created := make(chan request, 2)
 	address := serveEngine(t, map[string]http.HandlerFunc{
@@ -193,6 +247,7 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 		"POST /containers/create": func(w http.ResponseWriter, r *http.Request) {
 			var c request
 			_ = json.NewDecoder(r.Body).Decode(&c) // the fields are checked below
+			c.Platform = r.FormValue("platform")
 			created <- c
 			reply(`{"Id":"0123456789abcdef"}`)(w, r)
 		},
@@ -208,6 +263,8 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 	require.Regexp(t, `^assay\.invalid/agent:`, reaper.Image)
 	require.Contains(t, reaper.HostConfig.SecurityOpt, "label=disable")
 	require.Equal(t, "mine:dev", node.Image)
+	require.Equal(t, "linux/amd64", node.Platform)
+	require.Empty(t, reaper.Platform)
 	require.Empty(t, node.HostConfig.SecurityOpt)
 }
 
@@ -261,6 +318,7 @@ func TestTakenSubnetsAreSkipped(t *testing.T) {
 	e := mockEngine(t, map[string]http.HandlerFunc{"POST /networks/create": func(w http.ResponseWriter, r *http.Request) {
 		var n network.CreateRequest
 		_ = json.NewDecoder(r.Body).Decode(&n)
+		assert.Equal(t, new(false), n.EnableIPv6)
 		if asked = append(asked, n.IPAM.Config[0].Subnet); len(asked) == 1 {
 			w.WriteHeader(http.StatusInternalServerError)
 			fmt.Fprintf(w, `{"message":"subnet %s is already used on the host or by another config"}`, asked[0]) // Podman

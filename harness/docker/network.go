@@ -55,7 +55,8 @@ func (e *engine) createBridge(ctx context.Context, name string, labels map[strin
 	err = errors.New("no subnet is free")
 	for _, p := range freeSubnets(rand.IntN(subnetCount), interfaces) {
 		_, err = e.NetworkCreate(ctx, name, network.CreateOptions{
-			Driver: "bridge",
+			Driver:     "bridge",
+			EnableIPv6: new(false), // whatever the engine's default is, because faults match only IPv4
 			IPAM: &network.IPAM{
 				Driver: "default",
 				Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: backend.HostIn(p, gateway).String()}},

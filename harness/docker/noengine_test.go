@@ -23,7 +23,7 @@ func TestNoEngine(t *testing.T) {
 	_, err := docker.Start(ctx, docker.Config{System: nothing{}, Nodes: 3})
 	require.ErrorIs(t, err, docker.ErrNoEngine)
 	require.ErrorContains(t, err, "/nonexistent/docker.sock")
-	require.ErrorContains(t, err, "Install Docker Engine")
+	require.ErrorContains(t, err, "Start that engine")
 	require.ErrorContains(t, err, "DOCKER_HOST")
 	require.NoError(t, ctx.Err())
 	t.Log(err)

@@ -42,7 +42,8 @@ func (e *engine) findOrPull(ctx context.Context, img Image, logf backend.Logf) (
 	}
 	found, err := e.hasImage(ctx, source, img.Platform)
 	if !found && err == nil {
-		err = fmt.Errorf("docker: the engine does not have the image %s after pulling it",
+		err = fmt.Errorf("docker: the engine does not have the image %s after pulling it; "+
+			"if it has that image for a different platform, remove it with `docker rmi`",
 			strings.TrimSpace(source+" "+img.Platform))
 	}
 	return source, err
@@ -50,7 +51,7 @@ func (e *engine) findOrPull(ctx context.Context, img Image, logf backend.Logf) (
 
 // hasImage reports whether the engine has an image for a platform; for any, if that is empty.
 func (e *engine) hasImage(ctx context.Context, ref, platform string) (bool, error) {
-	found, err := e.ImageInspect(ctx, ref)
+	found, err := e.inspectImage(ctx, ref, platform)
 	if cerrdefs.IsNotFound(err) {
 		return false, nil
 	} else if err != nil {

@@ -23,7 +23,9 @@ import (
 
 var _ backend.Daemon = (*engine)(nil)
 
-func (e *engine) Traits() backend.Traits { return backend.Traits{Arch: e.arch, StrictOwners: e.podman} }
+func (e *engine) Traits() backend.Traits {
+	return backend.Traits{Arch: e.arch, StrictOwners: e.podman, ForwardsInside: e.rootlessPodman}
+}
 
 // translate converts the engine's error for a missing container to [backend.ErrNotFound].
 func translate(id string, err error) error {
@@ -45,7 +47,11 @@ func (e *engine) CreateSharedVolume(ctx context.Context, name string, labels map
 }
 
 func (e *engine) RemoveVolume(ctx context.Context, name string) error {
-	return e.VolumeRemove(ctx, name, true)
+	err := e.VolumeRemove(ctx, name, false) // a forced removal that fails discards the labels
+	if cerrdefs.IsNotFound(err) {
+		return nil
+	}
+	return err
 }
 
 func (e *engine) Signal(ctx context.Context, id string, s backend.Signal) error {

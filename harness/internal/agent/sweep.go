@@ -107,7 +107,8 @@ func (s sweeper) round() (found int, err error) {
 	}
 	for _, v := range volumes.Volumes {
 		found++
-		all.do(func() error { return s.call(http.MethodDelete, "/volumes/"+url.PathEscape(v.Name)+"?force=1") })
+		// Not forced: if a forced removal fails, Docker keeps the volume but discards its labels.
+		all.do(func() error { return s.call(http.MethodDelete, "/volumes/"+url.PathEscape(v.Name)) })
 	}
 	return found, all.wait()
 }

@@ -31,12 +31,16 @@ type containers struct {
 // nodeSpec returns the container of a node on its plain volume.
 func (ct *containers) nodeSpec(n *member, c node.Container) backend.Spec {
 	l := ct.nodeLabels(backend.RoleNode, n)
+	image := ct.images.byName[c.Image]
 	s := backend.Spec{
-		Name: n.name, Image: ct.images.byName[c.Image].ref, Labels: l,
+		Name: n.name, Image: image.ref, Labels: l,
 		Entrypoint: c.Entrypoint, Cmd: c.Cmd, Env: c.Env, User: c.User, Files: c.Files,
 		Mounts: c.Mounts, Devices: c.Devices, Caps: c.Capabilities, CPUs: c.CPUs, Memory: c.Memory,
 		ShmSize: c.ShmSize, Ulimits: c.Ulimits, WorkDir: c.WorkDir, StopSignal: c.StopSignal,
 		Network: backend.Namespace(ct.holderName(n)),
+	}
+	if image.Ref != "" {
+		s.Platform = image.Platform
 	}
 	for _, v := range ct.disks.dataVolumes(n) {
 		s.Binds = append(s.Binds, backend.Bind{Source: v.name, Target: v.dir})

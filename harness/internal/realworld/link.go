@@ -102,7 +102,7 @@ func (nw *network) startLink(ctx context.Context, s backend.Spec) (*channel, err
 
 // receiver returns the agent at the end of a link.
 func (nw *network) receiver(l harness.Link) (*linkAgent, error) {
-	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(l.To)); err != nil {
+	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(l.To), nw.checkClientLink(l)); err != nil {
 		return nil, err
 	}
 	if nw.closing.Load() {

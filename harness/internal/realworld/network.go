@@ -4,6 +4,8 @@ package realworld
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"net/netip"
 	"time"
 
@@ -32,7 +34,24 @@ func (nw *network) checkEnds(l harness.Link) error {
 			return err
 		}
 	}
-	return nil
+	return nw.checkClientLink(l)
+}
+
+// clientsErr returns an error if the agents cannot recognize the clients' packets.
+func (nw *network) clientsErr() error {
+	if nw.bridge.Direct || !nw.traits.ForwardsInside {
+		return nil
+	}
+	return fmt.Errorf("the engine forwards the clients' connections inside each node, where no fault reaches them; "+
+		"use --world local, or an engine that runs as root: %w", errors.ErrUnsupported)
+}
+
+// checkClientLink refuses a link of the clients if no fault would affect it.
+func (nw *network) checkClientLink(l harness.Link) error {
+	if l.From != harness.Clients && l.To != harness.Clients {
+		return nil
+	}
+	return nw.clientsErr()
 }
 
 // endAddr is the address by which agents know one end of a link.

@@ -3,6 +3,7 @@
 package realworld
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -106,7 +107,7 @@ func (w *World) Supports(c harness.Capability) error {
 	case harness.CanCut:
 		return w.network.cutErr
 	case harness.CanCutClients:
-		return w.network.countErr // no probe can stand in for the counts
+		return cmp.Or(w.network.clientsErr(), w.network.countErr) // no probe can stand in for the counts
 	case harness.CanChooseMoment:
 		return harness.ErrNoMoments
 	case harness.CanAimAtSites, harness.CanDelayFailpoints:

@@ -94,6 +94,9 @@ type Traits struct {
 	RTOMax bool   // the kernel is known to have net.ipv4.tcp_rto_max_ms
 	// StrictOwners means that a container must exist for as long as any that joins its namespaces, as in Podman.
 	StrictOwners bool
+	// ForwardsInside means that connections to a published port begin in the container's own network
+	// namespace, as in rootless Podman.
+	ForwardsInside bool
 }
 
 // A Container is the result of [Runtime.Create].

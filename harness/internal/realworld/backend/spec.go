@@ -13,6 +13,7 @@ const RoleNode = "node"
 type Spec struct {
 	Name       string
 	Image      string // from [Runtime.EnsureImage]
+	Platform   string // the variant of Image, if one was requested
 	Labels     map[string]string
 	Binds      []Bind
 	AutoRemove bool // when its process exits
