@@ -87,6 +87,6 @@ func (c *container) spawnBeside(cmd *exec.Cmd, argv []string) error {
 	}
 	p := c.spec.Process
 	p.Env = append(slices.Clip(p.Env), antithesis.EnvOutput+"=") // or the command might truncate the server's file
-	p.Args, p.Join = argv, fmt.Sprintf("/proc/%d/ns/mnt", c.state.PID)
+	p.Args, p.Join = argv, fmt.Sprintf("/proc/%d", c.state.PID)
 	return c.spawnInGroups(cmd, p)
 }

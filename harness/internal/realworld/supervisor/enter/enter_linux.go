@@ -30,9 +30,11 @@ type Process struct {
 	ShmSize int64             // of /dev/shm, in bytes; 0 is 64 MiB
 	Rlimits []Rlimit
 	WorkDir string
-	// Join is the file of a mount namespace whose root is used in place of Root. The other namespaces
+	// Join is the directory in /proc of a process whose mounts are used. The other namespaces
 	// are then those of the thread that calls [Start].
 	Join string
+	// Nested is set by [Start] if the process has its own user namespace.
+	Nested bool
 }
 
 // name is the one under which the program is started again.
@@ -41,9 +43,21 @@ const name = "assay-enter"
 // parentFD is the socket that delivers the Process and returns an error. Exec closes it.
 const parentFD = 3
 
+// joinFD is the result of [Process.openJoined], if Join is set.
+const joinFD = 4
+
 // Start starts p with the files and the attributes of cmd, in new namespaces for mounts, IPC and
 // the host name. It returns when the program itself runs, or why it cannot.
 func Start(cmd *exec.Cmd, p Process) error {
+	unmapped, err := p.unmappedUser()
+	if err != nil {
+		return err
+	}
+	if unmapped != nil {
+		if err := p.nest(cmd.SysProcAttr, unmapped); err != nil {
+			return err
+		}
+	}
 	fds, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return os.NewSyscallError("socketpair", err)
@@ -56,6 +70,13 @@ func Start(cmd *exec.Cmd, p Process) error {
 	}
 	if p.Join == "" {
 		cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWNS | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
+	} else {
+		joined, err := p.openJoined()
+		if err != nil {
+			return errors.Join(err, far.Close())
+		}
+		defer joined.Close()
+		cmd.ExtraFiles = append(cmd.ExtraFiles, joined)
 	}
 	if err := errors.Join(cmd.Start(), far.Close()); err != nil {
 		return err
@@ -116,11 +137,15 @@ func (p *Process) joinGroups() error {
 
 func (p *Process) configure() error {
 	for key, value := range p.Sysctls {
-		if err := os.WriteFile("/proc/sys/"+strings.ReplaceAll(key, ".", "/"), []byte(value), 0); err != nil {
+		if err := setSysctl(key, value); err != nil {
 			return err
 		}
 	}
 	return os.NewSyscallError("sethostname", unix.Sethostname([]byte(p.Hostname)))
+}
+
+func setSysctl(key, value string) error {
+	return os.WriteFile("/proc/sys/"+strings.ReplaceAll(key, ".", "/"), []byte(value), 0)
 }
 
 func (p *Process) exec() error {

@@ -64,15 +64,20 @@ func (m Mount) makeTarget() error {
 
 // mount gives the new root what programs expect, and its binds.
 func (p *Process) mount() error {
+	if p.Nested {
+		// pivot_root rejects a mount that was inherited from a more privileged namespace.
+		if err := MountAll(Mount{Source: p.Root, Target: p.Root, Flags: unix.MS_BIND | unix.MS_REC}); err != nil {
+			return err
+		}
+	} else {
+		p.mountSysfs()
+	}
 	err := MountAll(Proc(p.Root),
 		Mount{Type: "tmpfs", Target: p.Root + "/dev", Options: "mode=755"},
 		Mount{Type: "tmpfs", Target: p.Root + "/dev/shm", Options: fmt.Sprint("size=", cmp.Or(p.ShmSize, 64<<20))})
 	if err != nil {
 		return err
 	}
-	// A user namespace cannot mount sysfs if parts of the host's are masked. Few programs need it.
-	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY},
-		Mount{Type: "tmpfs", Target: p.Root + Cgroups})
 	for link, to := range map[string]string{"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"} {
 		if err := os.Symlink("/proc/self/fd"+to, p.Root+"/dev/"+link); err != nil {
 			return err
@@ -90,6 +95,13 @@ func (p *Process) mount() error {
 		}
 	}
 	return nil
+}
+
+// mountSysfs mounts the /sys of the calling thread's network namespace, unless it is already there.
+func (p *Process) mountSysfs() {
+	// A user namespace cannot mount sysfs if parts of the host's are masked. Few programs need it.
+	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY},
+		Mount{Type: "tmpfs", Target: p.Root + Cgroups})
 }
 
 // kernelSettings makes read-only what root could change in /proc without any capability. A

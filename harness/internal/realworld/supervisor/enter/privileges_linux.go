@@ -1,7 +1,6 @@
 package enter
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -10,7 +9,6 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/moby/sys/user"
 	"golang.org/x/sys/unix"
 )
 
@@ -60,17 +58,4 @@ func confine() bool {
 			uintptr(unsafe.Pointer(&sets)), 0)
 	}
 	return errno == 0
-}
-
-func (p *Process) setUser() error {
-	u, err := user.GetExecUserPath(p.User, nil, "/etc/passwd", "/etc/group")
-	if err != nil || u.Uid == 0 && u.Gid == 0 {
-		return err
-	}
-	ownOutputs(u.Uid)
-	if err := cmp.Or(syscall.Setgroups(u.Sgids), syscall.Setgid(u.Gid), syscall.Setuid(u.Uid)); err != nil {
-		return fmt.Errorf("switch to user %s: %w (an unprivileged user namespace has only one user: "+
-			"omit the user, or run as root)", p.User, err)
-	}
-	return nil
 }

@@ -18,18 +18,28 @@ type Rlimit struct {
 	syscall.Rlimit
 }
 
+// openJoined opens the mount namespace to join. A nested process may not enter it, and uses its root directory.
+func (p *Process) openJoined() (*os.File, error) {
+	if p.Nested {
+		return os.Open(p.Join + "/root")
+	}
+	return os.Open(p.Join + "/ns/mnt")
+}
+
 // join moves the calling thread, which alone outlives exec, into an existing root.
 func (p *Process) join() error {
-	ns, err := os.Open(p.Join)
-	if err != nil {
-		return err
+	defer unix.Close(joinFD)
+	if p.Nested {
+		if err := unix.Fchdir(joinFD); err != nil {
+			return os.NewSyscallError("fchdir", err)
+		}
+		return os.NewSyscallError("chroot", unix.Chroot("."))
 	}
-	defer ns.Close()
 	// A thread that shares its root with others cannot change its mount namespace.
 	if err := unix.Unshare(unix.CLONE_FS); err != nil {
 		return os.NewSyscallError("unshare", err)
 	}
-	return os.NewSyscallError("setns", unix.Setns(int(ns.Fd()), unix.CLONE_NEWNS))
+	return os.NewSyscallError("setns", unix.Setns(joinFD, unix.CLONE_NEWNS))
 }
 
 // writeEtc replaces files in /etc, as an engine does. A bind at the same path has precedence.
@@ -74,7 +84,7 @@ func ownOutputs(uid int) {
 	for _, fd := range []int{unix.Stdout, unix.Stderr} {
 		var st unix.Stat_t
 		if unix.Fstat(fd, &st) == nil && st.Mode&unix.S_IFMT == unix.S_IFIFO {
-			_ = unix.Fchown(fd, uid, -1) // if the user is not mapped, setUser reports that
+			_ = unix.Fchown(fd, uid, -1) // the inherited descriptor works regardless
 		}
 	}
 }

@@ -1,0 +1,2 @@
+// Package unprivileged runs tests without root, also in a suite that root runs.
+package unprivileged
