@@ -362,7 +362,22 @@ func (r *judged) breaks(c checkers.Claim) bool {
 
 // name returns the name of a run's directory.
 func (cl *cell) name(c *Config, i int) string {
-	return fmt.Sprintf("%s-%s-%d", cl.row.file, cl.mix.Name, c.Base.Seed+uint64(i))
+	return fmt.Sprintf("%s-%s-%d", cl.row.file, c.fileName(cl.mix), c.Base.Seed+uint64(i))
+}
+
+// fileName returns a mix's part of a directory name. Mixes that differ only in punctuation are numbered.
+func (c *Config) fileName(m Mix) string {
+	name := experiment.FaultsInName(m.Name)
+	similar := 0
+	for _, other := range c.Mixes {
+		if other.Name < m.Name && experiment.FaultsInName(other.Name) == name {
+			similar++
+		}
+	}
+	if similar == 0 {
+		return name
+	}
+	return fmt.Sprintf("%s_%d", name, similar+1)
 }
 
 // unfelt describes the cells that have no runs because their faults do not apply. It removes a mix from c.Mixes

@@ -101,6 +101,11 @@ var (
 	unsafeInAName = regexp.MustCompile(`[^\w.+-]`)
 )
 
+// FaultsInName returns a list of faults in a form that every platform permits in a file name.
+func FaultsInName(list string) string {
+	return unsafeInAName.ReplaceAllString(separators.Replace(list), "")
+}
+
 // Name returns a short name for the run that is safe as a directory name. It includes N, R and W
 // if the store has them.
 func (s *Spec) Name() string {
@@ -109,7 +114,7 @@ func (s *Spec) Name() string {
 }
 
 func (s *Spec) nameWith(d *subject.Deployed) string {
-	faults := unsafeInAName.ReplaceAllString(separators.Replace(cmp.Or(s.Nemesis, "none")), "")
+	faults := FaultsInName(cmp.Or(s.Nemesis, "none"))
 	if s.scripted() { // its faults are not known when its directory is created
 		faults = "script"
 	}
