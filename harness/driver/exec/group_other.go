@@ -1,14 +1,12 @@
-//go:build !unix
+//go:build !unix && !windows
 
 package exec
 
-import (
-	"os"
-	"os/exec"
-)
+import "os/exec"
 
-// This platform has no process groups, so only the client itself is killed.
+// A group is only the client itself, because this platform has no process groups.
+type group struct{ cmd *exec.Cmd }
 
-func ownGroup(*exec.Cmd) {}
+func (g *group) start() error { return g.cmd.Start() }
 
-func killGroup(leader *os.Process) error { return leader.Kill() }
+func (g *group) kill() error { return g.cmd.Process.Kill() }

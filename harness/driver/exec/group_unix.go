@@ -3,15 +3,17 @@
 package exec
 
 import (
-	"os"
 	"os/exec"
 	"syscall"
 )
 
-// ownGroup makes the command the leader of a new process group.
-func ownGroup(cmd *exec.Cmd) {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	endWithParent(cmd.SysProcAttr)
+// A group is a client with its descendants, as a process group.
+type group struct{ cmd *exec.Cmd }
+
+func (g *group) start() error {
+	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	endWithParent(g.cmd.SysProcAttr)
+	return g.cmd.Start()
 }
 
-func killGroup(leader *os.Process) error { return syscall.Kill(-leader.Pid, syscall.SIGKILL) }
+func (g *group) kill() error { return syscall.Kill(-g.cmd.Process.Pid, syscall.SIGKILL) }

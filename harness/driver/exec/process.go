@@ -45,8 +45,6 @@ func (d Driver) start() (*process, error) {
 	cmd.Dir = d.Dir
 	cmd.Env = append(cmd.Environ(), d.environment()...)
 	cmd.Stderr, cmd.WaitDelay = &p.stderr, exitGrace
-	cmd.Cancel = func() error { return killGroup(cmd.Process) }
-	ownGroup(cmd)
 	if err := p.launch(cmd); err != nil {
 		p.kill()
 		return nil, fmt.Errorf("starting the client: %w", err)
@@ -68,17 +66,20 @@ func (p *process) launch(cmd *exec.Cmd) (err error) {
 	}
 	defer out.Close()
 	cmd.Stdin, cmd.Stdout = in, out
+	g := &group{cmd: cmd}
+	cmd.Cancel = g.kill
 	started := make(chan error)
 	go func() {
 		// On Linux the process is killed when the thread that started it ends.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		err := cmd.Start()
-		if started <- err; err != nil {
+		err := g.start()
+		started <- err
+		if err != nil {
 			return
 		}
-		_ = cmd.Wait()             // the state has the cause
-		_ = killGroup(cmd.Process) // ends any children that it left
+		_ = cmd.Wait() // the state has the cause
+		_ = g.kill()   // ends any children that it left
 		p.state = cmd.ProcessState
 		close(p.exited)
 	}()
