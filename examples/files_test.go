@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/unprivileged"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -61,10 +62,37 @@ var knownResults = []struct {
 		[]string{`no-lost-(element|write) +broken`}},
 }
 
-func TestSubjectFiles(t *testing.T) {
+func buildAssay(t *testing.T) string {
 	binary := filepath.Join(t.TempDir(), "assay")
 	out, err := exec.Command("go", "build", "-o", binary, "../cmd/assay").CombinedOutput()
 	require.NoError(t, err, "%s", out)
+	return binary
+}
+
+// templatesRun runs what init writes for each installed server.
+func templatesRun(t *testing.T) {
+	binary := buildAssay(t)
+	for template, flags := range map[string]string{
+		"postgres": "--setting serializable --workload txn-append --nemesis partition,kill", // as in README.md
+		"mysql":    "--nemesis kill --duration 10s",
+		"exec":     "--nemesis kill --duration 10s",
+		"redis":    "--nemesis kill:sentinel --duration 10s",
+		"galera":   "--duration 6s",
+		"patroni":  "--duration 6s",
+		"rabbitmq": "--setting mirrored --duration 10s", // its setup runs a command on a node
+	} {
+		t.Run(template, func(t *testing.T) {
+			t.Parallel()
+			assay := program{binary, t.TempDir()}
+			require.Regexp(t, `^(Wrote .*\n)+Next: `, assay.call(t, 0, "init "+template))
+			assay.call(t, results.ExitHeld, "run -q --seed 1 -f assay.yaml --world local "+flags)
+		})
+	}
+}
+
+func TestSubjectFiles(t *testing.T) {
+	t.Run("unprivileged", func(t *testing.T) { unprivileged.Run(t, templatesRun) })
+	binary := buildAssay(t)
 	day := int(time.Now().Unix() / 86400)
 	for w, world := range []string{"local", "docker"} {
 		for i, known := range knownResults {

@@ -20,6 +20,7 @@ import (
 )
 
 const initHelp = `Write a commented subject file, assay.yaml, into DIR or the current directory.
+It names the installed server, or else a registry image.
 No existing file is overwritten.
 
 Templates: %s
@@ -69,7 +70,7 @@ func initCommand() *cobra.Command {
 			case server != "":
 				return errors.New("--server applies only to the template go")
 			}
-			return initFrom(out, name, dir)
+			return initFrom(out, thisMachine(c.Context()), name, dir)
 		},
 	}
 	c.Flags().StringVar(&server, "server", "", "for the template go: the `directory` of the server's main package")
@@ -77,8 +78,8 @@ func initCommand() *cobra.Command {
 	return c
 }
 
-// initFrom copies the files of an example.
-func initFrom(out io.Writer, name, dir string) error {
+// initFrom copies the files of an example, and adapts its subject file to the machine.
+func initFrom(out io.Writer, m machine, name, dir string) error {
 	entries, err := examples.Templates.ReadDir(name)
 	if err != nil {
 		return err
@@ -91,8 +92,13 @@ func initFrom(out io.Writer, name, dir string) error {
 		}
 		files[e.Name()] = string(data)
 	}
+	fitted, note := m.fit(files[subjectfile.DefaultName])
+	files[subjectfile.DefaultName] = fitted
 	if err := writeNew(out, dir, files); err != nil {
 		return err
+	}
+	if note != "" {
+		fmt.Fprintln(out, textfmt.Printable(note))
 	}
 	run := results.CommandWith("run", "-f", filepath.Join(dir, subjectfile.DefaultName), "--nemesis", "partition,kill")
 	_, err = fmt.Fprintf(out, "Next: %s\n", textfmt.Command(run))

@@ -26,7 +26,7 @@ roles:
     # The server that is installed on this machine (on Debian: apt-get install mariadb-server rsync iproute2 procps),
     # and the programs that its scripts call. To use a registry image instead, replace the next line with
     #   image: mariadb:{{or release "10.11"}}
-    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, wsrep_sst_common, wsrep_sst_rsync, rsync, bash, ss, ip, ps, awk, basename, cat, chmod, chown, cut, date, dirname, find, grep, head, mkdir, nproc, printf, readlink, rm, sed, sleep, sync, tail, touch, tr, uname, wc, xargs], paths: [/usr/share/mysql, /usr/lib/galera], packages: [mariadb-server-core, mariadb-server, mariadb-client-core], version: "{{release}}"}
+    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, wsrep_sst_common, wsrep_sst_rsync, rsync, bash, ss, ip, ps, awk, basename, cat, chmod, chown, cut, date, dirname, find, grep, head, mkdir, nproc, printf, readlink, rm, sed, sleep, sync, tail, touch, tr, uname, wc, xargs], paths: ["/usr/share/{mysql,mariadb}", /usr/lib/galera], packages: [mariadb-server-core, mariadb-server, mariadb-client-core], version: "{{release}}"}
     user: mysql
     data: /var/lib/mysql
     # Only the first node creates a database. The others receive a copy when they join.

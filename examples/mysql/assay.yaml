@@ -1,6 +1,6 @@
 # One MariaDB server at three isolation levels, and with a log that is flushed only once per second.
 #
-#   assay run -f assay.yaml --setting serializable --nemesis partition,power
+#   assay run -f assay.yaml --setting serializable --nemesis partition,kill
 driver:
   mysql: {isolation: serializable}
 
@@ -16,7 +16,7 @@ roles:
     # The server that is installed on this machine (on Debian: apt-get install mariadb-server).
     # To use a registry image instead, replace the next line with
     #   image: mariadb:{{or release "10.11"}}
-    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, cat, chmod, chown, dirname, mkdir, sed], paths: [/usr/share/mysql], packages: [mariadb-server-core, mariadb-server, mariadb-client-core], version: "{{release}}"}
+    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, cat, chmod, chown, dirname, mkdir, sed], paths: ["/usr/share/{mysql,mariadb}"], packages: [mariadb-server-core, mariadb-server, mariadb-client-core], version: "{{release}}"}
     user: mysql
     # This directory survives restarts. A power fault discards what was not synced to it.
     data: /var/lib/mysql

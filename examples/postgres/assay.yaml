@@ -1,6 +1,6 @@
 # One PostgreSQL server at three isolation levels, and with asynchronous commits.
 #
-#   assay run -f assay.yaml --setting serializable --nemesis partition,power
+#   assay run -f assay.yaml --setting serializable --nemesis partition,kill
 #   assay run -f assay.yaml --setting read-committed --claims snapshot-isolation
 #
 # The first command holds. The second finds lost updates, which that level allows.
@@ -28,7 +28,7 @@ roles:
     data: /var/lib/postgresql/data
     env: {PGDATA: /var/lib/postgresql/data/pg}
     # Runs once, on the empty data directory.
-    init: initdb --locale=C --wal-segsize=1 --no-sync
+    init: initdb -U postgres --locale=C --wal-segsize=1 --no-sync
     command: >-
       postgres -h * -k '' -c hba_file=/etc/pg_hba.conf
       -c recovery_init_sync_method=syncfs -c synchronous_commit={{synchronous_commit}}

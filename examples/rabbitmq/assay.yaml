@@ -18,6 +18,8 @@ roles:
   rabbit:
     count: 3
     sequential: true # brokers that start together may form separate clusters
+    # To use a registry image instead, replace the next line with
+    #   image: rabbitmq:3.13
     image: {packages: [rabbitmq-server]}
     command: rabbitmq-server
     user: rabbitmq

@@ -48,7 +48,8 @@ type Source struct {
 	// names and IDs of this machine's system accounts. It has no entry point.
 	Programs []string
 	// Paths lists further files, directory trees and patterns to copy with Programs or Packages. The targets of
-	// their links and the libraries of their plugins are included.
+	// their links and the libraries of their plugins are included. A pattern may have one list of alternatives,
+	// as in /usr/share/{mysql,mariadb}.
 	Paths []string
 	// Packages lists Debian packages. In a name, * stands for a number, as in postgresql-*.
 	//

@@ -115,3 +115,26 @@ func FuzzProgram(f *testing.F) {
 		}
 	})
 }
+
+func TestPatternWithAlternatives(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(dir+"/mariadb", 0o755))
+	matches, err := overlay(nil).glob(dir + "/{mysql,mariadb}")
+	require.NoError(t, err)
+	require.Equal(t, []string{dir + "/mariadb"}, matches)
+
+	matches, err = overlay{dir + "/mysql": "stored"}.glob(dir + "/{mysql,mariadb}")
+	require.NoError(t, err)
+	require.Equal(t, []string{dir + "/mysql"}, matches, "two versions are not mixed")
+}
+
+func FuzzAlternatives(f *testing.F) {
+	f.Add("/usr/share/{mysql,mariadb}/*")
+	f.Fuzz(func(t *testing.T, pattern string) {
+		all := alternatives(pattern)
+		require.Equal(t, pattern, all[0])
+		for _, expanded := range all[1:] {
+			require.Less(t, len(expanded), len(pattern))
+		}
+	})
+}

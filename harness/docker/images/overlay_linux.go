@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -80,10 +81,32 @@ func (o overlay) own(pattern string) (matches []string) {
 }
 
 func (o overlay) glob(pattern string) ([]string, error) {
-	if matches := o.own(pattern); matches != nil {
-		return matches, nil
+	var own, installed []string
+	for _, alternative := range alternatives(pattern) {
+		matches, err := glob(alternative)
+		if err != nil {
+			return nil, err
+		}
+		installed = append(installed, matches...)
+		own = append(own, o.own(alternative)...)
 	}
-	return glob(pattern)
+	if own != nil {
+		return own, nil
+	}
+	return installed, nil
+}
+
+var braces = regexp.MustCompile(`^(.*)\{(.*,.*)\}(.*)$`)
+
+// alternatives returns a pattern itself, followed by its expansions if it has a list such as {a,b}.
+func alternatives(pattern string) []string {
+	all := []string{pattern}
+	if m := braces.FindStringSubmatch(pattern); m != nil {
+		for word := range strings.SplitSeq(m[2], ",") {
+			all = append(all, m[1]+word+m[3])
+		}
+	}
+	return all
 }
 
 func (o overlay) readDir(dir string) (entries []fs.DirEntry, err error) {
