@@ -45,7 +45,7 @@ func (s staged) Container(node int, peers []docker.Peer) docker.Container {
 		}
 		return c
 	}
-	c.Hostname, c.User, c.WorkDir, c.ShmSize = "primary", fmt.Sprint(stagedUser()), "/data", 8<<20
+	c.Hostname, c.User, c.WorkDir, c.ShmSize = "primary", fmt.Sprint(stagedUser), "/data", 8<<20
 	c.Ulimits = map[string]docker.Ulimit{"core": {Soft: 1024, Hard: 2048}}
 	c.Env, c.Init = map[string]string{"VERSION": "1"}, []string{"/testnode", "prepare", "/data"}
 	c.Variants = map[string]docker.Variant{
@@ -59,13 +59,7 @@ func (s staged) Container(node int, peers []docker.Peer) docker.Container {
 	return c
 }
 
-// stagedUser is not root, unless the local world has no other user.
-func stagedUser() int {
-	if os.Geteuid() != 0 {
-		return 0
-	}
-	return 1000
-}
+const stagedUser = 1000
 
 func (staged) Ready(context.Context, string) error { return errors.New("NodeReady replaces Ready") }
 
@@ -107,7 +101,7 @@ func TestLifecycle(t *testing.T) {
 			eventually(t, "node 1 serves", func() bool { return w.Ready(ctx, 1) == nil })
 			got, err := run(1, "describe")
 			require.NoError(t, err)
-			require.Equal(t, fmt.Sprintf("host=primary dir=/data uid=%d core=1024/2048 shm=8 version=%s mode=%s", stagedUser(), version, mode), got)
+			require.Equal(t, fmt.Sprintf("host=primary dir=/data uid=%d core=1024/2048 shm=8 version=%s mode=%s", stagedUser, version, mode), got)
 			holds("/image", image)
 		}
 		runsAs("1", "first", "Old one")
@@ -242,7 +236,7 @@ type twoDirs struct{ testSystem }
 
 func (s twoDirs) Container(node int, peers []docker.Peer) docker.Container {
 	c := s.testSystem.Container(node, peers)
-	c.DataDir, c.ExtraDataDirs, c.User = "/var/first", []string{"/data"}, fmt.Sprint(stagedUser())
+	c.DataDir, c.ExtraDataDirs, c.User = "/var/first", []string{"/data"}, fmt.Sprint(stagedUser)
 	c.Env, c.Init = map[string]string{"VERSION": "1"}, []string{"/testnode", "prepare", "/data"}
 	return c
 }

@@ -9,12 +9,15 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
 // Run calls test, which must be all that t does. For root, it runs t again in a user namespace that has one
 // ordinary user and no capabilities. That user owns root's files, and so can use the checkout and its caches.
 func Run(t *testing.T, test func(*testing.T)) {
 	t.Helper()
+	need.UserNamespaces(t)
 	if os.Geteuid() != 0 {
 		test(t)
 		return
