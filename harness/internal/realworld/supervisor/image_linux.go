@@ -30,6 +30,9 @@ func Unpack(key string, archive func(extract func(io.Reader) error) error, omit 
 	}
 	cache = filepath.Join(cache, "images")
 	dir := filepath.Join(cache, key)
+	if !privileged() {
+		dir += "-unprivileged" // this copy may lack the files' owners, which root needs, as under sudo -E
+	}
 	use := func() error { return os.Chtimes(dir, time.Time{}, time.Now()) }
 	if use() == nil {
 		return dir, nil
