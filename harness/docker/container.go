@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/docker/go-units"
 	"github.com/moby/moby/api/types/container"
@@ -53,6 +54,28 @@ func addBinds(h *container.HostConfig, s backend.Spec) {
 	}
 }
 
+// bindOuterVolumesByPath replaces the name of each volume that has another one mounted inside it. In a container with
+// a shared bind, Docker shares the named volumes too. The inner mount would then reach the engine's machine, outlive
+// the container, and prevent the removal of the outer volume. A path does not propagate unless it is shared.
+func (e *engine) bindOuterVolumesByPath(ctx context.Context, s *backend.Spec) error {
+	if !slices.ContainsFunc(s.Binds, func(b backend.Bind) bool { return b.Shared }) {
+		return nil
+	}
+	s.Binds = slices.Clone(s.Binds)
+	for i, outer := range s.Binds {
+		inside := func(b backend.Bind) bool { return strings.HasPrefix(b.Target, outer.Target+"/") }
+		if path.IsAbs(outer.Source) || !slices.ContainsFunc(s.Binds, inside) {
+			continue
+		}
+		v, err := e.VolumeInspect(ctx, outer.Source)
+		if err != nil {
+			return err
+		}
+		s.Binds[i].Source = v.Mountpoint
+	}
+	return nil
+}
+
 // ulimits returns the resource limits, sorted by name.
 func ulimits(s backend.Spec) (limits []*units.Ulimit) {
 	for _, name := range slices.Sorted(maps.Keys(s.Ulimits)) {
@@ -81,6 +104,9 @@ func resolve(h *container.HostConfig, s backend.Spec) {
 // Create makes a container through testcontainers; it is not started.
 func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container, error) {
 	adjustSpec(&s)
+	if err := e.bindOuterVolumesByPath(ctx, &s); err != nil {
+		return nil, fmt.Errorf("create container %s: %w", s.Name, err)
+	}
 	req := testcontainers.ContainerRequest{
 		// Testcontainers would add the Docker Hub prefix to the name of a local image, and pull the
 		// result. So it is shown the agents' image, and the real one is filled in afterwards.

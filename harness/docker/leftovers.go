@@ -84,7 +84,12 @@ func (e *engine) removeRuns(ctx context.Context, dead []Leftover) error {
 	return nil
 }
 
+// leftoverPatience keeps a leftover that cannot be removed from using up the start timeout of every later run.
+const leftoverPatience = 30 * time.Second
+
 func (e *engine) RemoveLeftovers(ctx context.Context, logf backend.Logf) {
+	ctx, cancel := context.WithTimeout(ctx, leftoverPatience)
+	defer cancel()
 	dead, _, err := e.leftovers(ctx)
 	if err == nil {
 		err = e.removeRuns(ctx, dead)
