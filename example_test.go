@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/store/sut"
-	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 // A subject lists its settings. Each has a System that starts the nodes, and its promises.
@@ -28,13 +27,6 @@ func ExampleTest() {
 	// The body of a test function:
 	_ = func(t *testing.T) {
 		assay.Test(t, sut.Subject(), "register", assay.In("abd"), assay.Nemesis("partition,kill"))
-	}
-}
-
-func ExampleTest_subjectFile() {
-	_ = func(t *testing.T) {
-		store := subjectfile.Must(t, "assay.yaml")
-		assay.Test(t, store, "register", assay.Nemesis("partition,kill"))
 	}
 }
 

@@ -3,7 +3,8 @@
 // Package subjectfile loads a subject from a YAML file, as the flag -f of the assay command does:
 //
 //	func TestDatabase(t *testing.T) {
-//		assay.Test(t, subjectfile.Must(t, "assay.yaml"), "", assay.Nemesis("partition,power"))
+//		store := subjectfile.Must(t, "assay.yaml")
+//		assay.Test(t, store, "register", assay.Nemesis("partition,kill"))
 //	}
 //
 // [Must] is for tests, and [Load] for other programs. A test may add workloads to the result, and change its names,

@@ -34,7 +34,7 @@ func (s *Spec) checkRanges() error {
 // do not exist.
 func (s *Spec) boundSchedule() error {
 	if s.scripted() { // its steps replace the schedule
-		return nil
+		return s.boundScript()
 	}
 	nodes := s.Nodes + nemesis.Spares(s.Nodes, s.Schedule)
 	if nodes > MaxNodes {
@@ -46,6 +46,16 @@ func (s *Spec) boundSchedule() error {
 			return fmt.Errorf("episode %d of the schedule: %w", i, err)
 		}
 		last = e.At
+	}
+	return nil
+}
+
+func (s *Spec) boundScript() error {
+	at := rangecheck.Range[time.Duration]{Field: "at_ns", Most: rangecheck.Longest}
+	for i, step := range s.Script {
+		if err := at.Check(step.At); err != nil {
+			return fmt.Errorf("step %d of the script: %w", i, err)
+		}
 	}
 	return nil
 }

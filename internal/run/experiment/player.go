@@ -119,8 +119,9 @@ func (p *player) revise(test *harness.Test, record *results.Test, o *trial.Optio
 	o.Claims, o.Judge = run.Claims(), run.judgeOptions()
 	o.Judge.Staleness.Model = staleness
 	test.Faults = run.schedule
-	record.Plan.Nemesis, record.Nemesis = spec.Nemesis, spec.Nemesis
+	record.Plan.Nemesis = spec.Nemesis
 	record.Script, record.Theory = spec.Script, run.theory()
+	*record = record.Synced()
 	return nil
 }
 

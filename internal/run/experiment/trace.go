@@ -37,7 +37,11 @@ func (r *Run) collector(known *trial.Outcome, test *harness.Test) *collector {
 	if v == nil {
 		return nil
 	}
-	c := newCollector(known.Run, v.Key, ops, r.spec.Clients)
+	clients := r.spec.Clients
+	if r.spec.scripted() {
+		clients += r.spec.Nodes + r.spares()
+	}
+	c := newCollector(known.Run, v.Key, ops, clients)
 	if claim, _ := checkers.Define(v.Claim); claim.Replicas {
 		c.to, c.end = math.MaxInt64, math.MaxInt64 // a write may be lost much later
 	}

@@ -121,7 +121,7 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 		return nil
 	}
 	if t == nil {
-		n := beginning(h, run.Test.Clients, latency)
+		n := beginning(h, clientsOf(run), latency)
 		e := &Excerpt{end: h.End(), Caption: "The first " + textfmt.Plural(n, "operation") + " of " + textfmt.Count(len(h.Ops)) + "."}
 		from, to := h.Ops[0].Call, h.Ops[n-1].Call
 		if n == len(h.Ops) {
@@ -216,8 +216,8 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	// Each process normally has its own lane. A user's window may contain any number of them, so there they share
 	// their client's lane.
 	name, clients := "process", 0
-	if e.only != nil && run.Test.Clients > 0 {
-		name, clients = "client", run.Test.Clients
+	if e.only != nil && clientsOf(run) > 0 {
+		name, clients = "client", clientsOf(run)
 	}
 	lanes := pickLanes(h, shown, involved, clients)
 	y := map[int32]float64{}

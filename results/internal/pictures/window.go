@@ -2,6 +2,7 @@ package pictures
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -62,9 +63,17 @@ const (
 	cellLanes   = 48
 )
 
+// clientsOf returns the number of clients, including those of a script.
+func clientsOf(run *rundir.Run) int {
+	if run.Account != nil && run.Account.Script != nil {
+		return min(run.Account.Clients, run.Test.Clients+math.MaxInt16) // the manifest may have been edited
+	}
+	return run.Test.Clients
+}
+
 // density draws how many operations there were.
 func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
-	h, clients := run.History, run.Test.Clients
+	h, clients := run.History, clientsOf(run)
 	s := plot.NewScale([][2]int64{{v.From, v.To}}, plot.Left, plot.Right, 0)
 	e.from, e.to = v.From, v.To
 	e.Frame, e.Dense = plot.NewFrame(), true
@@ -168,7 +177,7 @@ func (v Window) lanes(h *history.History, clients int) (lanes []int32, per int32
 func DrawWindow(run *rundir.Run, v Window) *Excerpt {
 	h := run.History
 	v = v.Clip(h)
-	clients := run.Test.Clients
+	clients := clientsOf(run)
 	n := 0
 	for i := range h.Ops {
 		if v.counts(&h.Ops[i], clients) {
