@@ -41,7 +41,7 @@ type Server struct {
 	mux  *http.ServeMux
 	runs *runs
 
-	catalog catalog
+	catalog *catalog
 	// patience is how long a client may take to read the next part of an answer.
 	patience time.Duration
 }
@@ -53,7 +53,7 @@ func New(dir string, log *slog.Logger) (*Server, error) {
 		return nil, fmt.Errorf("serve: opening the results directory: %w", err)
 	}
 	s := &Server{dir: dir, root: root, log: log, mux: http.NewServeMux(), runs: newRuns(dir, root), patience: patience}
-	s.catalog.top = directory{rel: ".", listing: stamp{file: dir}}
+	s.catalog = &catalog{top: directory{rel: ".", listing: stamp{file: dir}}}
 	s.mux.HandleFunc("GET /{$}", s.index)
 	s.mux.HandleFunc("GET /run/{path...}", s.run)
 	s.mux.HandleFunc("GET /compare", s.compare)
