@@ -164,10 +164,7 @@ func TestScriptVerdicts(t *testing.T) {
 	for name, c := range scriptCases {
 		t.Run(name, func(t *testing.T) {
 			runs := t.TempDir()
-			child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestScriptVerdicts$", "-test.v",
-				"-assay.runs=2", "-assay.twice", "-assay.out="+runs)
-			child.Env = append(os.Environ(), scriptCaseVariable+"="+name)
-			out, err := child.CombinedOutput()
+			out, err := runScriptCase(t, name, "-assay.runs=2", "-assay.twice", "-assay.out="+runs)
 			require.Equal(t, c.passes, err == nil, "%s", out)
 			require.Contains(t, string(out), c.want)
 			if !c.passes && c.option == nil {
@@ -176,6 +173,13 @@ func TestScriptVerdicts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func runScriptCase(t *testing.T, name string, flags ...string) ([]byte, error) {
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestScriptVerdicts$", "-test.v")
+	child.Args = append(child.Args, flags...)
+	child.Env = append(os.Environ(), scriptCaseVariable+"="+name)
+	return child.CombinedOutput()
 }
 
 func requireReplays(t *testing.T, store *assay.Subject, runs string) {
@@ -191,4 +195,13 @@ func requireReplays(t *testing.T, store *assay.Subject, runs string) {
 	require.NoError(t, err)
 	require.Equal(t, saved.Verdicts.HistoryHash, again.Hash)
 	require.Equal(t, saved.Verdicts.Verdict, again.Verdict)
+}
+
+func TestScriptFailureIsExplained(t *testing.T) {
+	runs := t.TempDir()
+	_, err := runScriptCase(t, "unread loss", "-assay.out="+runs)
+	require.Error(t, err)
+	out, err := runScriptCase(t, "unread loss", "-assay.runs=40", "-assay.explain="+runs+"/sim-only-script-1")
+	require.NoError(t, err, "%s", out)
+	require.Contains(t, string(out), "power #0 (n0 n1 n2) begins")
 }

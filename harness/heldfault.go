@@ -84,6 +84,7 @@ func (d *director) inject(ctx context.Context, plan *Episode) error {
 		return fmt.Errorf("the fault did not begin within %s", textfmt.Span(d.faultPatience()))
 	}
 	switch {
+	case !h.begun() && d.reached(d.test.Cutoff.Faults): // the script continues without its remaining faults
 	case !h.begun():
 		_, why := h.aimed(d.secrets)
 		return fmt.Errorf("the fault has no target: %s %s", h.Fault.Kind(), why)
