@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
@@ -67,6 +68,7 @@ type scriptCase struct {
 	overpromised string // the setting; "" for the reference store's abd
 	script       func(*testing.T, *assay.Cluster)
 	option       assay.Option
+	long         bool
 	passes       bool
 	want         string
 }
@@ -96,6 +98,11 @@ var scriptCases = map[string]scriptCase{
 		put(t, c)
 	}},
 	"unverified fault": {script: under("disk:lying"), want: "no node noticed"},
+	"expired fault": {long: true, want: "it expired after", script: func(t *testing.T, c *assay.Cluster) {
+		put(t, c)
+		c.Crash(0, 1, 2)
+		time.Sleep(time.Hour + time.Minute)
+	}},
 	"require": {want: "an assertion of the script failed", script: func(t *testing.T, c *assay.Cluster) {
 		defer c.Isolate(0)()
 		put(t, c)
@@ -163,6 +170,9 @@ func TestScriptVerdicts(t *testing.T) {
 	}
 	for name, c := range scriptCases {
 		t.Run(name, func(t *testing.T) {
+			if c.long {
+				testsize.Long(t)
+			}
 			runs := t.TempDir()
 			out, err := runScriptCase(t, name, "-assay.runs=2", "-assay.twice", "-assay.out="+runs)
 			require.Equal(t, c.passes, err == nil, "%s", out)

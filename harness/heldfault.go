@@ -20,6 +20,9 @@ type heldFault struct {
 	healing atomic.Bool
 }
 
+// errExpired keeps a script from passing when its later steps ran without a fault that it had not healed.
+var errExpired = fmt.Errorf("it expired after %s, before the script healed it", textfmt.Span(UntilHealed))
+
 // execute takes the episode through its steps. It runs as a task.
 func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
 	defer h.finish()
@@ -44,8 +47,14 @@ func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
 			break
 		}
 	}
-	h.lasted.Store(max(1, in.now()-h.started))
-	in.verifyInForce(ctx, h.episode)
+	lasted := max(1, in.now()-h.started)
+	h.lasted.Store(lasted)
+	expired := time.Duration(lasted) >= UntilHealed && !h.release.Load()
+	if expired {
+		in.rec.FaultInForce(h.faultID(), in.proof("", errExpired))
+	} else {
+		in.verifyInForce(ctx, h.episode)
+	}
 	h.healing.Store(true)
 	in.heal(ctx, h.episode)
 	in.rejoin(ctx, h.episode)
