@@ -108,10 +108,30 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	if use.Links != nil {
 		why += "; symbolic links point outside that directory (" + quoted(use.Links) + ")"
 	}
+	remedy := "set the key data to the directory that holds the data"
 	if use.Dir == "" {
-		return why + "; omit this fault if the system keeps its data in memory"
+		remedy = "omit this fault if the system keeps its data in memory"
 	}
-	return why + "; set the key data to the directory that holds the data"
+	if name := d.removedUnread(use); name != "" {
+		remedy = fmt.Sprintf("a power loss undid the directory entry of %q: if that file holds data, "+
+			"the node must sync it and its directory; otherwise %s", name, remedy)
+	}
+	return why + "; " + remedy
+}
+
+// removedUnread returns a file that a node may not have read back only because a fault had removed it, or "".
+func (d *diskEvidence) removedUnread(use *harness.DiskUse) string {
+	for _, p := range d.in.Account.Planned {
+		if p.Lost == nil {
+			continue
+		}
+		for _, f := range p.Lost.Files {
+			if f.Node == use.Node && f.Undone && slices.Contains(use.Unread, f.Name) {
+				return f.Name
+			}
+		}
+	}
+	return ""
 }
 
 func dataDirs(use *harness.DiskUse) string {

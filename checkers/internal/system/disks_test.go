@@ -1,6 +1,7 @@
 package system
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -65,4 +66,22 @@ func TestANodeThatRejectedItsFilesNeedNotReadThemBack(t *testing.T) {
 	require.Contains(t, d.judge(use), "never read back")
 	d.in.Account.Crashes[0].Damaged = true
 	require.Empty(t, d.judge(use))
+}
+
+func TestAdviceNamesAnUnreadFileThatAFaultRemoved(t *testing.T) {
+	for lost, named := range map[harness.LostFile]bool{
+		{Name: "/data/wal", Undone: true}:          true,
+		{Name: "/data/wal", Bytes: 10}:             false,
+		{Name: "/data/pid", Undone: true}:          false,
+		{Node: 1, Name: "/data/wal", Undone: true}: false,
+	} {
+		planned := []harness.PlannedFault{{}, {Lost: &harness.DataLoss{Files: []harness.LostFile{lost}}}}
+		d := diskEvidence{in: verdict.Input{
+			History: &history.History{Ops: []history.Op{{F: history.Write, Outcome: history.OK}}},
+			Account: &harness.Account{Nodes: 2, Clients: 1, Planned: planned},
+		}}
+		why := d.judge(&harness.DiskUse{Dir: "/data", Unread: []string{"/data/wal"}})
+		require.Contains(t, why, "set the key data")
+		require.Equal(t, named, strings.Contains(why, "must sync it"), "%+v: %s", lost, why)
+	}
 }
