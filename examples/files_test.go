@@ -93,11 +93,11 @@ func templatesRun(t *testing.T) {
 func TestSubjectFiles(t *testing.T) {
 	t.Run("unprivileged", func(t *testing.T) { unprivileged.Run(t, templatesRun) })
 	binary := buildAssay(t)
-	day := int(time.Now().Unix() / 86400)
+	turn := int(time.Now().Unix() / (4 * 86400)) // .ci/nightly runs this test on one day in four
 	for w, world := range []string{"local", "docker"} {
 		for i, known := range knownResults {
-			if (day+w+i)%2 != 0 && !testsize.Full() {
-				continue // each result alternates between the worlds from day to day
+			if (turn+w+i)%2 != 0 && !testsize.Full() {
+				continue // each result alternates between the worlds
 			}
 			t.Run(world+"/"+strings.ReplaceAll(known.file, "/", "-")+" "+known.flags, func(t *testing.T) {
 				t.Parallel() // a run mostly waits
