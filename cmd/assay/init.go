@@ -20,7 +20,7 @@ import (
 )
 
 const initHelp = `Write a commented subject file, assay.yaml, into DIR or the current directory.
-It names the installed server, or else a registry image.
+It names a Go package or the installed server, or else a registry image.
 No existing file is overwritten.
 
 Templates: %s
@@ -101,6 +101,7 @@ func initFrom(out io.Writer, m machine, name, dir string) error {
 		fmt.Fprintln(out, textfmt.Printable(note))
 	}
 	run := results.CommandWith("run", "-f", filepath.Join(dir, subjectfile.DefaultName), "--nemesis", "partition,kill")
+	run = append(run, m.worldFlags(fitted)...)
 	_, err = fmt.Fprintf(out, "Next: %s\n", textfmt.Command(run))
 	return err
 }

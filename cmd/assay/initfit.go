@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"os/user"
@@ -11,9 +12,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/images"
 )
 
@@ -25,6 +28,8 @@ type machine struct {
 	check func(images.Source) error
 	// hasAccount reports whether an image of installed programs has the account.
 	hasAccount func(name string) bool
+	// prefersLocal reports whether this is Linux without a container engine that the user can reach.
+	prefersLocal func() bool
 }
 
 func thisMachine(ctx context.Context) machine {
@@ -32,7 +37,18 @@ func thisMachine(ctx context.Context) machine {
 		_, err := s.Image(ctx, runtime.GOARCH)
 		return err
 	}
-	return machine{glob: filepath.Glob, lookPath: exec.LookPath, check: check, hasAccount: isSystemAccount}
+	return machine{
+		glob: filepath.Glob, lookPath: exec.LookPath, check: check, hasAccount: isSystemAccount,
+		prefersLocal: func() bool { return runtime.GOOS == "linux" && lacksEngine(ctx) },
+	}
+}
+
+// lacksEngine uses a dry run of the cleanup, which finds the engine as a run does and changes nothing.
+func lacksEngine(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	_, _, err := docker.Cleanup(ctx, true)
+	return errors.Is(err, docker.ErrNoEngine)
 }
 
 func isSystemAccount(name string) bool {
@@ -48,6 +64,7 @@ var (
 	installedImage = regexp.MustCompile(`(?m)^ +image: (?:&\w+ )?(\{.*\})$`)
 	// imageChoice matches a comment that ends with a registry image, and the installed image below it.
 	imageChoice    = regexp.MustCompile(`(?m)^(?: +#.*\n)*( +)#   (image: .*)\n +(image: .*)$`)
+	goPackage      = regexp.MustCompile(`(?m)^ +go: `)
 	roleUser       = regexp.MustCompile(`(?m)^ +user: (\w+)$`)
 	debianPostgres = regexp.MustCompile(`\{programs: \[/usr/lib/postgresql/.*\}`)
 )
@@ -63,6 +80,10 @@ func (m machine) fit(template string) (file, note string) {
 	if m.find("/usr/bin/python3") == "" {
 		template = strings.ReplaceAll(template, "/usr/bin/python3", "python3")
 	}
+	_, noGo := m.lookPath("go")
+	if noGo != nil && goPackage.MatchString(template) {
+		return template, "Before the first run, install Go: the file builds its server from a Go package."
+	}
 	file = m.fitUsers(m.fitGalera(m.fitPostgres(template)))
 	err := m.checkImages(file)
 	if err == nil {
@@ -74,6 +95,15 @@ func (m machine) fit(template string) (file, note string) {
 	}
 	file = imageChoice.ReplaceAllString(template, useRegistry)
 	return file, "The file names a registry image, which needs a container engine, because " + cause
+}
+
+// worldFlags returns the flags that a fitted file needs to run here. A registry image needs an engine in any world.
+func (m machine) worldFlags(file string) []string {
+	needsNoRegistry := installedImage.MatchString(file) || goPackage.MatchString(file)
+	if needsNoRegistry && m.prefersLocal() {
+		return []string{"--world", "local"}
+	}
+	return nil
 }
 
 func (m machine) checkImages(file string) error {

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -64,7 +65,8 @@ func TestInitFitsTheMachine(t *testing.T) {
 		{empty, "exec", `image: redis:`, registry},
 		{empty, "rabbitmq", `command: \[python3,(?s:.*)\n +image: rabbitmq:`, registry},
 		{empty, "patroni", `image: {packages:`, "install the server.*nothing is installed"},
-		{empty, "http", `go: `, "^$"},
+		{empty, "http", `go: `, "install Go"},
+		{machineWith("/prefix/bin/go"), "http", `go: `, "^$"},
 	} {
 		t.Run(c.template, func(t *testing.T) {
 			template, err := examples.Templates.ReadFile(c.template + "/assay.yaml")
@@ -77,5 +79,25 @@ func TestInitFitsTheMachine(t *testing.T) {
 			require.NoError(t, os.WriteFile(path, []byte(file), 0o644))
 			require.NotEmpty(t, subjectfile.Must(t, path).Settings)
 		})
+	}
+}
+
+func TestInitSuggestsAWorldThatCanRun(t *testing.T) {
+	installed := machineWith("/usr/lib/postgresql/17/bin/postgres", "/prefix/bin/go")
+	for _, c := range []struct {
+		machine  machine
+		noEngine bool
+		template string
+		ending   string
+	}{
+		{installed, false, "postgres", "partition,kill"},
+		{installed, true, "postgres", "partition,kill --world local"},
+		{installed, true, "http", "partition,kill --world local"},
+		{machineWith(), true, "postgres", "partition,kill"},
+	} {
+		c.machine.prefersLocal = func() bool { return c.noEngine }
+		var out strings.Builder
+		require.NoError(t, initFrom(&out, c.machine, c.template, t.TempDir()))
+		require.Regexp(t, "Next: .*"+c.ending+"\n$", out.String())
 	}
 }

@@ -1,6 +1,7 @@
 # One Redis server, tested through a client in Python:
 #
-#   assay run -f assay.yaml --nemesis power
+#   assay run -f assay.yaml --nemesis kill
+#   assay run -f assay.yaml --nemesis power   # needs FUSE
 #
 # To test another system, replace the role and adapt client.py, or write a client in any language.
 # Reply "fail" only if a change cannot have taken effect, and never send a change twice.

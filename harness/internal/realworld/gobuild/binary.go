@@ -135,7 +135,7 @@ func requireIn(ctx context.Context, goCommand, dir, pkg string, env []string) er
 func goBuild(ctx context.Context, from, pkg, arch string, versions []string, flags ...string) ([]byte, error) {
 	goCommand, err := exec.LookPath("go")
 	if err != nil {
-		return nil, fmt.Errorf("build %s: %w", pkg, err)
+		return nil, fmt.Errorf("build %s: %w; install Go (https://go.dev/dl), or add it to PATH", pkg, err)
 	}
 	dir, err := os.MkdirTemp("", "assay-build-")
 	if err != nil {
