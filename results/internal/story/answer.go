@@ -48,7 +48,7 @@ func deciding(v *rundir.Verdicts) []checkers.Result {
 }
 
 // besides qualifies a run that held: it names claims that are not promised, and says if linearizability was not
-// checked.
+// checked or does not count.
 func besides(test *rundir.Test, v *rundir.Verdicts) string {
 	var lucky []string
 	ordered := test.World == "" // a history from elsewhere is asked what its owner wants to know
@@ -59,9 +59,12 @@ func besides(test *rundir.Test, v *rundir.Verdicts) string {
 		d, _ := checkers.Define(r.Claim)
 		ordered = ordered || d.Order || r.Isolation != nil
 	}
+	linearizable := checkers.ResultOf(v.Results, checkers.Linearizable)
 	switch {
 	case len(lucky) > 0:
 		return ", but nothing promises " + textfmt.List(lucky)
+	case !ordered && linearizable.Informational:
+		return fmt.Sprintf("; %s (%s) does not count", checkers.Linearizable, linearizable.Verdict)
 	case !ordered:
 		return fmt.Sprintf("; %s was not checked", checkers.Linearizable)
 	case hangsUnchecked(test, v):
