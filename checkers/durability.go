@@ -14,6 +14,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
+// NeedsDurability reports whether a claim forbids the loss of acknowledged writes, directly or by [ImpliesDurability].
+func NeedsDurability(c Claim) bool {
+	return c == NoLostWrites || c == NoLostElements || ImpliesDurability(c)
+}
+
 // ImpliesDurability reports whether losing an acknowledged write breaks a claim, because a read after
 // the end of the history would violate it.
 func ImpliesDurability(c Claim) bool {

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
@@ -180,6 +181,7 @@ func TestPowerIsRefused(t *testing.T) {
 	config.DiskMechanism = ""
 	docker.Withhold(t, docker.FUSE)
 	_, err = docker.Start(t.Context(), config)
+	require.ErrorIs(t, err, node.ErrNoFaultyDisks)
 	require.ErrorContains(t, err, "mount FUSE")
 	require.ErrorContains(t, err, "get a loop device")
 	require.ErrorContains(t, err, "/testnode was not built by docker.GoBinary")

@@ -51,6 +51,9 @@ func NeedsFaultyDisks(c harness.Capability) bool {
 	return false
 }
 
+// ErrNoFaultyDisks is wrapped by the error of a start when no [DiskMechanism] works.
+var ErrNoFaultyDisks = errors.New("power and disk faults are not possible here")
+
 // ErrNoEngine is wrapped by the error of a start when no container engine responds.
 var ErrNoEngine = errors.New("no container engine")
 

@@ -47,10 +47,10 @@ func (ds *disks) chooseDisks(ctx context.Context, s backend.Spec) (diskAgent, er
 		}
 		return d, nil
 	}
-	return diskAgent{}, fmt.Errorf("power and disk faults are not possible here: omit them, or replace power with kill. "+
-		"They require read and write access to /dev/fuse, and mounts that propagate between containers; "+
-		"power also works with a loop device, or with Go programs that assay can rebuild: %s",
-		strings.Join(failures, "; "))
+	return diskAgent{}, fmt.Errorf("%w. They require read and write access "+
+		"to /dev/fuse, which root has, and mounts that propagate between containers; power also works with a loop "+
+		"device, or with Go programs that assay can rebuild. The fault kill needs none of these, but cannot find "+
+		"a missing fsync. Tried %s", node.ErrNoFaultyDisks, strings.Join(failures, "; "))
 }
 
 // tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.

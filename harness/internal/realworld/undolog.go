@@ -20,7 +20,7 @@ func (ds *disks) prepareUndoLog(ctx context.Context) (binds []backend.Bind, err 
 	if arch := ds.traits.Arch; arch != "amd64" && arch != "arm64" {
 		return nil, fmt.Errorf("the engine runs %s, but only amd64 and arm64 are supported", arch)
 	}
-	ds.cfg.Logf("building %s with an undo log", ds.cfg.System.Name())
+	ds.cfg.Logf("trying to rebuild %s with an undo log, for power faults", ds.cfg.System.Name())
 	images, err := ds.images.askImages(gobuild.WithUndoLog(ctx), nil)
 	if err != nil {
 		return nil, err

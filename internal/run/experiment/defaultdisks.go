@@ -34,7 +34,8 @@ func CheckDefault(s Spec, f nemesis.Spec) error {
 		return err
 	}
 	if s.probeDisks() != nil {
-		return fmt.Errorf("no FUSE or loop device could be mounted (see the command faults --world %s)", s.World)
+		return fmt.Errorf("no faulty disk could be started (see the command faults --world %s), "+
+			"so a missing fsync cannot be found", s.World)
 	}
 	return nil
 }
@@ -56,12 +57,8 @@ func CheckDurable(s Spec) error {
 		}
 	}
 	promised := d.Expect(checkers.NoLostWrites).Holds || d.Expect(checkers.NoLostElements).Holds
-	if !promised && !slices.ContainsFunc(slices.Concat(d.Claimed, s.Claims), needsDurability) {
+	if !promised && !slices.ContainsFunc(slices.Concat(d.Claimed, s.Claims), checkers.NeedsDurability) {
 		return errors.New("the setting does not promise that writes survive a power loss")
 	}
 	return nil
-}
-
-func needsDurability(c checkers.Claim) bool {
-	return c == checkers.NoLostWrites || c == checkers.NoLostElements || checkers.ImpliesDurability(c)
 }

@@ -154,7 +154,7 @@ func kernelSupports(where string) func(harness.System, harness.Capability) error
 			return harness.ErrNoSites
 		}
 		if c == harness.CanSkewTimers || c == harness.CanChooseMoment {
-			return fmt.Errorf("it cannot be injected %s: use --world %s, or remove it from --nemesis", where, Sim)
+			return fmt.Errorf("it cannot be injected %s, only in a simulated world: remove it from --nemesis", where)
 		}
 		return nil
 	}

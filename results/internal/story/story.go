@@ -248,6 +248,7 @@ func Facts(run *rundir.Run) []string {
 			lines = append(lines, "Warning: "+textfmt.Printable(w))
 		}
 		lines = append(lines, linksOut(run.Account)...)
+		lines = append(lines, syncsUntested(run)...)
 	}
 	lines = append(lines, emptyReads(h)...)
 	lines = append(lines, failedChange(h, BrokenResults(run))...)
