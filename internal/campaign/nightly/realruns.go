@@ -222,7 +222,8 @@ func (n *night) executeInRealTime(ctx context.Context, run repetition) (executed
 	}
 	r := n.execute(ctx, run.spec, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: n.progress}))
 	r.known, r.dir = run.known, dir
-	if errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces) {
+	lacksWorld := errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces)
+	if lacksWorld || errors.Is(r.err, node.ErrNoFaultyDisks) {
 		return r, errors.Join(r.err, os.RemoveAll(dir.Path()))
 	}
 	return r, nil
