@@ -54,8 +54,9 @@ var knownResults = []struct {
 
 	{"patroni/assay.yaml", "--setting sync --nemesis partition:one:leader", results.ExitHeld,
 		[]string{`strict-serializable +held`}},
+	// The loss also breaks strict-serializable, so the run does not wait to read a former leader that is still down.
 	{"patroni/assay.yaml", "--setting async --nemesis partition:one:leader", results.ExitBroken,
-		[]string{`no-lost-write +broken`}},
+		[]string{`BROKEN: [^.]*writes?\s+acknowledged\s+and\s+lost`}},
 	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s", results.ExitHeld,
 		[]string{`no-lost-element +held`}},
 	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one@2s-20s", results.ExitBroken,
