@@ -64,7 +64,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 		Use:   "matrix",
 		Short: "show which claims each setting keeps",
 		Long:  matrixHelp,
-		Example: `  assay matrix
+		Example: `  assay matrix --quick
   assay matrix --quorums 3/1/1,3/2/2,5/2/4
   assay matrix --setting SETTING --nemesis none,clock --runs 200
   assay matrix --setting SETTING --nemesis partition+kill,pause --runs 1000
