@@ -34,7 +34,7 @@ func CheckDefault(s Spec, f nemesis.Spec) error {
 		return err
 	}
 	if s.probeDisks() != nil {
-		return fmt.Errorf("no faulty disk could be started (see the command faults --world %s), "+
+		return fmt.Errorf("no disk could be started on FUSE or a loop device (see the command faults --world %s), "+
 			"so a missing fsync cannot be found", s.World)
 	}
 	return nil
