@@ -70,7 +70,8 @@ func matrix(w workspace, s script) outcome {
 }
 
 func hunt(w workspace, s script) outcome {
-	args := []string{"hunt", "--" + s.budget(20, 5), s.shrinkTime(), fmt.Sprint("--keep-going=", s.Stop == kill)}
+	stopsAfterFailure := s.StopRun > s.Onset
+	args := []string{"hunt", "--" + s.budget(20, 5), s.shrinkTime(), fmt.Sprint("--keep-going=", stopsAfterFailure)}
 	if s.Stop != "" { // A random load may read nothing before the stop.
 		args = append(args, "--reads=0.5")
 	}

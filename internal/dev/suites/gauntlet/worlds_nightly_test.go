@@ -34,6 +34,12 @@ func TestLocalInterrupts(t *testing.T) {
 		for _, d := range []replica.Defect{replica.None, replica.StaleReads, replica.Panic} {
 			s := exposing("local", d)
 			s.Stop, s.Phase = interrupt, recovery
+			if f.is("hunt") && d == replica.StaleReads {
+				// A hunt ends a run at its first stale read, so the interrupt has to come in a later run.
+				s.Onset, s.StopRun, s.Phase = 1, 2, connecting
+				row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, s).requireVerdict(d) })
+				continue
+			}
 			row(t, f.name+"/"+string(d), func(w workspace) { testStop(w, f, s, 1) })
 		}
 	}
