@@ -48,7 +48,11 @@ var knownResults = []struct {
 	{"mysql/assay.yaml", "--setting repeatable-read --claims read-committed,snapshot-isolation --duration 10s", results.ExitBroken, []string{`read-committed +held`, `snapshot-isolation +broken +Lost update`}},
 	{"mysql/assay.yaml", "--setting lazy-flush --nemesis power --claims no-lost-write --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"galera/assay.yaml", "--claims snapshot-isolation --duration 10s", results.ExitBroken, []string{`snapshot-isolation +broken +Lost update`}},
-	{"galera/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
+	{"galera/assay.yaml", "--nemesis partition", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
+	{"galera/assay.yaml", "--nemesis kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
+	// Under both faults, no-lost-write has no fixed result; see the file's comment.
+	{"galera/assay.yaml", "--nemesis partition,kill --claims read-committed,converges,recovers", results.ExitHeld,
+		[]string{`read-committed +held`, `converges +held`}},
 	// InnoDB flushes once per second, so a single outage may lose nothing.
 	{"galera/assay.yaml", "--setting lazy-flush --nemesis kill:all --claims no-lost-write,recovers --duration 30s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
 
@@ -59,8 +63,9 @@ var knownResults = []struct {
 		[]string{`BROKEN: [^.]*writes?\s+acknowledged\s+and\s+lost`}},
 	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s", results.ExitHeld,
 		[]string{`no-lost-element +held`}},
+	// If a broker hangs in its restart by autoheal, it cannot be read, and the missing messages are no proven loss.
 	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one@2s-20s", results.ExitBroken,
-		[]string{`no-lost-(element|write) +broken`}},
+		[]string{`no-lost-(element|write) +broken|insertions are missing(?s:.*)recovers +broken`}},
 }
 
 func buildAssay(t *testing.T) string {

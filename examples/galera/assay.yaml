@@ -5,6 +5,8 @@
 #
 # The first command finds lost updates without any fault, because innodb_snapshot_isolation is off by default in
 # MariaDB 10.11. The second loses acknowledged commits, unless a node happens to flush just before the outage.
+# Under partition,kill, the default setting occasionally loses a commit too. Jepsen reports that symptom for 12.1.2
+# (https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2); that the cause is the same is unconfirmed.
 # Node 0 founds a cluster whenever it starts on an empty disk, so do not use faults that wipe its disk.
 name: galera
 driver:
