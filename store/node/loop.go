@@ -148,20 +148,19 @@ func (l *loop) run() {
 	}
 }
 
-// more takes the inputs that are there already, and those of goroutines that are about
-// to give theirs. They share one reading of the clocks, and the messages to a peer that
-// they lead to travel together.
+// more handles the queued inputs, and those of goroutines that are ready to run, so that
+// the resulting messages to a peer form one batch. Each input needs its own reading of the
+// clocks, because it may have arrived after the batch began; see [replica.Now].
 func (l *loop) more() {
-	now := l.now()
 	yielded := false
 	for range maxInputs {
 		select {
 		case c := <-l.calls:
-			l.request(now, c)
+			l.request(l.now(), c)
 		case in := <-l.peers:
-			l.receive(now, in)
+			l.receive(l.now(), in)
 		case <-l.engine.Durable():
-			l.progress(now)
+			l.progress(l.now())
 		default:
 			if yielded {
 				return

@@ -138,7 +138,8 @@ type Storage interface {
 	Scan(from uint64, f func(key string, s Stamp, err error) bool) error
 }
 
-// Now is the time at an input.
+// Now is the time at an input. The driver must read it after the input has arrived: with an earlier wall-clock stamp, a
+// write can lose to one that completed before it began.
 type Now struct {
 	Mono time.Duration // never goes back; for timeouts
 	Wall int64         // Unix nanoseconds; for wall-clock stamps only
