@@ -61,11 +61,13 @@ var knownResults = []struct {
 	// The loss also breaks strict-serializable, so the run does not wait to read a former leader that is still down.
 	{"patroni/assay.yaml", "--setting async --nemesis partition:one:leader", results.ExitBroken,
 		[]string{`BROKEN: [^.]*writes?\s+acknowledged\s+and\s+lost`}},
-	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s", results.ExitHeld,
+	// Unless the isolated broker is killed, recovers has no fixed result; see the file's comment.
+	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s --claims no-lost-element,no-lost-write,no-phantom", results.ExitHeld,
 		[]string{`no-lost-element +held`}},
-	// If a broker hangs in its restart by autoheal, it cannot be read, and the missing messages are no proven loss.
-	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one@2s-20s", results.ExitBroken,
-		[]string{`no-lost-(element|write) +broken|insertions are missing(?s:.*)recovers +broken`}},
+	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s", results.ExitHeld,
+		[]string{`no-lost-element +held`, `recovers +held`}},
+	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s", results.ExitBroken,
+		[]string{`no-lost-(element|write) +broken`, `recovers +held`}},
 }
 
 func buildAssay(t *testing.T) string {
@@ -109,7 +111,9 @@ func TestSubjectFiles(t *testing.T) {
 				t.Parallel() // a run mostly waits
 				file, err := filepath.Abs(known.file)
 				require.NoError(t, err)
-				report := program{binary, t.TempDir()}.call(t, known.status, "run -q --seed 1 --world "+world+" "+known.flags, "-f", file)
+				assay := program{binary, t.ArtifactDir()}
+				t.Logf("go test -artifacts keeps the run below %s", assay.dir)
+				report := assay.call(t, known.status, "run -q --seed 1 --world "+world+" "+known.flags, "-f", file)
 				for _, pattern := range known.shows {
 					require.Regexp(t, pattern, report)
 				}

@@ -4,10 +4,16 @@
 #
 # On Debian: apt-get install rabbitmq-server python3-pika
 #
-# Mirrored queues lose confirmed messages under that fault, and the broker that autoheal restarts may hang.
+# Mirrored queues lose confirmed messages under that fault.
 # Quorum queues lose nothing, but a hunt breaks them too: RabbitMQ 3.10 confirms the declaration of a queue before
 # Mnesia's LATEST.LOG is synced. If all brokers lose power within seconds, the queue is gone with its confirmed
 # messages, and the logs show that it is created again in term 1.
+#
+# After a partition, RabbitMQ 3.10 restarts a broker within its Erlang VM. That can hang, which breaks recovers:
+# the start may wait in global:sync (https://github.com/rabbitmq/rabbitmq-server/issues/6034), and the stop may
+# deadlock with a mirror that is starting. To restart the process instead, use
+#
+#   --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s
 name: rabbitmq
 driver:
   exec:
@@ -30,6 +36,9 @@ roles:
       RABBITMQ_LOGS: "-"
       # One scheduler and no busy waiting, because the brokers share a machine.
       ERL_FLAGS: +S 1 +sbwt none +sbwtdcpu none +sbwtdio none -setcookie assay
+      # Keep net_setuptime (default 7 s) below net_ticktime. Otherwise a connection that was begun during a partition
+      # can time out as soon as it is established.
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: -kernel net_setuptime 2
     files:
       /etc/rabbitmq/enabled_plugins: "[]."
       /etc/rabbitmq/rabbitmq.conf: |
