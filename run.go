@@ -45,7 +45,8 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 
 // Script is like [Test], but the script chooses the operations and faults; see [Cluster]. When it returns, assay heals
 // the remaining faults, runs the workload to check recovery, and checks what the setting promises under the
-// script's faults. The test also fails if no write was acknowledged, or a fault was not verified.
+// script's faults. The test also fails if a fault cannot be injected, or if more than one run in four has no
+// acknowledged write or has an unverified fault.
 //
 // The script is called once for each seed, and again if a fault needs the cluster to be started differently, so it
 // should keep no state between calls. Assertions on t work as usual. In a simulated world the script runs under
