@@ -2,7 +2,7 @@ package planted
 
 import "github.com/assay-chaos/assay/checkers"
 
-// inStore are the bugs in the reference store. A hunt has to find each.
+// inStore are the bugs in the reference store. A hunt has to find each, except that of earlyMismatch.
 var inStore = []area{
 	{"quorums", quorums},
 	{"durability", durability},
