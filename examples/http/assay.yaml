@@ -13,7 +13,7 @@ driver:
     delete: DELETE /v1/kv/{key} # or: none
     # value: node.value # the field with the value, if that is not the whole response
 
-    # Omit these two if the store has no compare-and-set. create expects an absent key.
+    # create expects an absent key. Without compare-and-set, omit these two and use the workload register.
     cas: 'POST /v1/cas/{key} {"expect": "{old}", "value": "{value}"}'
     create: 'POST /v1/cas/{key} {"absent": true, "value": "{value}"}'
     # swapped: succeeded # the field with the result, if the status is always 200
@@ -37,6 +37,7 @@ roles:
     # For any other server, replace the next line with one of
     #   image: example/store:1.0
     #   image: {programs: [./server]}
+    #   image: {packages: [python3]} # for a script, with files: {/server.py: {from: server.py}}
     # and begin the command with the program, unless the image has an entry point.
     go: github.com/assay-chaos/assay/store/node/assay-node
     command: >-

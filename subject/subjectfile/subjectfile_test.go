@@ -186,6 +186,7 @@ func TestErrors(t *testing.T) {
 		head + "start-timeout: 30":                             `:5: start-timeout is "30": use a duration with a unit`,
 		head + "promises: [linearisable]":                      `:5: unknown claim "linearisable": did you mean linearizable?`,
 		head + "workload: regster":                             `:5: unknown workload of the driver redis "regster"`,
+		head + "workload: watch":                               ":5: the driver redis, as configured, lacks operations that the workload watch needs",
 		head + "vars: {name: x}":                               ":5: name has a meaning in templates already",
 		head + "actions: {a: {doc: x}}":                        ":5: the action a has no steps",
 		head + "actions: {a: [{start: b}]}":                    `:5: unknown variant "b"`,

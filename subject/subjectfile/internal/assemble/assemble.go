@@ -143,10 +143,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		set.NoFailover = !*system.Failover
 	}
 	if !slices.Contains(info.Workloads, set.Workload) {
-		return Result{}, &Error{
-			Text: set.Workload,
-			Err:  textfmt.Unknown("workload of the driver "+driverName, set.Workload, info.Workloads),
-		}
+		return Result{}, &Error{Text: set.Workload, Err: unsupportedWorkload(set.Workload, driverName, info.Workloads)}
 	}
 	if set.System, err = cluster.New(spec); err != nil {
 		return Result{}, a.atRole(err)
@@ -344,4 +341,13 @@ func canCheck(info driver.Info, c checkers.Claim) bool {
 		w, err := workloads.ByName(name)
 		return err == nil && w.CanJudge(c)
 	})
+}
+
+// unsupportedWorkload explains why a driver cannot run a workload. Only an unknown name is treated as a misspelling.
+func unsupportedWorkload(name, driverName string, supported []string) error {
+	if _, err := workloads.ByName(name); err != nil {
+		return textfmt.Unknown("workload of the driver "+driverName, name, supported)
+	}
+	return fmt.Errorf("the driver %s, as configured, lacks operations that the workload %s needs: use one of %s",
+		driverName, name, strings.Join(supported, ", "))
 }
