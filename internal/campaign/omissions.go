@@ -54,6 +54,14 @@ func OmitFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 	}
 }
 
+// OmitUnnamedFaults enters that a spec has no faults because neither the user nor the setting named any. The list
+// "none" is a deliberate choice, and needs no entry.
+func OmitUnnamedFaults(l *ledger.Ledger, s experiment.Spec) {
+	if s.Nemesis == "" && s.Schedule == nil {
+		l.Omit("faults, because none was named (add --nemesis, such as partition,kill)")
+	}
+}
+
 // OmitPromises enters the claims of a setting that neither a run of the spec nor an obligation in the ledger
 // covers, because faults suspend them. There are none if the user chose the claims.
 func OmitPromises(l *ledger.Ledger, s experiment.Spec) {

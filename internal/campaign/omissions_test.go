@@ -85,3 +85,13 @@ func TestDefaultsHavePowerOrReportWhyNot(t *testing.T) {
 		})
 	}
 }
+
+func TestUnnamedFaultsAreReported(t *testing.T) {
+	for faults, entries := range map[string]int{"": 1, "none": 0, "kill": 0} {
+		s := experiment.Default(sut.Subject(), experiment.Sim)
+		s.Nemesis = faults
+		var l ledger.Ledger
+		campaign.OmitUnnamedFaults(&l, s)
+		require.Len(t, l.Omitted, entries, "--nemesis %q", faults)
+	}
+}

@@ -197,6 +197,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	}
 	var l ledger.Ledger
 	campaign.OmitFaults(&l, s, f.series.DefaultFaults)
+	campaign.OmitUnnamedFaults(&l, s)
 	campaign.OmitPromises(&l, s)
 	err = errors.Join(err, reportWith(os.Stdout, dir, f.asJSON, additions{Omitted: l.Omitted}))
 	switch {

@@ -74,6 +74,7 @@ func NewPlanner(first experiment.Spec, runs int, defaults string) *Planner {
 	}
 	p.Runs = max(runs, len(specs))
 	campaign.OmitFaults(&p.Ledger, first, defaults)
+	campaign.OmitUnnamedFaults(&p.Ledger, first)
 	campaign.OmitPromises(&p.Ledger, first)
 	return p
 }

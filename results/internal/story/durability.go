@@ -22,5 +22,5 @@ func syncsUntested(run *rundir.Run) []string {
 	if !killsOnly || !slices.ContainsFunc(deciding(run.Verdicts), forbidsLoss) {
 		return nil
 	}
-	return []string{"Not tested: power loss. A kill keeps unsynced data, so it cannot find a missing fsync."}
+	return []string{"Not tested: power loss. A kill keeps the page cache, so it cannot find a missing fsync."}
 }
