@@ -33,7 +33,7 @@ var caspaxos = []bug{
 		"if i == last || !listed.has(s.Node) {", "if i == last || i == 0 {")},
 	{"a mismatch is told of a value that was not chosen", paxos, in(caspaxosGo,
 		"!x.changed && x.voters.majority(x.holders) {", "!x.changed {")},
-	{"a mismatch is told while the own change is still about", earlyMismatch, in(caspaxosGo,
+	{"a mismatch is reported while an earlier attempt can still be chosen", earlyMismatch, in(caspaxosGo,
 		"!x.changed && x.voters.majority(x.holders) {", "x.voters.majority(x.holders) {")},
 	{"a change that timed out is told as not made", paxos, in(caspaxosGo,
 		"err.Definite = !x.changed", "err.Definite = true")},
