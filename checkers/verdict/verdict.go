@@ -146,6 +146,9 @@ type Result struct {
 	// Informational means that the claim was not promised, claimed or requested. Its verdict is reported,
 	// but does not affect the verdict of the run.
 	Informational bool `json:"informational,omitempty"`
+	// UntilExcepted means that the verdict is about the history before the first fault that the claim's promise
+	// excepts. A violation then breaks the promise, and Held is no evidence under the run's faults.
+	UntilExcepted bool `json:"until_excepted,omitempty"`
 	// Checked is the number of operations that the verdict is based on.
 	Checked int `json:"checked"`
 	// Violations is the number of violations found. The checker may have stopped early.

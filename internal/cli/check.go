@@ -299,6 +299,10 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	if k.of == nil && !k.listed && len(k.claims) > 1 { // some default claims may not apply to the store
 		run.Verdicts.Results, _ = checkers.DropIncidental(run.Verdicts.Results)
 	}
+	if k.of != nil && !k.listed {
+		suspensions := experiment.Suspensions(k.of, in)
+		run.Verdicts.Results = trial.CheckSuspended(in, run.Verdicts.Results, suspensions, k.budget, judge)
+	}
 	checkers.MarkTruncated(run.Verdicts.Results, run.History.Cut)
 	if k.of != nil && !k.listed && run.Account != nil && run.Account.Aborted != nil {
 		checkers.MarkInterrupted(run.Verdicts.Results)

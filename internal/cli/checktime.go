@@ -94,7 +94,7 @@ func (k *check) advise(found []checkers.Result) {
 func (k *check) minimize(judge checkers.JudgeOptions, in checkers.Input, found []checkers.Result) {
 	const longest = 10 * time.Second // for one violation
 	for i, r := range found {
-		if r.Verdict != checkers.Broken {
+		if r.Verdict != checkers.Broken || r.UntilExcepted { // the latter was minimized within its part of the history
 			continue
 		}
 		if r.Isolation != nil {

@@ -157,6 +157,9 @@ type Plan struct {
 	Checker checkers.Engine `json:"checker,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.
 	Claims []checkers.Claim `json:"claims,omitempty"`
+	// UntilExcepted lists claims that count only until a fault that their promise excepts. A run adds those that it
+	// broke before such a fault.
+	UntilExcepted []checkers.Claim `json:"until_excepted,omitempty"`
 	// Forks change the seed during a simulated run. They have no flag, so only a stored run repeats them.
 	Forks []harness.Fork `json:"forks,omitempty"`
 	// Script has the steps that a script took. They replace the schedule, and Nemesis lists their faults.

@@ -90,8 +90,10 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		Logs *harness.LogWatch
 //		// Preflight, if not nil, is called before the load.
 //		Preflight harness.Preflight
-//		// Revise, if not nil, is called between the run and its check. It may change the faults, the record, the claims
-//		// and Judge, which depend on what a script has done.
+//		// Suspensions, if not nil, returns the promises that apply to only the first part of the recorded run.
+//		Suspensions func(checkers.Input) []Suspension
+//		// Revise, if not nil, is called between the run and its check. It may change the faults, the record, the claims,
+//		// Judge and Suspensions, which depend on what a script has done.
 //		Revise func(*harness.Test, *results.Test, *Options) error
 //
 //		// Describe is used if Record is nil. Its empty fields are filled in from the test.

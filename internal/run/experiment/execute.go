@@ -222,6 +222,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Secrets:  r.spec.Subject.Secrets,
 		Logs:     start.logs,
 
+		Suspensions:     r.suspensions,
 		Preflight:       preflight,
 		StopOnViolation: r.spec.StopOnViolation,
 		StopOn:          o.StopOn,

@@ -118,6 +118,7 @@ func (p *player) revise(test *harness.Test, record *results.Test, o *trial.Optio
 	staleness := o.Judge.Staleness.Model // it has the world's delays
 	o.Claims, o.Judge = run.Claims(), run.judgeOptions()
 	o.Judge.Staleness.Model = staleness
+	o.Suspensions = run.suspensions
 	test.Faults = run.schedule
 	record.Plan.Nemesis = spec.Nemesis
 	record.Script, record.Theory = spec.Script, run.theory()

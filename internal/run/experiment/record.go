@@ -24,15 +24,20 @@ func (r *Run) record(test *harness.Test) results.Test {
 	return t
 }
 
+// promiser returns rundir.Theory.By.
+func (d *deployment) promiser() string {
+	switch {
+	case d.setting.Deploy != nil:
+		return ""
+	case d.setting.Promises == nil:
+		return rundir.ByDefault
+	}
+	return d.given.Subject.Name
+}
+
 // theory returns what is expected of each claim that the run checks.
 func (r *Run) theory() (all []results.Theory) {
-	by := r.spec.Subject.Name
-	switch {
-	case r.setting.Deploy != nil:
-		by = ""
-	case r.setting.Promises == nil:
-		by = rundir.ByDefault
-	}
+	by := r.promiser()
 	for _, c := range withAlwaysChecked(r.claims, r.watchedClaims()) {
 		switch x := r.deployed.Expect(c); {
 		case slices.Contains(r.informational, c):

@@ -62,8 +62,7 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.setting.Nemesis != "" && d.given.Nemesis == "none" {
 		d.given.Nemesis = "" // [Spec.Command] prints both alike, so they must be the same run
 	}
-	choice := d.choice()
-	if d.deployed, err = s.Subject.Deployed(choice); err != nil {
+	if d.deployed, err = s.Subject.Deployed(d.choice()); err != nil {
 		return nil, err
 	}
 	if d.faults, err = d.given.Plan.FaultList(); err != nil {
@@ -76,8 +75,7 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	d.faults = nemesis.OnNodes(listed, s.Nodes)
 	// Promises follow from the faults that can be drawn, which may differ from those listed.
 	if drawable := d.drawableFaults(); s.scripted() || !slices.Equal(drawable, listed) {
-		choice.Nemesis = nemesis.List(drawable)
-		narrow, err := s.Subject.Deployed(choice)
+		narrow, err := d.deployedUnder(drawable)
 		if err != nil {
 			return nil, err
 		}

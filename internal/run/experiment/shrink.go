@@ -99,6 +99,7 @@ func shrinkBy(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions
 		}
 		return Shrunk{}, fmt.Errorf("%s is not broken by this run, so there is nothing to shrink", claim)
 	}
+	k.best.Spec.UntilExcepted = original.Record().UntilExcepted // an excused violation must not replace this one
 	k.deadline = time.Now().Add(o.Time)
 	k.best.Complete = search(k, original)
 	if k.err != nil {
@@ -152,6 +153,9 @@ func newShrinker(ctx context.Context, s *Spec, claim checkers.Claim, o ShrinkOpt
 	x, err := s.Expect(claim)
 	if err != nil {
 		return nil, err
+	}
+	if o.Original != nil {
+		s.UntilExcepted = o.Original.Test.UntilExcepted
 	}
 	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
 	s.Claims = []checkers.Claim{claim}

@@ -76,8 +76,10 @@ type Options struct {
 	Logs *harness.LogWatch
 	// Preflight, if not nil, is called before the load.
 	Preflight harness.Preflight
-	// Revise, if not nil, is called between the run and its check. It may change the faults, the record, the claims
-	// and Judge, which depend on what a script has done.
+	// Suspensions, if not nil, returns the promises that apply to only the first part of the recorded run.
+	Suspensions func(checkers.Input) []Suspension
+	// Revise, if not nil, is called between the run and its check. It may change the faults, the record, the claims,
+	// Judge and Suspensions, which depend on what a script has done.
 	Revise func(*harness.Test, *results.Test, *Options) error
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
@@ -413,6 +415,7 @@ func (t *trial) recall(out *Outcome) error {
 	verdicts := *known.report.Verdicts
 	out.report.Verdicts = &verdicts
 	t.record.Claims, t.record.Theory = known.report.Test.Claims, known.report.Test.Theory
+	t.record.UntilExcepted = known.report.Test.UntilExcepted
 	out.report.Test = t.record
 	return nil
 }
@@ -435,13 +438,14 @@ func (t *trial) judge(out *Outcome, runErr error) {
 		out.Results, dropped = checkers.DropIncidental(out.Results)
 		t.removeClaims(dropped)
 	}
+	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{}) // it may withdraw a violation
+	t.judgeSuspended(out, in, b)
 	severity := SeverityOf(&t.record, t.test.Faults, run)
 	DemandBeyond(&t.record, out.Results, severity)
 	if t.interrupted(runErr) {
 		checkers.MarkInterrupted(out.Results)
 	}
 	out.report.Test = t.record
-	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{}) // it may withdraw a violation
 	out.Verdict = checkers.Overall(out.Results)
 	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped, Severity: severity}
 	if runErr != nil {

@@ -447,6 +447,7 @@ func storyClaims(b *text, run *rundir.Run) {
 	}
 	all, claims := test.Theory, promised(test, results, silent)
 	switch {
+	case len(test.UntilExcepted) > 0: // some claim is not promised under all of the faults
 	case len(all) == 0 || claims == "" || slices.ContainsFunc(all, func(t rundir.Theory) bool { return !t.Promised }):
 	case all[0].By == rundir.ByDefault:
 		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+claims+".")
