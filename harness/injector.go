@@ -33,6 +33,16 @@ type injector struct {
 type faultActivity struct {
 	inForce    atomic.Int32
 	lastHealed atomic.Int64 // when the latest fault ended
+	stuckFrom  atomic.Int64 // when the current step of a membership change counts as stuck; 0: there is no such step
+}
+
+// stuckFor returns how long a membership change has been stuck; see [Test.PaceStuckChanges].
+func (a *faultActivity) stuckFor(now int64) time.Duration {
+	from := a.stuckFrom.Load()
+	if from == 0 {
+		return 0
+	}
+	return time.Duration(max(0, now-from))
 }
 
 // open prepares for a fault phase that starts at the time begin. It returns the context for episodes, which stop
@@ -260,6 +270,10 @@ func (in *injector) verify(ctx context.Context, f Fault, prove verification) (ev
 // stepOf performs a step of a fault within its time limit. A step of a membership change, or of a procedure, may have
 // to start a node.
 func (in *injector) stepOf(ctx context.Context, f Fault, step func(context.Context) error) error {
+	if _, reconfigures := f.(Reconfiguration); reconfigures && in.test.PaceStuckChanges {
+		in.activity.stuckFrom.Store(in.now() + int64(in.test.length())) // changes happen one at a time
+		defer in.activity.stuckFrom.Store(0)
+	}
 	switch f.(type) {
 	case Reconfiguration, Procedure:
 		return in.stepWithin(ctx, in.startLimit(), step)

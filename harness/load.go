@@ -23,6 +23,7 @@ const (
 type load struct {
 	*env
 	roster    *roster
+	activity  *faultActivity
 	bursts    *bursts
 	progress  *progress
 	sampler   *sampler
@@ -232,7 +233,8 @@ func (l *load) completed(c *Completion) error {
 	}
 	s := &l.clients.slots[c.Worker]
 	l.large.completed(s)
-	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return)); pause > 0 {
+	stuck := min(l.activity.stuckFor(s.op.Return)/paceRatio, slowestPace)
+	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return), stuck); pause > 0 {
 		l.rest(c.Worker, s.op.Return+int64(pause))
 	} else {
 		l.idle.Add(c.Worker)

@@ -101,7 +101,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	}
 	load := &load{
 		env: env, roster: roster, bursts: bursts, progress: progress, sampler: sampler, quiet: quiet,
-		timetable: timetable, stopping: stopping, recovery: recovery, clients: clients,
+		timetable: timetable, stopping: stopping, recovery: recovery, clients: clients, activity: activity,
 		gen: t.Workload.Generator, idle: gen.NewSet(t.Clients), places: places,
 	}
 	director := &director{

@@ -143,6 +143,9 @@ func (v *recovery) recovered(genDone bool) bool {
 	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(v.patience)))
 }
 
+// paceRatio is the length of a wait so far, divided by the pause of a worker.
+const paceRatio = 50
+
 // slowestPace is the longest pause of a worker while the run waits.
 const slowestPace = 200 * time.Millisecond
 
@@ -159,7 +162,7 @@ func (v *recovery) pace(now int64) time.Duration {
 	if now <= since {
 		return 0
 	}
-	pause := time.Duration(now-since) / 50
+	pause := time.Duration(now-since) / paceRatio
 	if pause > slowestPace && v.test.Brief && len(v.ready.awaited()) > 0 {
 		return min(4*pause, slowestBriefPace)
 	}

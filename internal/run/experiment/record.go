@@ -61,6 +61,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
+	s.unpaced = !t.PaceStuckChanges
 	s.failovers = newFailoverLog()
 	if t.World != Program {
 		s.clientChecks = new(clientLog)

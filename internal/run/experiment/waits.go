@@ -84,6 +84,8 @@ func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
 	if s.Settle == AutoSettle {
 		filled.Settle = filled.autoSettle()
 	}
+	faults, _ := s.FaultList() // a spec with an invalid list cannot run
+	filled.PaceStuckChanges = !s.unpaced && slices.ContainsFunc(faults, nemesis.Spec.Reconfigures)
 	return filled
 }
 
@@ -111,6 +113,7 @@ func (r *Run) setWaits(t *harness.Test) {
 	}
 	s := &r.spec
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
+	t.PaceStuckChanges = s.PaceStuckChanges
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 	}
