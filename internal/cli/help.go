@@ -92,17 +92,12 @@ func defaultCluster(of *subject.Subject, setting string) nemesis.Cluster {
 	return set.Cluster(s.DefaultNodes())
 }
 
-// tuningFlags are the flags of run for the load and the simulator.
-var tuningFlags = []string{"burst", "max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",
-	"large-values", "freeze", "quiet-checks", "plain-delays", "tail-delay", "faster", "backlog", "preempt", "settle",
-	"stop-on-violation", "stop-on", "brief", "cold-keys"}
-
 func (p *Program) tuningHelp() string {
 	s := experiment.Default(p.Subjects[0], p.world())
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	s.Flags(flags)
 	return "Further flags of run and hunt:\n\n" +
-		flagUsages(flags, func(f *pflag.Flag) bool { return slices.Contains(tuningFlags, f.Name) })
+		flagUsages(flags, func(f *pflag.Flag) bool { return slices.Contains(experiment.Tuning.Flags(), f.Name) })
 }
 
 func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {

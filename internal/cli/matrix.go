@@ -236,8 +236,7 @@ const (
 )
 
 // ofRuns lists the flags of run that a matrix applies to all of its runs.
-var ofRuns = append([]string{"n", "r", "w", "clients", "rate", "op-timeout", "keys", "checker", "zones"},
-	experiment.WaitFlags()...)
+var ofRuns = experiment.InMatrix.Flags()
 
 // usual sets the world's defaults for the flags that were not given.
 func usual(cfg *matrix.Config, given *pflag.FlagSet) {

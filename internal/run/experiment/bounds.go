@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
@@ -19,14 +17,12 @@ var Workers = rangecheck.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one per pr
 
 // checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
 func (s *Spec) checkRanges() error {
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	s.Flags(flags)
 	var errs []error
-	flags.VisitAll(func(f *pflag.Flag) {
-		if v, ok := f.Value.(bounded); ok {
-			errs = append(errs, v.check())
+	for _, p := range s.parameters() {
+		if p.check != nil {
+			errs = append(errs, p.check(p.flag))
 		}
-	})
+	}
 	return rangecheck.First(append(errs, s.boundSchedule())...)
 }
 

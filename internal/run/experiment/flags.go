@@ -19,92 +19,26 @@ const MaxBurst = 1000
 // AllClaims stands for every claim that a run can check. [Spec.Adjust] expands it.
 const AllClaims = "all"
 
-// Flags adds a flag for each field that a user can choose. [Spec.Command] and the ranges of
-// [Spec.Validate] are derived from these flags, so a new field needs one.
+// Flags adds a flag for each field that a user can choose.
 func (s *Spec) Flags(f *pflag.FlagSet) {
-	f.StringVar(&s.World, "world", s.World, "where to run; see help worlds")
-	f.StringVar(&s.Setting, "setting", s.Setting,
-		"the configuration under test (default: one that fits --workload, --r and --w)")
-	f.Uint64Var(&s.Seed, "seed", s.Seed, "seed of all random choices (default: random)")
-	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
-	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")
-	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size, unless the setting has its own or needs more")
-	f.StringVar(&s.Zones, "zones", s.Zones, ZonesUsage)
-	f.StringVar(&s.Workload, "workload", s.Workload, "what the clients do; see help workloads")
-	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: the setting's, or all nodes)")
-	quorumFlag(f, &s.R, "r", "read quorum")
-	quorumFlag(f, &s.W, "w", "write quorum")
-	number(f, &s.Clients, "clients", 1, 10_000, "", "concurrent clients")
-	number(f, &s.Rate, "rate", 0, 1_000_000, "0: unlimited", "operations per second in total; 0: unlimited")
-	number(f, &s.Burst, "burst", 0, MaxBurst, "0: no bursts",
-		"factor by which the rate rises for 0.2 s around the start and the end of each fault")
-	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
-	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: unlimited",
-		"operations after which the clients stop; 0: unlimited")
-	number(f, &s.Reads, "reads", 0, 0.95, "0: half", "share of the operations that read (default: half)")
-	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key instead of writing it")
-	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
-	number(f, &s.WriteOnce, "write-once", 0, 0.5, "",
-		"share of the writes that go to keys which are written once and then left alone")
-	f.BoolVar(&s.ColdKeys, "cold-keys", s.ColdKeys,
-		"keep one register hot, write the others less often, and read back slow writes "+
-			"(default: on clusters outside sim, unless keys, skew or a simulated rate are changed)")
-	f.StringVar(&s.Reread, "reread", s.Reread,
-		"`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
-	f.BoolVar(&s.Speculate, "speculate", s.Speculate,
-		"compare-and-sets expect the latest value sent, which may never take effect")
-	number(f, &s.LargeValues, "large-values", 0, 100, "",
-		"writes whose values approach the size limit that the subject declares")
-	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: never",
-		"operations after which a client moves to the next node; 0: never")
-	f.StringVar(&s.With, "with", s.With, "`list` of variations, and of options as name=value; see help settings")
-	f.StringVar(&s.Release, "release", s.Release,
-		"`version` of the system under test, if the subject has several; see help settings")
-	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "keep the faults unchanged during the second half of the fault phase")
-	f.BoolVar(&s.QuietChecks, "quiet-checks", s.QuietChecks,
-		"after each heal, stop the load and the faults until the replicas converge and serve")
-	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "give every simulated message and sync a constant delay")
-	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default",
-		"99th percentile of the simulated network delay; 0: 5ms")
-	number(f, &s.Faster, "faster", 0, 100, "0: the default",
-		"divide simulated network and sync delays (median 0.5 ms) by this factor")
-	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: unlimited",
-		"messages queued for a paused simulated node; later ones are dropped (default: unlimited)")
-	f.BoolVar(&s.Preempt, "preempt", s.Preempt, "preempt and delay the goroutines of simulated programs at seeded points")
-	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
-	s.waitFlags(f)
-	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability, an isolation level or a claim about watches")
-	f.Var((*claimNames)(&s.StopOn), "stop-on", "claims whose first certain violation ends a simulated run")
-	f.BoolVar(&s.Brief, "brief", s.Brief, "bound the waits of a simulated run, as a hunt of programs does")
-	f.Var((*patternList)(&s.LogNever), "log-never", "a pattern that no log line may match; can be repeated")
-	f.Var((*patternList)(&s.LogExpect), "log-expect",
-		"a pattern to look for in the logs, without effect on the verdict; can be repeated")
-	f.Var(bounded{&s.Checker, func() error { return s.Checker.Validate() }}, "checker",
-		"checker of linearizability: both, assay or porcupine (default: both; a simulated series samples the keys)")
-	f.Var((*claimList)(s), "claims", "claims to check, or all (default: those promised or claimed); see help claims")
-}
-
-// number adds the flag of a number that can be from least to most; or says what else one of
-// these means. In test.json the number has the same name.
-func number[T int | float64 | time.Duration](f *pflag.FlagSet, at *T, name string, least, most T, or, help string) {
-	r := rangecheck.Range[T]{Flag: name, Field: strings.ReplaceAll(name, "-", "_"), Least: least, Most: most, Or: or}
-	switch at := any(at).(type) {
-	case *int:
-		f.IntVar(at, name, *at, help)
-	case *float64:
-		f.Float64Var(at, name, *at, help)
-	case *time.Duration:
-		f.DurationVar(at, name, *at, help)
-		r.Field += "_ns"
+	for _, p := range s.parameters() {
+		switch v := p.pointer.(type) {
+		case *bool:
+			f.BoolVar(v, p.flag, *v, p.usage)
+		case *string:
+			f.StringVar(v, p.flag, *v, p.usage)
+		case *int:
+			f.IntVar(v, p.flag, *v, p.usage)
+		case *uint64:
+			f.Uint64Var(v, p.flag, *v, p.usage)
+		case *float64:
+			f.Float64Var(v, p.flag, *v, p.usage)
+		case *time.Duration:
+			f.DurationVar(v, p.flag, *v, p.usage)
+		default:
+			f.Var(v.(pflag.Value), p.flag, p.usage)
+		}
 	}
-	flag := f.Lookup(name)
-	flag.Value = bounded{flag.Value, func() error { return r.Check(*at) }}
-}
-
-// bounded is the value of a flag that can be checked.
-type bounded struct {
-	pflag.Value
-	check func() error
 }
 
 // Command returns the command that repeats the run. It omits flags that have their default value.

@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/spf13/pflag"
-
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/subject"
 )
 
-// quorumFlag adds the flag of R or W.
-func quorumFlag(f *pflag.FlagSet, at *int, name, help string) {
+// quorumField returns the field of R or W.
+func quorumField(at *int, name string) field {
 	r := rangecheck.Range[int]{Flag: name, Field: name, Most: MaxNodes, Or: "0: the setting's default"}
-	check := func() error { return r.Check(quorum.Of(*at, MaxNodes)) }
-	f.Var(bounded{(*quorumSize)(at), check}, name, help+": a number, one, quorum or all (default: the setting's)")
+	return custom((*quorumSize)(at), func() error { return r.Check(quorum.Of(*at, MaxNodes)) })
 }
 
 // quorumSize is a number, or a size that is [quorum.Relative].

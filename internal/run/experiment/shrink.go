@@ -262,32 +262,6 @@ func withFewerNodes(was Spec) (smaller []Spec) {
 	return smaller
 }
 
-// simplifications each reset one parameter, and report whether that changed it.
-var simplifications = []func(*Spec) bool{
-	func(s *Spec) bool { return reset(&s.With) },
-	func(s *Spec) bool { return reset(&s.Burst) },
-	func(s *Spec) bool { return reset(&s.Reads) },
-	func(s *Spec) bool { return reset(&s.Deletes) },
-	func(s *Spec) bool { return reset(&s.Skew) },
-	func(s *Spec) bool { return reset(&s.WriteOnce) },
-	func(s *Spec) bool { return reset(&s.ColdKeys) },
-	func(s *Spec) bool { return reset(&s.Reread) },
-	func(s *Spec) bool { return reset(&s.Speculate) },
-	func(s *Spec) bool { return reset(&s.MoveEvery) },
-	func(s *Spec) bool { return reset(&s.LargeValues) },
-	func(s *Spec) bool { return reset(&s.Backlog) },
-	func(s *Spec) bool { return reset(&s.Faster) },
-	func(s *Spec) bool { return reset(&s.TailDelay) },
-	func(s *Spec) bool { return reset(&s.Preempt) },
-	func(s *Spec) bool { return reset(&s.QuietChecks) },
-}
-
-func reset[T comparable](field *T) (changed bool) {
-	var zero T
-	changed, *field = *field != zero, zero
-	return changed
-}
-
 // Told reports whether [Spec.Command] reproduces the spec exactly: its phases follow from its
 // duration, and its schedule from its seed.
 func (s *Spec) Told() bool {

@@ -68,9 +68,9 @@ func (p *programShrinker) lighterLoads() (all []candidate) {
 			})
 		}
 	}
-	for i, simplify := range simplifications {
-		if s := *base; simplify(&s) {
-			add("simplification", i, 0.5, func(s *Spec) { simplify(s) })
+	for i, param := range base.resettable() {
+		if !param.value().IsZero() {
+			add("simplification", i, 0.5, func(s *Spec) { s.resettable()[i].value().SetZero() })
 		}
 	}
 	return all

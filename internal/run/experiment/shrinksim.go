@@ -185,9 +185,9 @@ func (k *shrinker) shorter() {
 
 // plainer resets the parameters of the load, removes the zones, and makes all delays constant.
 func (k *shrinker) plainer() {
-	for _, simplify := range simplifications {
-		if s := k.best.Spec; simplify(&s) {
-			k.vary(func(s *Spec) { simplify(s) })
+	for i, p := range k.best.Spec.resettable() {
+		if !p.value().IsZero() {
+			k.vary(func(s *Spec) { s.resettable()[i].value().SetZero() })
 		}
 	}
 	options, _ := optionlist.Parse(k.best.Spec.With) // the run has validated the list

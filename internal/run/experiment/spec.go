@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"strings"
 	"time"
@@ -74,10 +75,12 @@ const (
 
 // Default returns the spec of a single run with default values. The caller must choose a Setting.
 func Default(of *subject.Subject, world string) Spec {
-	s := Spec{Subject: of, World: world, Plan: results.Plan{
-		Nodes: 3, Clients: defaultClients, Rate: defaultRate, Keys: defaultKeys, WriteOnce: defaultWriteOnce,
-		OpTimeout: time.Second, Settle: AutoSettle,
-	}}
+	s := Spec{Subject: of, World: world}
+	for _, p := range s.parameters() {
+		if v := p.value(); p.initial != nil {
+			v.Set(reflect.ValueOf(p.initial).Convert(v.Type()))
+		}
+	}
 	s.failovers = newFailoverLog()
 	s.clientChecks = new(clientLog)
 	s.SetDuration(WorldNamed(world).Duration)

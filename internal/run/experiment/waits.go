@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
@@ -22,20 +20,10 @@ const AutoSettle time.Duration = -math.MaxInt64
 const leastAutoSettle = 5 * time.Second
 
 // WaitFlags names the flags of [Spec.Flags] that bound how long a run waits for the system.
-func WaitFlags() []string { return []string{"recover-within", "start-timeout", "settle"} }
+func WaitFlags() []string { return waiting.Flags() }
 
 // longestWait is the largest value of such a flag.
 const longestWait = 24 * time.Hour
-
-func (s *Spec) waitFlags(f *pflag.FlagSet) {
-	const ofSetting = "0: the setting's default"
-	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting,
-		"time for every node to serve again after the faults (default: the setting's, or 1m)")
-	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting,
-		"time for a started node to become ready (default: the setting's, or 5m)")
-	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle",
-		"time for the replicas to converge at the end; auto: --recover-within, at least 5s; 5s for one real node")
-}
 
 func (s *Spec) boundSettle() error {
 	if s.Settle == AutoSettle {
