@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/linked"
+	"github.com/assay-chaos/assay/internal/domain/runkey"
 )
 
 // system connects a driver to adopted containers.
@@ -36,7 +37,7 @@ type dockerWorld interface {
 }
 
 // keyPrefix separates the keys of a run from those of other runs and of the user.
-func keyPrefix(w harness.World) string { return "assay-" + w.(dockerWorld).Run() + "-" }
+func keyPrefix(w harness.World) string { return runkey.Prefix(w.(dockerWorld).Run()) }
 
 // cluster returns the nodes at their current addresses.
 func (s *system) cluster(w harness.World) (nodes driver.Cluster) {

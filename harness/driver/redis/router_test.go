@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/runkey"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -41,6 +42,7 @@ func TestEveryWorkloadUsesTheHomeSlot(t *testing.T) {
 		slots := map[int]bool{}
 		for _, key := range w.Make(workloads.Options{}).Keys {
 			slots[slotOf(sharded.place(key))] = true
+			slots[slotOf(sharded.place(runkey.Prefix("1f")+key))] = true // as in adopted containers
 		}
 		assert.Contains(t, slots, slotOf(homeTag), name)
 		assert.Equal(t, w.Kinds[0] == history.Transact, len(slots) == 1, "%s: only transactions need one slot", name)

@@ -8,6 +8,7 @@ import (
 	redigo "github.com/gomodule/redigo/redis"
 
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/internal/domain/runkey"
 )
 
 const slotCount = 16384
@@ -23,7 +24,7 @@ func (d Driver) place(key string) string {
 	if d.Topology != clustered || key == "" || strings.Contains(key, "{") {
 		return key
 	}
-	if key[0] == 'k' || strings.Contains("02468", key[len(key)-1:]) {
+	if strings.HasPrefix(runkey.Trim(key), "k") || strings.Contains("02468", key[len(key)-1:]) {
 		return homeTag + key
 	}
 	return key
