@@ -13,6 +13,7 @@ import (
 
 // A FailoverSystem is a [System] whose clients may use other nodes than the one that they were opened for.
 // A client that calls [history.Op.ServedBy] does not need it, unless a workload emulates its operations.
+// Neither does a client that sends each key to the one node that owns it.
 type FailoverSystem interface {
 	ClientsFailOver() bool
 }
@@ -108,6 +109,9 @@ func deadAnswers(w World, h *history.History, a *Account, inspections *inspectio
 		if !failsOver {
 			d.Operations = servedWhileDown(h, node, down[node])
 		}
+		if d.Operations > 0 && routesByKey(h, down) {
+			d.Operations = 0
+		}
 		if d.Operations > 0 || d.Inspections > 0 {
 			all = append(all, d)
 		}
@@ -166,4 +170,50 @@ func servedWhileDown(h *history.History, node int, down []period) int {
 		return 0
 	}
 	return count
+}
+
+// routesByKey reports whether some downtime shows that the key of an operation selects its node.
+func routesByKey(h *history.History, down map[int][]period) bool {
+	for _, periods := range down {
+		if slices.ContainsFunc(periods, func(p period) bool { return splitsKeys(h, p) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// splitsKeys reports whether some keys were unavailable throughout a downtime while others were served.
+// It ignores failures before the first answer and near the last one, which an outage of all keys would also cause.
+func splitsKeys(h *history.History, down period) bool {
+	const laterAnswers = 3
+	var answered []int64 // the times of the calls
+	var failed []*history.Op
+	available := map[int32]bool{}
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if o.F.Open() || !(period{o.Call, o.Call}).within(down) {
+			continue
+		}
+		if o.Served() && o.Return < down.to {
+			answered = append(answered, o.Call)
+			available[o.Key] = true
+		} else {
+			failed = append(failed, o)
+		}
+	}
+	if len(answered) < laterAnswers {
+		return false
+	}
+	serving := period{answered[0], answered[len(answered)-laterAnswers]}
+	lasting, transient := 0, 0
+	for _, o := range failed {
+		switch {
+		case !(period{o.Call, o.Call}).within(serving):
+		case available[o.Key]:
+			transient++
+		default:
+			lasting++
+		}
+	}
+	return lasting > transient
 }

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"testing"
+	"unicode"
 
 	"github.com/stretchr/testify/require"
 
@@ -52,6 +53,36 @@ func TestDeadAnswers(t *testing.T) {
 
 	kill.InForce.OK = false
 	require.Empty(t, find(false, served), "unverified kill")
+}
+
+func TestRoutingByKeyIsNoDeadAnswer(t *testing.T) {
+	// Each letter is a write to that key by a client of the killed node. A capital letter is not answered in time.
+	for writes, routed := range map[string]bool{
+		"aBaaBaaa":   true,
+		"abCabab":    true,
+		"abababab":   false,
+		"aBbAaCabab": false, // errors on any key
+		"CDababab":   false, // an election
+		"abababCa":   false, // in flight when the downtime ends
+	} {
+		for name, miss := range map[string]func(*history.Op){
+			"refused": func(o *history.Op) { o.Outcome = history.Fail },
+			"delayed": func(o *history.Op) { o.Return = 101 },
+		} {
+			h := &history.History{Faults: []history.Fault{{Kind: "kill", Nodes: []int{0},
+				Effect: history.Proof{OK: true}, InForce: history.Proof{OK: true, At: 100}}}}
+			for i, key := range writes {
+				at := int64(i + 1)
+				o := history.Op{F: history.Write, Key: unicode.ToLower(key), Call: at, Return: at, Outcome: history.OK}
+				if unicode.IsUpper(key) {
+					miss(&o)
+				}
+				h.Ops = append(h.Ops, o)
+			}
+			found := deadAnswers(declaringWorld{}, h, nil, new(inspectionLog))
+			require.Equal(t, routed, found == nil, "%s, %s", writes, name)
+		}
+	}
 }
 
 func TestPausesStopProcessesExceptAtFailpoints(t *testing.T) {

@@ -1,9 +1,11 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -12,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -126,10 +129,39 @@ func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, o *
 
 // misdirected returns an error if dead nodes answered in a run without a violation. An unknown verdict would not be
 // enough, because a campaign would accept the runs in which no such node was killed.
-func misdirected(out *trial.Outcome) error {
+func (r *Run) misdirected(ctx context.Context, out *trial.Outcome, o *Options) error {
 	answers := out.Run.Account.DeadAnswers
 	if len(answers) == 0 || out.Verdict == checkers.Broken {
 		return nil
 	}
-	return fmt.Errorf("%w: %v", clientcheck.ErrClient, answers[0])
+	inspected := slices.ContainsFunc(answers, func(d harness.DeadAnswer) bool { return d.Inspections > 0 })
+	if !inspected && r.reaches(ctx, answers[0].Node, o) {
+		return nil // the client is correct, and only this run is undecided
+	}
+	return cmp.Or(ctx.Err(), fmt.Errorf("%w: %v", clientcheck.ErrClient, answers[0]))
+}
+
+// reaches reports whether the clients use a node in a separate run that has many keys and stops only that node.
+// A client that routes by key appears to ignore a node that owns none of the few keys in use.
+func (r *Run) reaches(ctx context.Context, node int, o *Options) bool {
+	const keysPerNode = 10
+	s := r.spec
+	if s.scripted() || o.player != nil {
+		return false
+	}
+	kind := "pause"
+	if slices.ContainsFunc(r.faults, func(f nemesis.Spec) bool { return f.Traits().Any(harness.Kills) }) {
+		kind = "kill"
+	}
+	s.Nemesis = fmt.Sprintf("%s:n%d@0s-%v", kind, node, s.During/2)
+	s.Schedule = nil
+	s.Keys = max(s.Keys, keysPerNode*s.Nodes)
+	s.ColdKeys = false
+	s.Skew = 0
+	probe, err := s.Resolve()
+	if err != nil {
+		return false
+	}
+	out, err := probe.executeOnce(ctx, Options{Clients: o.Clients, Counted: o.Counted || o.Cover != nil})
+	return err == nil && len(out.Run.Account.DeadAnswers) == 0
 }

@@ -110,7 +110,7 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 		r.spec.failovers.record(r.attempt(), leadership.Of(out.Run.Account))
 	}
 	if err == nil {
-		err = misdirected(out)
+		err = r.misdirected(ctx, out, &o)
 	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err
