@@ -33,10 +33,13 @@ type Config struct {
 	// Driver is one of the drivers in harness/driver, or your own.
 	Driver driver.Driver
 	// Connect returns a client of the node at addr, its current host:port. The client must not retry a change. It is
-	// closed if it is an [io.Closer]. A node is ready when it answers a Get.
+	// closed if it is an [io.Closer], and times leases if it is a [workloads.Clock]. A node is ready when it answers
+	// a Get.
 	Connect func(ctx context.Context, addr string) (workloads.KV, error)
 	// CAS means that the clients of Connect support compare-and-set.
 	CAS bool
+	// Deletes means that the clients of Connect have the method Delete(ctx context.Context, key string) error.
+	Deletes bool
 
 	// Promises are as in [subject.Setting]. The claim converges needs a Driver that can read a node's own state.
 	// Without one, or with a single container, the default omits that claim.
@@ -107,7 +110,7 @@ func (c Config) driver() (driver.Driver, error) {
 	case c.Driver != nil:
 		return c.Driver, nil
 	}
-	return connector{connect: c.Connect, cas: c.CAS}, nil
+	return connector{connect: c.Connect, cas: c.CAS, deletes: c.Deletes}, nil
 }
 
 func (c Config) promises(info driver.Info, nodes int) ([]subject.Promise, error) {

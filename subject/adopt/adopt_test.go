@@ -3,15 +3,18 @@ package adopt
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/http"
 	"github.com/assay-chaos/assay/harness/driver/redis"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/workloads"
 )
 
 type containerID string
@@ -93,4 +96,44 @@ func TestDefaultPromisesCanBeChecked(t *testing.T) {
 	promises, err := Config{}.promises(info, 3)
 	require.NoError(t, err)
 	require.Equal(t, []subject.Promise{{Claim: "linearizable"}, {Claim: "no-lost-write"}, {Claim: "recovers"}}, promises)
+}
+
+// fullKV is a user's client with all optional methods.
+type fullKV struct {
+	workloads.KV
+	deleted string
+}
+
+func (*fullKV) Now(context.Context) (time.Time, error) { return time.Unix(7, 0), nil }
+
+func (f *fullKV) Delete(_ context.Context, key string) error {
+	f.deleted = key
+	return nil
+}
+
+func TestConnectKeepsOptionalMethods(t *testing.T) {
+	open := func(own workloads.KV, deletes bool) harness.Client {
+		connect := func(context.Context, string) (workloads.KV, error) { return own, nil }
+		d, err := Config{Connect: connect, Deletes: deletes}.driver()
+		require.NoError(t, err)
+		info, err := d.Describe()
+		require.NoError(t, err)
+		require.Equal(t, deletes, info.Deletes)
+		c := &client{
+			prefix: "p-",
+			addr:   func() string { return "node" },
+			open:   func(ctx context.Context) (harness.Client, error) { return d.Open(ctx, driver.Cluster{{}}, 0) },
+		}
+		require.NoError(t, c.connect(t.Context()))
+		return c.withClock()
+	}
+	require.NotImplements(t, (*workloads.Clock)(nil), open(struct{ workloads.KV }{}, false))
+
+	own := new(fullKV)
+	c := open(own, true)
+	require.NoError(t, c.Invoke(t.Context(), "a", &history.Op{F: history.Delete}))
+	require.Equal(t, "p-a", own.deleted)
+	now, err := c.(workloads.Clock).Now(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, time.Unix(7, 0), now)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
@@ -145,6 +146,25 @@ func (c *client) confine(tx harness.Tx, err error) (harness.Tx, error) {
 		return nil, err
 	}
 	return prefixedTx{tx, c.prefix}, nil
+}
+
+// withClock returns the connected client as a [workloads.Clock] if the inner client is one. Otherwise the
+// workloads use the world's clock.
+func (c *client) withClock() harness.Client {
+	if _, ok := c.inner.(workloads.Clock); ok {
+		return clockClient{c}
+	}
+	return c
+}
+
+type clockClient struct{ *client }
+
+func (c clockClient) Now(ctx context.Context) (time.Time, error) {
+	clock, err := connected[workloads.Clock](ctx, c.client)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return clock.Now(ctx)
 }
 
 type prefixedTx struct {

@@ -15,10 +15,11 @@ import (
 type connector struct {
 	connect func(ctx context.Context, addr string) (workloads.KV, error)
 	cas     bool
+	deletes bool
 }
 
 func (d connector) Describe() (driver.Info, error) {
-	info := driver.Info{Name: "the test's client", CAS: d.cas}
+	info := driver.Info{Name: "the test's client", CAS: d.cas, Deletes: d.deletes}
 	for _, w := range workloads.All() {
 		if !w.NeedsTxn && (d.cas || !w.NeedsCAS) {
 			info.Workloads = append(info.Workloads, w.Name)
@@ -47,7 +48,15 @@ func (d connector) Open(ctx context.Context, c driver.Cluster, node int) (harnes
 	if complete, ok := own.(harness.Client); ok {
 		return complete, nil
 	}
-	return kv.New(store{own}), nil
+	adapted := kv.New(store{own})
+	if clock, ok := own.(workloads.Clock); ok {
+		return struct {
+			harness.Client
+			workloads.KV
+			workloads.Clock
+		}{adapted, adapted.(workloads.KV), clock}, nil
+	}
+	return adapted, nil
 }
 
 func (connector) Inspect(context.Context, driver.Cluster, int, []string) ([]harness.Replica, error) {

@@ -96,7 +96,7 @@ func (s *system) Open(ctx context.Context, w harness.World, node int) (harness.C
 	if err := c.connect(ctx); err != nil {
 		return nil, err
 	}
-	return c, nil
+	return c.withClock(), nil
 }
 
 func (s *system) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
