@@ -36,7 +36,9 @@ func (set *Setting) promises(w *workloads.Workload, q quorum.Sizes) []Promise {
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
 	durable := func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }
-	explicit := slices.ContainsFunc(promises, func(p Promise) bool { return p.Claim == checkers.NoLostWrites })
+	explicit := slices.ContainsFunc(promises, func(p Promise) bool {
+		return p.Claim == checkers.NoLostWrites && p.appliesTo(q)
+	})
 	if i := premise(promises, q, durable); i >= 0 && w != nil && !explicit {
 		promises = append(promises, Promise{Claim: checkers.NoLostWrites, Except: promises[i].Except, If: promises[i].If,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
@@ -60,7 +62,8 @@ func conserves(p Promise) bool {
 
 // appliedPromise is a promise under the faults of one run.
 type appliedPromise struct {
-	claim checkers.Claim
+	claim   checkers.Claim
+	applies bool // the run's quorums satisfy its If
 	Expectation
 }
 
@@ -81,17 +84,17 @@ func (set *Setting) promisesUnder(
 		} else if i := slices.IndexFunc(faults, overlapsAny(except)); i >= 0 {
 			x = Expectation{Reason: cmp.Or(p.Because, "the setting does not promise it under "+faults[i].Kind)}
 		}
-		all = append(all, appliedPromise{p.Claim, x})
+		all = append(all, appliedPromise{p.Claim, p.appliesTo(q), x})
 	}
 	return all, err
 }
 
-// expect looks a claim up among the promises.
+// expect looks a claim up among the promises. A promise for other quorums does not cancel an implied one.
 func expect(promises []appliedPromise, c checkers.Claim) Expectation {
 	if d, _ := checkers.Define(c); d.Always != "" {
 		return Expectation{Holds: true, Reason: d.Always}
 	}
-	if i := slices.IndexFunc(promises, func(p appliedPromise) bool { return p.claim == c }); i >= 0 {
+	if i := slices.IndexFunc(promises, func(p appliedPromise) bool { return p.claim == c && p.applies }); i >= 0 {
 		return promises[i].Expectation
 	}
 	// What a promise implies is promised too, and need not be checked separately.
@@ -99,6 +102,9 @@ func expect(promises []appliedPromise, c checkers.Claim) Expectation {
 		if p.Holds && (implies(p.claim, c) || p.claim == checkers.Linearizable && c == checkers.NoLostElements) {
 			return Expectation{Holds: true, Reason: string(p.claim) + " is promised, and implies it", Unsaid: true}
 		}
+	}
+	if i := slices.IndexFunc(promises, func(p appliedPromise) bool { return p.claim == c }); i >= 0 {
+		return promises[i].Expectation
 	}
 	return Expectation{Reason: "the setting does not mention it", Unsaid: true}
 }

@@ -24,3 +24,23 @@ func TestPromisesOfTransactions(t *testing.T) {
 	_, err := (&subject.Subject{Name: "kv"}).Workload("write-skew", &subject.Setting{})
 	require.ErrorContains(t, err, "needs transactions, and subject kv offers none")
 }
+
+func TestRuleForOtherQuorumsKeepsAnImpliedPromise(t *testing.T) {
+	for _, c := range []struct {
+		workload        string
+		strong, implied checkers.Claim
+	}{
+		{"register", checkers.Linearizable, checkers.FreshReads},
+		{"register", checkers.Linearizable, checkers.NoLostWrites},
+		{"txn-bank", checkers.SnapshotIsolation, checkers.Conserved},
+	} {
+		w, err := workloads.ByName(c.workload)
+		require.NoError(t, err)
+		set := subject.Setting{System: system, Quorums: "3/2/2", Promises: []subject.Promise{
+			{Claim: c.strong, If: "r + w > n"}, {Claim: c.implied, If: "w == n"},
+		}}
+		require.True(t, set.In(subject.Deployment{Nodes: 3, Workload: &w}).Expect(c.implied).Holds, c.implied)
+		disjoint := set.In(subject.Deployment{Nodes: 3, R: 1, W: 1, Workload: &w})
+		require.Equal(t, subject.Expectation{Reason: "the setting promises it only if w == n"}, disjoint.Expect(c.implied))
+	}
+}
