@@ -98,7 +98,8 @@ func (m *Matrix) recommend() *recommendation {
 	return r
 }
 
-// examine returns the reason kept if each needed claim is promised and held with evidence in each needed mix.
+// examine returns the reason kept if each needed claim is promised and held with evidence in each needed mix
+// that applies to the row.
 func (m *Matrix) examine(row string) rejection {
 	x := rejection{Row: row}
 	if m.brokePromise(row) {
@@ -106,6 +107,9 @@ func (m *Matrix) examine(row string) rejection {
 		return x
 	}
 	for _, mix := range m.Needs.Mixes {
+		if m.inapplicable(row, mix) {
+			continue
+		}
 		worst := kept
 		for _, claim := range m.Needs.Claims {
 			worst = worst.worse(m.cellAt(claim, row, mix).shortfall())
@@ -128,6 +132,23 @@ func (m *Matrix) examine(row string) rejection {
 		}
 	}
 	return x
+}
+
+// inapplicable reports whether a row promises the needed claims under a mix, but has runs only under other mixes.
+// Runs that were due and are missing remain unmet obligations, so the ledger must cover the row.
+func (m *Matrix) inapplicable(row, mix string) bool {
+	ofRow := func(o ledger.Obligation) bool { return o.Setting == row }
+	if m.Ledger == nil || !slices.ContainsFunc(m.Ledger.Evidence.Keys(), ofRow) {
+		return false
+	}
+	for _, claim := range m.Needs.Claims {
+		tried := func(mix string) bool { return m.cellAt(claim, row, mix).Tried() }
+		promised := m.cellAt(claim, row, mix).Expected == Holds
+		if tried(mix) || !promised || !slices.ContainsFunc(m.Needs.Mixes, tried) {
+			return false
+		}
+	}
+	return true
 }
 
 func (m *Matrix) cellAt(claim, row, mix string) Cell {

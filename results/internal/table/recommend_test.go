@@ -64,6 +64,23 @@ func TestOnlyEvidenceRecommends(t *testing.T) {
 	require.Nil(t, m.recommend())
 }
 
+func TestInapplicableFaultNeedsNoEvidence(t *testing.T) {
+	fast := ledger.Scope{Setting: "fast"}
+	best := func(change func(*Matrix)) []string {
+		m := twoCandidates()
+		m.Rows[0].Cells[1].Runs = 0
+		m.Ledger.Evidence = ledger.Table[ledger.Obligation, ledger.Evidence]{{Scope: fast, Claim: "fresh", Fault: "none"}: {}}
+		change(m)
+		return m.recommend().Best
+	}
+	require.Equal(t, []string{"fast"}, best(func(*Matrix) {}))
+	require.Equal(t, []string{"slow"}, best(func(m *Matrix) { m.Rows[0].Cells[1].Expected = Breaks }), "not promised")
+	require.Equal(t, []string{"slow"}, best(func(m *Matrix) { m.Rows[0].Cells[0].Runs = 0 }), "no mix applies")
+	require.Equal(t, []string{"slow"}, best(func(m *Matrix) {
+		m.Ledger.Require(ledger.Obligation{Scope: fast, Claim: "fresh", Fault: "clock"}, ledger.Default)
+	}), "the runs are missing")
+}
+
 func TestNoiseDoesNotDecide(t *testing.T) {
 	for cost, want := range map[Cost]string{
 		costOf(12, 12, 0.69): "fast slow", // worse only within the margins
