@@ -81,6 +81,19 @@ func TestScheduleFileDecidesWhenFaultsAre(t *testing.T) {
 	require.Equal(t, map[string]time.Duration{"partition": 2 * time.Second, "kill": 5 * time.Second}, began, "the fault phase begins at 1 s")
 }
 
+func TestScheduleFileNamesAZone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("faults", []byte("at 100ms for 500ms partition east\n"), 0o644))
+	run := func(zones string) error {
+		root := program().Root()
+		root.SetArgs(strings.Fields("run -q --setting abd --seed 1 --schedule faults --out . --zones " + zones))
+		return root.ExecuteContext(t.Context())
+	}
+	require.NoError(t, run("east,west,rtt=10ms"))
+	require.ErrorContains(t, run("north,south,rtt=10ms"), "east")
+	require.ErrorContains(t, run("east,west,rtt=far"), "--zones")
+}
+
 func brokenRun(t *testing.T) string {
 	s := experiment.Default(sut.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis, s.Seed = "majority-lww", "clock", 3

@@ -21,6 +21,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/zonelist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -155,7 +156,12 @@ func readSchedule(file string, s *experiment.Spec) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("--schedule: %w", err)
 	}
-	list, err := set.Cluster(s.Nodes).ListOf(string(text))
+	if _, err := zonelist.Parse(s.Zones); err != nil {
+		return "", fmt.Errorf("--zones: %w", err)
+	}
+	zoned := *set
+	zoned.Zones = s.Zones
+	list, err := zoned.Cluster(s.Nodes).ListOf(string(text))
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", file, err)
 	}
