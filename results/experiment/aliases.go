@@ -306,11 +306,11 @@ type Shrunk = experiment.Shrunk
 
 // Shrink searches for a smaller run that breaks the claim, which the spec must break. It
 // tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
-// delays. It keeps each step after which the claim is still broken, and repeats until none helps.
+// delays. It keeps each step after which the claim is broken with the same code, and repeats until none helps.
 // While the run is large, each step also tries other seeds.
 //
-// In the program world it removes faults first, gives each step several attempts, and also keeps the
-// code of the violation. The result is deterministic unless the time runs out.
+// In the program world it removes faults first, and gives each step several attempts.
+// The result is deterministic unless the time runs out.
 //
 // In real time it tries the faults around the counterexample and a lighter load, and then measures how
 // often the result fails. That result is valid even with an error, unless its Recurrence is nil.

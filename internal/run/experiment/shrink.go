@@ -60,11 +60,11 @@ type Shrunk struct {
 
 // Shrink searches for a smaller run that breaks the claim, which the spec must break. It
 // tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
-// delays. It keeps each step after which the claim is still broken, and repeats until none helps.
+// delays. It keeps each step after which the claim is broken with the same code, and repeats until none helps.
 // While the run is large, each step also tries other seeds.
 //
-// In the program world it removes faults first, gives each step several attempts, and also keeps the
-// code of the violation. The result is deterministic unless the time runs out.
+// In the program world it removes faults first, and gives each step several attempts.
+// The result is deterministic unless the time runs out.
 //
 // In real time it tries the faults around the counterexample and a lighter load, and then measures how
 // often the result fails. That result is valid even with an error, unless its Recurrence is nil.
@@ -132,7 +132,7 @@ type shrinker struct {
 	deadline time.Time // zero until the search begins
 	best     Shrunk
 	faults   []nemesis.Spec // the fault list of best
-	detail   string         // the log pattern or invariant that must stay broken
+	original failure.Kind   // the failure that every smaller run must have
 	last     int            // index of the last operation of the violation in the history of best
 	helped   bool           // this pass has found a smaller run
 	seeds    uint64         // how many seeds each change is tried with
@@ -201,9 +201,9 @@ func (k *shrinker) attempt(s Spec) *trial.Outcome {
 	}
 	k.best.Runs++
 	r := out.Result(k.claim)
-	if detail := failure.Of(&r).Detail; k.best.Runs == 1 {
-		k.detail = detail
-	} else if detail != k.detail {
+	if kind := failure.Of(&r); k.best.Runs == 1 {
+		k.original = kind
+	} else if kind != k.original {
 		r.Verdict = checkers.Unknown
 	}
 	ops := len(out.Run.History.Ops)

@@ -44,12 +44,14 @@ func TestShrink(t *testing.T) {
 	out, err := experiment.Execute(t.Context(), small.Spec, experiment.Options{})
 	require.NoError(t, err)
 	require.Equal(t, checkers.Broken, out.Result(checkers.Linearizable).Verdict)
+	code := whole.Result(checkers.Linearizable).Code
+	require.Equal(t, code, out.Result(checkers.Linearizable).Code)
 	require.Len(t, out.Run.History.Ops, small.Ops)
 	fewer := small.Spec
 	fewer.MaxOps = small.Ops - 1
 	out, err = experiment.Execute(t.Context(), fewer, experiment.Options{})
 	require.NoError(t, err)
-	require.NotEqual(t, checkers.Broken, out.Result(checkers.Linearizable).Verdict, "one operation fewer does not do")
+	require.NotEqual(t, code, out.Result(checkers.Linearizable).Code, "one operation fewer does not do")
 }
 
 // fragile is a system whose last node panics at its first message.
