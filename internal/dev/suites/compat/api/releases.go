@@ -8,6 +8,7 @@
 // examples and tutorial are type-checked against the working tree. Every command and flag in its help
 // must be accepted. The -assay.* flags, routes and JSON fields are compared in the source. The
 // release's client library writes to and reads from a current node, and its nodes form a cluster with current ones.
+// A sample of its Go tests runs in the simulator, and a sample of its subject files in the local world.
 package api
 
 import (
@@ -26,14 +27,19 @@ type release struct {
 	commit string
 	// upgrade is the page that lists the accepted breaks. Without one, none is accepted.
 	upgrade string
+	// example is a directory in examples, and tests selects those of its Go tests that run against the working tree.
+	example, tests string
+	// subject is a directory in examples whose subject file must hold.
+	subject string
 }
 
-// releases has one line per release.
+// releases has one line per release. The first had no assay.Test, and the first two had no subject files.
 var releases = []release{
 	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
-	{commit: "7d02515"},
-	{commit: "2b31356c"},
-	{commit: "eb4bcba4"},
+	{commit: "7d02515", example: "simulated", tests: "TestHoldsWithoutFaults|TestPartitionMakesTwoPrimaries"},
+	{commit: "2b31356c", example: "seats", tests: "TestSeats", subject: "http"},
+	{commit: "eb4bcba4", example: "hotkey", tests: "TestHotKey", subject: "http"},
+	{commit: "cf050338", example: "chaos", tests: "TestMajority|TestStaleRead", subject: "quorum"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is
