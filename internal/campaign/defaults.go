@@ -37,3 +37,12 @@ func recoversWithin(of *subject.Subject, limit, opTimeout time.Duration) bool {
 		return declared == 0 || declared > limit
 	})
 }
+
+// SearchBudget returns the budget for the checks of a run with an unusual load. In a simulator, it keeps one
+// expensive history from using up the time of a campaign.
+func SearchBudget(world string, ordinary checkers.Budget) checkers.Budget {
+	if experiment.Simulated(world) {
+		ordinary.Work, ordinary.Memory = 50_000, 512<<20
+	}
+	return ordinary
+}

@@ -129,6 +129,7 @@ func (k *Known) specToVary(s experiment.Spec) (_ experiment.Spec, measured bool)
 func Promised(s *experiment.Spec) bool {
 	return !slices.ContainsFunc(s.Claims, func(c checkers.Claim) bool {
 		x, err := s.Expect(c)
-		return err != nil || !x.Holds
+		promised := x.Holds || slices.Contains(s.UntilExcepted, c)
+		return err != nil || !promised
 	})
 }

@@ -78,6 +78,7 @@ func (s *Saved) measure(ctx context.Context, original experiment.Spec, o experim
 	kind := failure.Of(&result)
 	kind.Code = ""                           // it depends on the load
 	original.Schedule, _ = original.Faults() // shrinking has drawn them without an error
+	original.UntilExcepted = s.Spec.UntilExcepted
 	return measure(ctx, kind, o, original, Widened(s.Spec, s.Claim))
 }
 

@@ -32,8 +32,8 @@ omits that fault.
 
 By default, a quorum store also loses a node's data: in partition+replace or,
 with fixed members, partition+rollback. Your promises cover that mix only if
---nemesis names it. In a simulator, aimed runs with other loads search for a
-counterexample to each claim that held without being promised.
+--nemesis names it. Aimed runs, with other loads and timed faults, then search
+for a counterexample to each claim that has held, whether or not it is promised.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
 With --claims, the matrix ends with the settings that promise and keep those
@@ -129,7 +129,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes = cfg.DefaultMixes([]matrix.Mix{matrix.MixOf("all")})
 				}
-				say.line("runs %s: about %s in total, or less if several fit at once",
+				say.line("runs %s: about %s in total and up to 4 per row for aimed runs, or less if several fit at once",
 					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(format, verbose)
@@ -230,7 +230,7 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 }
 
 const (
-	quickRuns = 5
+	quickRuns = 4
 	// mostDefaultRuns is less than a series has, which leaves time for the aimed runs and the added mixes.
 	mostDefaultRuns = 16
 )

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/zonelist"
@@ -113,7 +114,7 @@ func (f *runFlags) complete(ctx context.Context, s *experiment.Spec, flags *pfla
 	if flags.Changed("schedule") {
 		pinned = append(pinned, "nemesis")
 	}
-	f.series.DefaultFaults = campaign.DefaultFaults(s, slices.Contains(pinned, "nemesis"), "")
+	f.series.DefaultFaults = planner.DefaultFaults(s, slices.Contains(pinned, "nemesis"), "")
 	s.UseDefaults(pinned...)
 	switch {
 	case flags.Changed("seed"):
@@ -202,9 +203,9 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 		return f.shrinker().run(ctx, dir.Path())
 	}
 	var l ledger.Ledger
-	campaign.OmitFaults(&l, s, f.series.DefaultFaults)
-	campaign.OmitUnnamedFaults(&l, s)
-	campaign.OmitPromises(&l, s)
+	planner.OmitFaults(&l, s, f.series.DefaultFaults)
+	planner.OmitUnnamedFaults(&l, s)
+	planner.OmitPromises(&l, s)
 	err = errors.Join(err, reportWith(os.Stdout, dir, f.asJSON, additions{Omitted: l.Omitted}))
 	switch {
 	case err != nil || f.asJSON:

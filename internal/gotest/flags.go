@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -47,7 +48,7 @@ func init() {
 	given.rerun.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0,
-		"runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
+		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "most runs at a time in each assay.Test, and if given in each assay.Hunt")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,
@@ -117,6 +118,8 @@ func (k *test) command(s *experiment.Spec) []string {
 	switch {
 	case k.hunts:
 		seed, runs = k.base.Seed, k.runs
+	case s.Sampled: // an aimed run, which only the whole test plans again
+		seed, runs = k.base.Seed, max(k.runs, planner.RunsToReach(s, k.base.Seed))
 	case s.Nemesis == k.base.Nemesis, s.Script != nil:
 	case slices.ContainsFunc(faults, nemesis.Spec.Leaves): // a shorter list might get a smaller cluster
 		seed, runs = k.base.Seed, int(s.Seed-k.base.Seed)+1

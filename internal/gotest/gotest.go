@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/gotest/call"
@@ -177,7 +178,7 @@ func (k *test) prepare(world, workload string) error {
 	if err := k.choose(&s, workload); err != nil {
 		return err
 	}
-	k.defaultFaults = campaign.DefaultFaults(&s, k.opts.nemesis != "", usualNemesis)
+	k.defaultFaults = planner.DefaultFaults(&s, k.opts.nemesis != "", usualNemesis)
 	adjust := experiment.AddNodes | experiment.AddClients
 	if k.opts.nodes == 0 {
 		adjust |= experiment.DefaultNodes

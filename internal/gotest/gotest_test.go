@@ -221,11 +221,18 @@ func TestCommandRepeatsTheRun(t *testing.T) {
 	require.NotNil(t, said, out)
 	require.NotEqual(t, "2", said[1], "it is not the first run that fails")
 	flags := again(t, out)
-	require.Equal(t, []string{"-assay.seed=" + said[1], "-assay.runs=1", "-assay.world=sim", "-assay.nemesis=partition,kill",
+	require.Contains(t, out, "the aimed run", "which the whole test repeats")
+	require.Equal(t, []string{"-assay.seed=2", "-assay.runs=100", "-assay.world=sim", "-assay.nemesis=partition,kill",
 		"-assay.setting=only", "-assay.claims=linearizable", "-assay.duration=2s"}, flags)
 	repeated, passed := planted(t, t.TempDir(), "majority-query-tag", flags...)
 	require.False(t, passed, repeated)
 	require.Contains(t, repeated, said[0]+";")
+
+	out, passed = planted(t, t.TempDir(), "majority-query-tag", append(flags, "-test.short")...)
+	require.False(t, passed, out)
+	said = regexp.MustCompile(`linearizable is broken with seed (\d+)`).FindStringSubmatch(out)
+	require.NotEqual(t, "2", said[1])
+	require.Equal(t, append([]string{"-assay.seed=" + said[1], "-assay.runs=1"}, flags[2:]...), again(t, out))
 }
 
 // TestOdd has a name that means something in a pattern, and two subjects.

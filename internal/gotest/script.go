@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -29,7 +29,7 @@ type scriptTest struct {
 
 // scriptRun is one seed of a script. Its Spec replays the steps.
 type scriptRun struct {
-	seeds.Result
+	planner.Result
 	calls   string
 	failure error // of the script itself
 }
@@ -99,11 +99,11 @@ func (k *scriptTest) runSeeds() {
 		}
 		k.checkDeterminism(s, &last)
 		// A fault that the system did not observe is named. The claim tested requires that another one was observed.
-		campaign.Require(&l, campaign.ScopeOf(&s), last.Spec, ledger.Incidental)
+		planner.Require(&l, campaign.ScopeOf(&s), last.Spec, ledger.Incidental)
 		l.Add(last.Run)
 		all.add(last.Result)
 	}
-	campaign.OmitSuspended(&l, k.base)
+	planner.OmitSuspended(&l, k.base)
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}

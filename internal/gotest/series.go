@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -14,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/seeds"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -23,13 +24,14 @@ import (
 // series accumulates what a test reports beside its ledger.
 type series struct {
 	ops, faults int
+	aimed       int // runs
 	crossCheck  checkers.CrossCheck
 	leader      *harness.Leadership
-	failing     []seeds.Result // the run that ended the series, and any that failed beside it
-	undecided   *seeds.Result  // the first such run
+	failing     []planner.Result // the run that ended the series, and any that failed beside it
+	undecided   *planner.Result  // the first such ordinary run
 }
 
-func (all *series) add(r seeds.Result) (proceed bool) {
+func (all *series) add(r planner.Result) (proceed bool) {
 	if out := r.Outcome; out != nil {
 		all.crossCheck.Add(checkers.CrossCheckOf(out.Results))
 		all.leader = leadership.Sum(all.leader, leadership.Of(out.Run.Account))
@@ -39,7 +41,9 @@ func (all *series) add(r seeds.Result) (proceed bool) {
 	if len(r.Findings) > 0 {
 		all.failing = append(all.failing, r)
 	}
-	if r.Status() == tally.Unknown && all.undecided == nil {
+	if r.Entry != nil {
+		all.aimed++
+	} else if r.Status() == tally.Unknown && all.undecided == nil {
 		all.undecided = &r
 	}
 	return all.failing == nil
@@ -52,9 +56,22 @@ func (k *test) runAll() {
 		k.knownCases()
 	}
 	var all series
-	plan := seeds.NewPlanner(k.base, k.runs, k.defaultFaults)
-	plan.Until = k.began.Add(k.flags.during)
-	plan.Run(k.Context(), campaign.PoolFor(k.base.World, k.flags.jobs), k.runSeed, all.add)
+	request, timing := k.request(), pace{runs: k.runs}
+	request.OutOfTime = k.outOfTime(&timing)
+	plan := planner.NewSeries(request)
+	plan.Run(k.Context(), campaign.PoolFor(k.base.World, k.flags.jobs), k.runPlanned, func(r planner.Result) bool {
+		timing.add(&r)
+		return all.add(r)
+	})
+	if why := k.whyNotAimed(); why != "" {
+		planner.OmitAimed(why, plan.Planner)
+	} else if plan.CutShort() {
+		planner.OmitAimed("for lack of time", plan.Planner)
+	}
+	if plan.CutShort() {
+		// Unlike a log, this is shown without -v when go test runs in the package's directory.
+		fmt.Printf("assay: %s left out some runs to fit the timeout: use a longer -timeout\n", k.Name())
+	}
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}
@@ -64,7 +81,7 @@ func (k *test) runAll() {
 	if all.failing != nil {
 		k.reportFailures(all.failing)
 	} else {
-		k.conclude(&plan.Ledger, &all)
+		k.conclude(plan.Ledger, &all)
 	}
 }
 
@@ -82,9 +99,9 @@ func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
 }
 
 // reportFailures fails the test, unless the decisive failure of each run is the one that it expects.
-func (k *test) reportFailures(runs []seeds.Result) {
+func (k *test) reportFailures(runs []planner.Result) {
 	k.Helper()
-	var unexpected *seeds.Result
+	var unexpected *planner.Result
 	for _, r := range runs {
 		if r.Err != nil && !r.Stopped {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
@@ -100,8 +117,12 @@ func (k *test) reportFailures(runs []seeds.Result) {
 			k.Errorf("%s is also broken, with seed %d: %s", f.Claim, r.Spec.Seed, f.Reason)
 		}
 	}
+	if unexpected != nil && unexpected.Entry != nil {
+		k.Logf("the aimed run %s failed. %s", unexpected.Entry.Name, unexpected.Entry.Doc)
+	}
 	switch {
 	case unexpected != nil && experiment.Simulated(k.base.World):
+		unexpected.Spec.UntilExcepted = unexpected.Outcome.Record().UntilExcepted
 		k.broke(unexpected.Spec, k.decisive(unexpected.Findings).Claim)
 	case unexpected != nil:
 		k.Fatalf("\n%s", unexpected.Outcome.Story()) // it cannot be repeated
@@ -113,9 +134,12 @@ func (k *test) reportFailures(runs []seeds.Result) {
 // conclude passes or fails a test in which no run failed.
 func (k *test) conclude(l *ledger.Ledger, all *series) {
 	k.Helper()
-	total := l.Total()
+	total := l.Counts[ledger.Series{Scope: campaign.ScopeOf(&k.base)}] // the ordinary runs
 	runs := textfmt.Plural(total.Runs, "run")
 	load := textfmt.Plural(all.ops, "operation") + " under " + textfmt.Plural(all.faults, "fault")
+	if all.aimed > 0 {
+		load = "and " + textfmt.Plural(all.aimed, "aimed run") + ", with " + load
+	}
 	first, last := k.base.Seed, k.base.Seed+uint64(total.Runs)-1
 	remarks := append(l.Remarks(), suspendedPromises(l)...)
 	evidence := strings.TrimSpace(l.GridText(textfmt.Width) + strings.Join(remarks, "\n"))
@@ -163,7 +187,7 @@ func suspendedPromises(l *ledger.Ledger) (lines []string) {
 }
 
 // undecidedReport returns a paragraph with the report of a run, or "" for nil.
-func (k *test) undecidedReport(r *seeds.Result) string {
+func (k *test) undecidedReport(r *planner.Result) string {
 	k.Helper()
 	switch {
 	case r == nil:
@@ -183,13 +207,17 @@ func heldClaims(l *ledger.Ledger) (held []checkers.Claim) {
 	return checkers.SortClaims(held)
 }
 
-// runSeed does one run of the series, on a worker.
-func (k *test) runSeed(ctx context.Context, s experiment.Spec) (r seeds.Result) {
+// runPlanned does one run of the series, on a worker.
+func (k *test) runPlanned(ctx context.Context, run planner.Run) (r planner.Result) {
+	s := run.Spec
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		r.Dir = k.directory(&s)
 	}
+	began := time.Now()
 	o := experiment.Options{Dir: r.Dir, Replay: k.command(&s), FailFast: k.opts.breaks == ""}
+	o.Built = func() { began = time.Now() }
 	r.Outcome, r.Err = k.execute(ctx, s, o)
+	r.Elapsed = time.Since(began)
 	return r
 }
 

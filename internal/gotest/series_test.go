@@ -24,7 +24,7 @@ func TestSuspendedPromiseIsTested(t *testing.T) {
 
 	out, passed = planted(t, t.TempDir(), "one-one", flags...)
 	require.False(t, passed, out)
-	require.Equal(t, []string{"-assay.seed=2", "-assay.runs=1", "-assay.nemesis=partition,kill"}, again(t, out))
+	require.Equal(t, []string{"-assay.seed=1", "-assay.runs=1", "-assay.nemesis=partition,clock,kill"}, again(t, out)) // before the clock fault
 
 	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=1")
 	require.True(t, passed, out)

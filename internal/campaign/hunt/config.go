@@ -70,11 +70,7 @@ func Usual(of *subject.Subject, world string) Config {
 	base, d := campaign.Defaults(of, world)
 	c := Config{Base: base, Search: Search{Seeds: d.HuntRuns, Block: 500}, Shard: Shard{Of: 1}}
 	c.Base.Seed = 1
-	if !experiment.Simulated(world) {
-		return c
-	}
-	// The budget keeps one expensive history from using up the hunt's time.
-	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
+	c.Base.Budget = campaign.SearchBudget(world, base.Budget)
 	return c
 }
 

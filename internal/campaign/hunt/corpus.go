@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -31,6 +32,7 @@ type corpus struct {
 
 // A lead describes how to produce a run. The zero lead draws an independent run.
 type lead struct {
+	aimed    *planner.Run    // the whole run, if it is an aimed one
 	scenario *fittedScenario // the scenario of a drawn run; nil: any, or none
 	drew     *fittedScenario // the scenario that the run got
 	retry    string          // the name of a scenario that is to run again

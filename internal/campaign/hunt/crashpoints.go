@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -68,7 +69,7 @@ func (h *hunter) newCrashSteps(block int) *crashSteps {
 			options.CrashPoints = r
 			o, out := h.observeWith(ctx, h.economize(h.swarmOf(&test), spec), options)
 			h.excuseSingleNode(o)
-			o.from.drew = &fittedScenario{scenario: &scenario{Name: crashPointsName}}
+			o.from.drew = &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: crashPointsName}}}
 			if r != nil || o.failure != nil { // the coverage counts the others, as states
 				s.ran(o)
 			}

@@ -7,32 +7,13 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
 // This file makes the run of a scenario dense, and fits its times to the system. Starting and checking a cluster
 // costs about as much as one episode, and many bugs need the state that earlier episodes have left.
-
-// repeat lengthens a run so that its fault phase occurs several times, and returns the faults of all repetitions.
-// Entries without fixed times continue throughout, and so are not copied.
-func repeat(s *experiment.Spec, list []nemesis.Spec, times int) []nemesis.Spec {
-	if times <= 1 {
-		return list
-	}
-	all, period := slices.Clone(list), s.During
-	s.SetDuration(s.Duration() * time.Duration(times))
-	for i := 1; i < times; i++ {
-		for _, e := range list {
-			if e.When.To > wholePhase {
-				e.When.From += time.Duration(i) * period
-				e.When.To += time.Duration(i) * period
-				all = append(all, e)
-			}
-		}
-	}
-	return all
-}
 
 // mostSlowdown bounds the factor by which a scenario is stretched, because idle servers cost CPU time too.
 const mostSlowdown = 16
@@ -54,7 +35,7 @@ func stretch(s *experiment.Spec, list []nemesis.Spec, factor int, thinLoad bool)
 	by := time.Duration(factor)
 	s.SetDuration(s.Duration() * by)
 	for i := range list {
-		if when := &list[i].When; when.To != wholePhase {
+		if when := &list[i].When; when.To != catalogue.WholePhase {
 			when.From, when.To, when.Every = when.From*by, when.To*by, when.Every*by
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -25,7 +26,7 @@ func TestEpisodesAreStretchedAndRepeated(t *testing.T) {
 	s.Rate, s.Burst = 30, 4
 	s.SetDuration(8 * time.Second)
 	stretch(&s, list, 2, true)
-	list = repeat(&s, list, 2)
+	list = catalogue.Repeat(&s, list, 2)
 	require.Equal(t, "partition:one:n0@0s-4s,kill:same@4s-6s,link:delay@2s,partition:one:n0@10s-14s,kill:same@14s-16s",
 		nemesis.List(list))
 	require.Equal(t, 20*time.Second, s.During)

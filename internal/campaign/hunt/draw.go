@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -21,6 +22,11 @@ const attempts = 200
 // next returns a valid run that follows the lead. If a targeted run is invalid, next clears the lead's exposure
 // and tries mutants. If those are invalid too, it clears the parent and draws an independent run.
 func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
+	if l.aimed != nil {
+		s = l.aimed.Spec.WithWaits()
+		_, err = w.fit(&s)
+		return s, err
+	}
 	// The most frequent error is the obstacle; the others come from single unlucky draws.
 	var obstacle error
 	errorCounts := map[string]int{}
@@ -121,12 +127,12 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 	list = w.strategy.schedule(w, rng, s, f, list)
 	for i := range list {
 		e := &list[i]
-		if e.When == (nemesis.Timing{To: wholePhase}) {
+		if e.When == (nemesis.Timing{To: catalogue.WholePhase}) {
 			e.When.To = s.During
 		}
-		if e.Has(allFiles) {
+		if e.Has(catalogue.AllFiles) {
 			if classes := w.survey.fileClasses(); classes != nil {
-				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)
+				e.Options = strings.Replace(e.Options, catalogue.AllFiles, "files="+pick(rng, classes), 1)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -104,7 +105,7 @@ func (w *swarm) obligations(f nemesis.Spec, main bool) map[ledger.Obligation]led
 	testable := err == nil && slices.ContainsFunc(run.Claims(), counts)
 	s.Promised = s.Promised && s.Claims == nil // counts selects among the named claims
 	var checked ledger.Ledger
-	campaign.Require(&checked, campaign.ScopeOf(&s), s, need)
+	planner.Require(&checked, campaign.ScopeOf(&s), s, need)
 	needs := map[ledger.Obligation]ledger.Need{}
 	for o, e := range checked.Evidence {
 		// A named fault under which nothing is promised keeps the hunt from holding.
@@ -126,14 +127,14 @@ func (h *hunter) demands() (l ledger.Ledger) {
 		l.Require(o, d.need)
 	}
 	if !h.Partial {
-		campaign.OmitSuspended(&l, h.swarm.calm)
+		planner.OmitSuspended(&l, h.swarm.calm)
 	}
 	if why := h.swarm.faults.notDurable; why != nil && h.Scenarios == "" {
 		l.Omit("the default faults leave out power and disk, because %v", why)
 	}
 	if all := h.swarm.base; nemesis.IsAll(all.Nemesis) && h.report.inRealTime() {
 		all.Nemesis = all.Felt(all.Nemesis)
-		campaign.OmitFaults(&l, all, h.swarm.base.Nemesis)
+		planner.OmitFaults(&l, all, h.swarm.base.Nemesis)
 	}
 	rare := pool{groups: [][]nemesis.Spec{h.swarm.faults.rare}}
 	left := slices.DeleteFunc(rare.names(), func(f string) bool { return slices.Contains(h.report.Pool, f) })

@@ -58,6 +58,8 @@ func (o *observation) entry() Entry {
 		e.Origin, e.Parent = FromTargeting, &from.parent.number
 	case from.parent != nil:
 		e.Origin, e.Parent = FromMutation, &from.parent.number
+	case from.aimed != nil:
+		e.Origin, e.Scenario = FromScenario, from.aimed.Entry.Name
 	case from.drew != nil:
 		e.Origin, e.Scenario = FromScenario, from.drew.Name
 	}

@@ -3,6 +3,7 @@ package hunt
 import (
 	"reflect"
 
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -26,7 +27,7 @@ type field[T any] struct {
 func newField[T any](flag string, get func(*experiment.Spec) T, set func(*experiment.Spec, T)) *field[T] {
 	return &field[T]{flag: flag, get: get, set: set, parse: func(text string) (T, error) {
 		var s experiment.Spec
-		err := parseFlag(&s, flag, text)
+		err := catalogue.SetFlag(&s, flag, text)
 		return get(&s), err
 	}}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -33,13 +34,14 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 // hunter has the state of a running hunt.
 type hunter struct {
 	Config
-	planner planner
+	planner search
 	swarm   *swarm   // of the default workload
 	swarms  []*swarm // of all workloads, each repeated according to its weight
 	// rotation is the order in which the scenarios of servers take turns after the opening.
 	rotation      []string
 	duties        duties
-	saved         []savedRun // the corpus of earlier hunts
+	aimed         func() []planner.Run // nil if the hunt has none
+	saved         []savedRun           // the corpus of earlier hunts
 	report        *Report
 	announced     int // failures of the report
 	keptUndecided int // run directories
@@ -51,6 +53,7 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 		return nil, err
 	}
 	h.planner = h.swarm.strategy.newPlanner(h)
+	h.planAimed(ctx)
 	return h, h.loadCorpus()
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -176,7 +177,7 @@ func TestTheoryAgreesWithRuns(t *testing.T) {
 	} {
 		s := Usual(sut.Subject(), experiment.Sim).Base
 		s.WriteOnce = 0 // as in the runs that were found
-		require.NoError(t, flagsOf(&s).Parse(strings.Fields(c.flags)))
+		require.NoError(t, catalogue.FlagsOf(&s).Parse(strings.Fields(c.flags)))
 		s.Claims = []checkers.Claim{c.claim}
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)

@@ -22,6 +22,10 @@ func (p *machinePlanner) guide(number int) lead {
 	if p.h.report.drawn(number) {
 		return lead{}
 	}
+	const first, every = MostJobs + 4, 6 // every second guided run of the first block
+	if from, ok := p.h.aimedAt(number, first, every); ok {
+		return from
+	}
 	if from, ok := p.serve(number); ok {
 		return from
 	}

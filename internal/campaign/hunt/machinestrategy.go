@@ -12,7 +12,7 @@ import (
 // machineStrategy draws the runs of state machines, which are cheap.
 type machineStrategy struct{ plainScenarios }
 
-func (machineStrategy) newPlanner(h *hunter) planner { return &machinePlanner{simulated{h: h}} }
+func (machineStrategy) newPlanner(h *hunter) search { return &machinePlanner{simulated{h: h}} }
 
 func (machineStrategy) defaults(base experiment.Spec, pinned []string) (experiment.Spec, []string) {
 	return base, pinned

@@ -95,6 +95,9 @@ func (h *hunter) observeWith(
 		return !unasked && w.counts(run, c)
 	})
 	o.run.Series = h.report.series()
+	if out != nil {
+		o.test.UntilExcepted = out.Record().UntilExcepted
+	}
 	o.failure = o.newFailure(err)
 	if out == nil {
 		if errors.Is(err, clientcheck.ErrClient) {

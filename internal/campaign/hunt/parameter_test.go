@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -37,7 +38,7 @@ func TestVariationsThatDoNotApplyAreNotCombined(t *testing.T) {
 func TestEveryParameterSetsTheFieldOfItsFlag(t *testing.T) {
 	for _, p := range parameters {
 		var want, got experiment.Spec
-		flag := flagsOf(&want).Lookup(p.flag).Value
+		flag := catalogue.FlagsOf(&want).Lookup(p.flag).Value
 		text := map[string]string{"bool": "true", "int": "7", "float64": "0.25", "duration": "3s", "string": "a,b=1"}[flag.Type()]
 		require.NoError(t, flag.Set(text))
 		v, err := p.parse(text)

@@ -3,6 +3,7 @@ package hunt
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -57,6 +58,8 @@ func (q *Question) drawn(number int) bool {
 // follow returns the swarm of a simulated run that its lead or the opening determines, and otherwise nil.
 func (h *hunter) follow(number int, from *lead) *swarm {
 	switch opening := h.report.opening(); {
+	case from.aimed != nil:
+		return h.swarm
 	case from.serves != nil:
 		return from.serves[0].swarm
 	case from.parent != nil:
@@ -92,9 +95,9 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 			turn += uint64(earlier / max(len(able), len(first)))
 		}
 		// A fault on one class of files may meet no call, and the hunt needs a run that counts.
-		sure := slices.DeleteFunc(slices.Clone(first), func(f nemesis.Spec) bool { return f.Has(allFiles) })
+		sure := slices.DeleteFunc(slices.Clone(first), func(f nemesis.Spec) bool { return f.Has(catalogue.AllFiles) })
 		from.first = first[turn%uint64(len(first))]
-		if (earlier == 0 || from.retry != "") && len(sure) > 0 && from.first.Has(allFiles) {
+		if (earlier == 0 || from.retry != "") && len(sure) > 0 && from.first.Has(catalogue.AllFiles) {
 			from.first = sure[turn%uint64(len(sure))]
 		}
 	}
@@ -104,9 +107,9 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 // rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.
 // Those with weight 1 come last, since the opening has just run them.
 func (h *hunter) rotate(scenarios []scenario) (names []string) {
-	for step := range maxWeight {
+	for step := range catalogue.MaxWeight {
 		for _, s := range scenarios {
-			if weight := max(1, s.Weight); (step+1)*weight/maxWeight > step*weight/maxWeight && len(h.able(s.Name)) > 0 {
+			if weight := max(1, s.Weight); (step+1)*weight/catalogue.MaxWeight > step*weight/catalogue.MaxWeight && len(h.able(s.Name)) > 0 {
 				names = append(names, s.Name)
 			}
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
-// A planner chooses and executes the runs of one kind of hunt. It decides no verdict. Attempts, beforeRun and
+// A search chooses and executes the runs of one kind of hunt. It decides no verdict. Attempts, beforeRun and
 // execute run on the workers; the other methods are never called concurrently.
-type planner interface {
+type search interface {
 	// start returns the pool for the runs. Calling stop cancels those that are under way.
 	start(ctx context.Context, stop func()) (campaign.Pool, error)
 	// plan returns the next run, or nil if there is no time for it.

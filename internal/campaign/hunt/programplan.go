@@ -31,6 +31,9 @@ func (p *programPlanner) plan(number int) attempt {
 // guide returns what a run takes from earlier ones. Mutants of the hunt's own runs found no bug sooner than
 // scenarios did.
 func (p *programPlanner) guide(number int) lead {
+	if from, ok := p.h.aimedAt(number, 0, 2); ok { // in the slots of scenarios
+		return from
+	}
 	if p.h.report.drawn(number) {
 		return lead{}
 	}

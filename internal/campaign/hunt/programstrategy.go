@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -12,7 +13,7 @@ import (
 // programStrategy draws the runs of whole programs, and fits them to measurements of the system.
 type programStrategy struct{ plainScenarios }
 
-func (programStrategy) newPlanner(h *hunter) planner {
+func (programStrategy) newPlanner(h *hunter) search {
 	p := programPlanner{simulated: simulated{h: h}}
 	if _, onlyCrashPoints := h.namesCrashPoints(); onlyCrashPoints {
 		return &crashPlanner{programPlanner: p}
@@ -43,7 +44,7 @@ func (programStrategy) schedule(
 ) []nemesis.Spec {
 	if w.lengthens && !w.faults.timed() {
 		stretch(s, list, w.slowdown(s, f.Failover), !w.fixedRate)
-		list = repeat(s, list, f.Repeat)
+		list = catalogue.Repeat(s, list, f.Repeat)
 	}
 	return w.faults.nameActions(rng, list)
 }

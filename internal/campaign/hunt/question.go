@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // Question is all that decides a report. Shards of one hunt have the same.
@@ -47,13 +47,13 @@ func (c *Config) question() Question {
 	}
 	usual := Usual(s.Subject, s.World)
 	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
-	defaults, always := flagsOf(&usual.Base), append(s.DefaultedFlags(), "world")
+	defaults, always := catalogue.FlagsOf(&usual.Base), append(s.DefaultedFlags(), "world")
 	if s.Zones != "" { // as flags, the defaults that follow from zones would be pinned
 		usual.Base.Zones = s.Zones
 		usual.Base.FitZones(c.Pinned...)
 		always = slices.Concat(always, c.Pinned, []string{"zones"})
 	}
-	flagsOf(s).VisitAll(func(f *pflag.Flag) {
+	catalogue.FlagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		pins := slices.Contains(c.Pinned, f.Name) && (f.Name == briefFlag || f.Name == stopOnFlag ||
 			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name }))
@@ -76,12 +76,4 @@ func (c *Config) question() Question {
 	}
 	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
 		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}
-}
-
-// flagsOf returns flags that read and write a spec.
-func flagsOf(s *experiment.Spec) *pflag.FlagSet {
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.SortFlags = false
-	s.Flags(flags)
-	return flags
 }

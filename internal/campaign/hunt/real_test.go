@@ -139,11 +139,16 @@ func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
 func TestRealPlansFollowTheTimings(t *testing.T) {
 	h := localHunter(t, "abd", nil)
 	h.real().agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
+	var aimed []string
 	durations := map[string]time.Duration{}
-	for number := range 24 {
+	for number := range 44 {
 		w, from := h.real().choose(number)
 		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
 		require.NoError(t, err)
+		if from.aimed != nil {
+			aimed = append(aimed, from.aimed.Entry.Name)
+			continue
+		}
 		require.EqualValues(t, 100, s.Rate)
 		if from.drew != nil {
 			durations[from.drew.Name] = s.Duration()
@@ -151,6 +156,7 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 			require.Contains(t, s.Nemesis, "survivable")
 		}
 	}
+	require.Contains(t, aimed, "lagging-replica")
 	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-4, "all but maintenance and those of one node")
 	require.Equal(t, 80*time.Second, durations["split-network"])
 	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")

@@ -44,6 +44,7 @@ type agenda struct {
 	planned  map[string]int // runs by scenario; "" counts the random ones
 	later    int            // runs after those of the required scenarios
 	turn     int            // the position in the rotation
+	aimed    int            // runs so far
 	retries  retries
 	futile   bool // no further run can make the hunt hold
 }
@@ -120,6 +121,12 @@ func (p *realPlanner) choose(number int) (*swarm, lead) {
 			return from.serves[0].swarm.lasting(p.agenda.duration()), from
 		}
 	}
+	if name == "" && number%2 == 0 {
+		if from, ok := h.aimedLead(p.agenda.aimed); ok {
+			p.agenda.aimed++
+			return h.swarm, from
+		}
+	}
 	if name == "" {
 		name = p.nextScenario()
 	}
@@ -159,7 +166,7 @@ func (w *swarm) lasting(d time.Duration) *swarm {
 // leaderlessOrder moves the required built-in scenarios that need no leader before the others.
 func leaderlessOrder(scenarios []scenario) []scenario {
 	rank := func(s scenario) int {
-		if s.own || !s.Optional && !s.rows[0][0].NeedsLeader() {
+		if s.own || !s.Optional && !s.Rows[0][0].NeedsLeader() {
 			return 0
 		}
 		return 1

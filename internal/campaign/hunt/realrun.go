@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -80,9 +81,11 @@ func (p *realPlanner) beforeRun(number int, s experiment.Spec, from lead) experi
 	name := "random faults"
 	if from.drew != nil {
 		name = from.drew.Name
+	} else if from.aimed != nil {
+		name = from.aimed.Entry.Name
 	}
 	if logf := p.h.Run.Logf; logf != nil {
-		logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, noFault))
+		logf("run %d: %s (%s)", number+1, name, cmp.Or(s.Nemesis, catalogue.NoFault))
 	}
 	if p.h.Base.Settle == experiment.AutoSettle && !slices.ContainsFunc(s.Answered(), needsFinalState) {
 		s.Settle = briefSettle
@@ -181,6 +184,7 @@ func (p *realPlanner) probe(ctx context.Context) (lost []string, err error) {
 	r.Pool, r.Opening, r.demands = able.report.Pool, able.report.Opening, able.report.demands
 	p.probed, p.backlog.duties = true, able.duties
 	if len(lost) > 0 {
+		h.aimed = nil // they may have those faults
 		r.demands.Omit("this machine cannot inject %s", textfmt.List(lost))
 	}
 	return lost, nil

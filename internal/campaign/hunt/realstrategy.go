@@ -13,7 +13,7 @@ import (
 // realStrategy draws the runs of real processes, of which a hunt has only a few.
 type realStrategy struct{ plainScenarios }
 
-func (realStrategy) newPlanner(h *hunter) planner { return newRealPlanner(h) }
+func (realStrategy) newPlanner(h *hunter) search { return newRealPlanner(h) }
 
 func (realStrategy) defaults(base experiment.Spec, pinned []string) (experiment.Spec, []string) {
 	campaign.LightenLoad(&base, pinned)

@@ -2,34 +2,22 @@ package hunt
 
 import (
 	"cmp"
-	"embed"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
-// scenario combines faults and a load that expose one class of bug. Random runs would draw such a
-// combination once in several hundred runs. docs/reference/scenarios.md describes the fields.
+// scenario is an entry of the catalogue or of the user's file, with its part in one hunt.
 type scenario struct {
-	Name       string
-	Doc        string
-	Faults     []words
-	Load       map[string]words
-	Needs      words
-	Shape      shape
-	Weight     int
-	Repeat     int
-	Failover   time.Duration
-	Frozen     bool
-	Survivable bool
-	Optional   bool
+	catalogue.Scenario
 
 	// opens means that a hunt starts with the scenario, and is unknown unless one of its runs counts.
 	// Such a scenario may use faults that random runs do not.
@@ -37,38 +25,51 @@ type scenario struct {
 	named bool // --scenarios lists it
 	own   bool // it is the user's, so no part of it is omitted silently
 
-	rows   [][]nemesis.Spec   // Faults, parsed; the zero Spec is none
 	values map[string][]value // Load, parsed
 }
 
-// A faultParser parses a fault list, which may name the roles and states of the subject.
-type faultParser func(list string) ([]nemesis.Spec, error)
+// parseScenarios reads a file of scenarios, whose loads must be parameters of a hunt.
+func parseScenarios(text []byte, opens bool, parse catalogue.FaultParser) ([]scenario, error) {
+	entries, err := catalogue.Parse(text, parse)
+	if err != nil {
+		return nil, err
+	}
+	all := make([]scenario, len(entries))
+	for i, entry := range entries {
+		all[i] = scenario{Scenario: entry, opens: opens}
+		if err := all[i].parseLoad(); err != nil {
+			return nil, fmt.Errorf("scenario %s: load: %w", entry.Name, err)
+		}
+	}
+	return all, nil
+}
 
-// The words that a scenario adds to the syntax of faults.
-const (
-	noFault = "none"
-	// throughout is the timing of an episode that lasts as long as the fault phase.
-	throughout = "@throughout"
-	// anyClass is a file pattern that each run draws from the files of the nodes; see [survey].
-	anyClass = "files={class}"
-	// allFiles stands for anyClass in a parsed entry.
-	allFiles = "files=*"
-)
-
-const maxWeight, maxRepeat = 100, 100
-
-//go:embed scenarios/*.yaml
-var builtinFiles embed.FS
+func (s *scenario) parseLoad() error {
+	s.values = map[string][]value{}
+	for _, flag := range slices.Sorted(maps.Keys(s.Load)) {
+		p, err := parameterNamed(flag)
+		if err != nil {
+			return err
+		}
+		if len(s.Load[flag]) == 0 {
+			return fmt.Errorf("%s has no value", flag)
+		}
+		for _, text := range s.Load[flag] {
+			v, err := p.parse(text)
+			if err != nil {
+				return err
+			}
+			s.values[flag] = append(s.values[flag], v)
+		}
+	}
+	return nil
+}
 
 // builtinScenarios returns the scenarios of each world.
 var builtinScenarios = sync.OnceValue(func() map[string][]scenario {
 	all := map[string][]scenario{}
 	for _, w := range experiment.AllWorlds() {
-		file := w.Name
-		if !w.Simulated {
-			file = "real"
-		}
-		text, err := builtinFiles.ReadFile("scenarios/" + file + ".yaml")
+		text, err := catalogue.HuntFile(w)
 		if err == nil {
 			all[w.Name], err = parseScenarios(text, !w.StateMachines, nemesis.Parse)
 		}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
@@ -36,17 +35,14 @@ func (w *swarm) scenarioNamed(name string) *fittedScenario {
 	return &w.scenarios[slices.IndexFunc(w.scenarios, func(f fittedScenario) bool { return f.Name == name })]
 }
 
-// wholePhase marks the timing [throughout] until a run has drawn its duration.
-const wholePhase = time.Duration(1)
-
 // fitScenario fits a scenario to the hunt. The error says why it does not apply.
 func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	f.scenario = s
-	if err := s.Shape.check(w.calm.Nodes); err != nil && !s.named {
+	if err := s.Shape.Check(w.calm.Nodes); err != nil && !s.named {
 		return f, err
 	}
 	omitsFiles := w.faults.notDurable != nil && !s.own && !s.named
-	for i, row := range s.rows {
+	for i, row := range s.Rows {
 		var entries []nemesis.Spec
 		for _, wanted := range row {
 			if omitsFiles && wanted.Traits().Any(harness.OnFiles) {

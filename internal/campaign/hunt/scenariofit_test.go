@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -45,10 +46,10 @@ func TestEveryPartOfAScenarioIsDrawn(t *testing.T) {
 	swarms, runs = append(swarms, still), append(runs, drawnFrom(t, still, testsize.Pick[uint64](30, 600))...)
 	for _, r := range builtinScenarios()[experiment.Sim] {
 		for _, text := range slices.Concat(r.Faults...) {
-			if text == noFault {
+			if text == catalogue.NoFault {
 				continue
 			}
-			list, err := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+runs[0].During.String(), 1))
+			list, err := nemesis.Parse(strings.Replace(text, "@throughout", "@0s-"+runs[0].During.String(), 1))
 			require.NoError(t, err)
 			has := func(s experiment.Spec) bool {
 				all, _ := nemesis.Parse(s.Nemesis)

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -150,7 +151,7 @@ func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
 func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 	var r retries
 	run := func(name, idle string) {
-		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Name: name}}}, idle: idle, firstVerified: true})
+		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: name}}}}, idle: idle, firstVerified: true})
 	}
 	run("unlucky", "too few operations")
 	run("unlucky", "")
@@ -164,7 +165,7 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 
 	for range openingRounds {
 		require.Empty(t, r.hopeless())
-		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Name: "no effect"}}}})
+		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: "no effect"}}}}})
 	}
 	require.Equal(t, []string{"no effect"}, r.hopeless())
 	require.Empty(t, r.next())
@@ -173,7 +174,7 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 func TestScenarioThatRepeatsASymptomLosesMostTurns(t *testing.T) {
 	var r retries
 	for _, cause := range []string{"panic", "panic", "short log", "panic", "panic"} {
-		drew := &fittedScenario{scenario: &scenario{Name: "single-node"}}
+		drew := &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: "single-node"}}}
 		r.add(&observation{from: lead{drew: drew}, failure: &Failure{Claim: checkers.NoCrash, Cause: cause}})
 		require.Equal(t, r.runs["single-node"].Runs == 5, r.spent() != nil)
 	}

@@ -4,13 +4,14 @@ import (
 	"context"
 	"math/rand/v2"
 
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
 // A strategy is how runs are drawn in one kind of world. Unlike its planner, it has no state.
 type strategy interface {
-	newPlanner(*hunter) planner
+	newPlanner(*hunter) search
 	// defaults returns the spec that runs vary, and the flags that they do not vary.
 	defaults(base experiment.Spec, pinned []string) (experiment.Spec, []string)
 	// describe completes what a swarm knows about its system.
@@ -48,7 +49,7 @@ func (plainScenarios) schedule(
 	w *swarm, _ *rand.Rand, s *experiment.Spec, f *fittedScenario, list []nemesis.Spec,
 ) []nemesis.Spec {
 	if w.lengthens && !w.faults.timed() {
-		return repeat(s, list, f.Repeat)
+		return catalogue.Repeat(s, list, f.Repeat)
 	}
 	return list
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -22,7 +23,7 @@ func asked(t *testing.T, flags ...string) *hunter {
 	c := Usual(sut.Subject(), experiment.Sim)
 	c.Base.Setting = "abd"
 	for pair := range slices.Chunk(flags, 2) {
-		require.NoError(t, flagsOf(&c.Base).Set(pair[0], pair[1]))
+		require.NoError(t, catalogue.FlagsOf(&c.Base).Set(pair[0], pair[1]))
 		c.Pinned = append(c.Pinned, pair[0])
 	}
 	return hunterOf(t, c)

@@ -67,6 +67,8 @@ func (e *Ending) counts(r *checkers.Result) bool {
 	switch {
 	case r.Claim == checkers.Tested:
 		return false
+	case r.UntilExcepted && r.Verdict == checkers.Broken: // it was promised at that time
+		return true
 	case e.Counts != nil:
 		return e.Counts(r.Claim)
 	}

@@ -37,6 +37,9 @@ func (s Scope) String() string { return s.Setting + " in " + s.World }
 type Series struct {
 	Scope
 	Name string `json:"name,omitempty"`
+	// Extra marks runs that no obligation depends on, such as aimed ones. Their failures and their evidence count.
+	// If they are undecided, they are named and do not change the verdict.
+	Extra bool `json:"extra,omitempty"`
 }
 
 func (s Series) compare(other Series) int {
@@ -96,8 +99,14 @@ func (l *Ledger) Add(r Run) {
 	}
 	l.Counts.add(r.Series, count)
 	for _, a := range r.Answers {
+		if r.Series.Extra && a.Verdict == checkers.Unknown {
+			continue
+		}
 		for _, fault := range r.Verified {
 			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(a))
+		}
+		if r.Series.Extra {
+			continue
 		}
 		for _, fault := range r.Unverified {
 			missed := Answer{Verdict: checkers.Unknown, Reason: "the fault did not take effect"}

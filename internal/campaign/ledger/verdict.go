@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -31,7 +32,7 @@ func (l *Ledger) Status() int {
 func (l *Ledger) Doubts() []string {
 	all := slices.Clone(l.Gaps)
 	for _, s := range l.Counts.Keys() {
-		if c := l.Counts[s]; !tally.Tolerated(c.Undecided, c.Runs) {
+		if c := l.Counts[s]; !s.Extra && !tally.Tolerated(c.Undecided, c.Runs) {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 	}
@@ -46,7 +47,27 @@ func (l *Ledger) Doubts() []string {
 // Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
 func (l *Ledger) Omissions() []string {
 	left := l.obligations(func(e Evidence) bool { return e.Need > 0 && !e.Decided() && !e.blocks() })
-	return slices.Concat(l.Omitted, l.describe(left))
+	return slices.Concat(l.Omitted, l.describe(left), l.undecidedExtras())
+}
+
+// undecidedExtras returns a sentence for each name of an extra series in which no run was decided.
+func (l *Ledger) undecidedExtras() (sentences []string) {
+	byName := map[string][]Series{}
+	for _, s := range l.Counts.Keys() {
+		if c := l.Counts[s]; s.Extra && c.Undecided == c.Runs {
+			byName[s.Name] = append(byName[s.Name], s)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		first, others := byName[name][0], len(byName[name])-1
+		where := first.Scope.String()
+		if others > 0 {
+			where += " and " + textfmt.Plural(others, "other setting")
+		}
+		sentences = append(sentences, fmt.Sprintf("%s: the runs of %s were undecided (%s)",
+			where, name, l.Counts[first].FirstUndecided.Reason))
+	}
+	return sentences
 }
 
 // Remarks returns the doubts and the omissions as the lines that are shown beside the verdict. There are

@@ -1,170 +1,171 @@
 package matrix
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
-// An aimed run searches for a counterexample to a claim that is not promised, and that the cell's ordinary runs
-// did not break. It has the cell's faults and a different load. It checks no promise but those that every run checks,
-// and is no evidence for any.
+// Each row gets the planner's aimed runs after its ordinary ones, whether or not its claims are promised. An aimed run
+// belongs to the cell with the fewest kinds of fault that include its own.
 
-// An aim is a load that exposes some claims.
-type aim struct {
-	exposes func(checkers.Definition) bool
-	// flags returns the values that differ from those of an ordinary run.
-	flags func(*experiment.Spec) []flagValue
-}
-
-type flagValue struct {
-	name  string
-	value any
-}
-
-// aims take turns in this order.
-var aims = []aim{
-	{aboutData, loseIsolatedNode},
-	// Slow messages keep a write in flight while many clients read its key.
-	{aboutReads, func(s *experiment.Spec) []flagValue {
-		return []flagValue{{"keys", 1}, {"clients", 4 * s.Clients}, {"reads", 0.9}, {"move-every", 1},
-			{"tail-delay", s.OpTimeout}}
-	}},
-	// With many keys, no later write hides one that a replica has missed.
-	{aboutData, func(s *experiment.Spec) []flagValue {
-		return []flagValue{{"keys", 50}, {"rate", s.Rate / 2}, {"move-every", 1}, {"backlog", 16}}
-	}},
-	// Clients that stay at a stalled node send few requests. Moving ones give each node its share.
-	{aboutService, func(s *experiment.Spec) []flagValue {
-		return []flagValue{{"rate", s.Rate / 5}, {"move-every", 1}}
-	}},
-	// Many clients write one key at once.
-	{aboutService, func(s *experiment.Spec) []flagValue {
-		return []flagValue{{"keys", 1}, {"clients", 4 * s.Clients}, {"reads", 0.02}, {"rate", s.Rate / 3}}
-	}},
-}
-
-func aboutReads(d checkers.Definition) bool   { return d.Models != nil && !d.Replicas }
-func aboutData(d checkers.Definition) bool    { return d.Models != nil || d.Replicas }
-func aboutService(d checkers.Definition) bool { return d.Claim == checkers.Available }
-
-// apply sets the flags that are not pinned and that the world and the workload accept. It returns them as text.
-func (a aim) apply(s *experiment.Spec, pinned []string) string {
-	var words []string
-	for _, f := range a.flags(s) {
-		if slices.Contains(pinned, f.name) && f.name != "nemesis" { // an aim only times the cell's faults
-			continue
-		}
-		changed, value := *s, fmt.Sprint(f.value)
-		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-		changed.Flags(flags)
-		err := flags.Set(f.name, value)
-		if err == nil && changed.Validate() == nil {
-			*s = changed
-			words = append(words, "--"+f.name, value)
-		}
-	}
-	return strings.Join(words, " ")
-}
-
-// aimedRun is an aimed run and, once it is done, its results.
-type aimedRun struct {
+// extraRun is an aimed run or a cost run that a cell shows.
+type extraRun struct {
 	judged
 	spec  experiment.Spec
-	flags string
+	flags string // in which it differs from the cell's ordinary runs
 }
 
-// mostAimed returns how many aimed runs a cell may have. A run of programs takes seconds, and one in real time
-// cannot be replayed.
-func (c *Config) mostAimed() int {
-	switch world := experiment.WorldNamed(c.Base.World); {
-	case world.StateMachines:
-		return min(5*c.Runs/2, 100)
-	case world.Simulated:
-		return min(2*c.Runs/3, 20)
+// request describes a cell to the planner.
+func (c *Config) request(cl *cell) planner.Request {
+	r := planner.Request{Spec: c.cellSpec(cl, 0), Scope: cl.row.scope(), Pinned: c.Pinned}
+	r.AnyFault = c.ExtendMixes && nemesis.IsAll(cl.mix.Nemesis) && !c.named(cl.row, cl.mix)
+	r.Options.Building = c.Building
+	if !c.DefaultNodes {
+		r.Pinned = append(slices.Clip(r.Pinned), "nodes")
 	}
-	return 0
+	return r
 }
 
-// uncaught returns the claims of a cell that need a counterexample. A silent canary must stay silent.
-func (c *Config) uncaught(cl *cell) []checkers.Claim {
-	return slices.DeleteFunc(c.judged(&cl.row), func(claim checkers.Claim) bool {
+// aimedJobs returns the aimed runs of a row. Runs of servers are costly, so there only the widest mixes request any.
+func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job) {
+	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return cl.only != nil || cl.mix == rollbackMix })
+	if !w.Aim || len(cells) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(cells, func(a, b *cell) int { return len(a.kinds) - len(b.kinds) })
+	first := w.request(cells[0])
+	can := first.Probe(ctx, w.m.Ledger)
+	cheap := experiment.WorldNamed(w.Base.World).StateMachines
+	type identity struct {
+		seed   uint64
+		faults string
+	}
+	planned := map[identity]bool{}
+	for i, cl := range cells {
+		includes := func(wider *cell) bool { return !wider.exploratory && wider.includes(cl.kinds) }
+		if !cheap && slices.ContainsFunc(cells[i+1:], includes) {
+			continue
+		}
+		request := w.request(cl)
+		for round := range planner.RoundsFor(w.Base.World, w.Runs) {
+			for _, run := range request.Aim(round, can) {
+				id, home := identity{run.Spec.Seed, run.Spec.Nemesis}, cl
+				if narrow := narrowest(cells[:i], &run.Spec); narrow != nil && len(narrow.kinds) < len(cl.kinds) {
+					home = narrow
+				}
+				run.Spec.Claims = w.openClaims(home, &run.Spec)
+				if !planned[id] && slices.ContainsFunc(run.Spec.Claims, run.Entry.Exposes) {
+					planned[id] = true
+					jobs = append(jobs, w.aimedJob(r, home, run))
+				}
+			}
+		}
+	}
+	return jobs
+}
+
+// kindsOf returns the distinct kinds of fault of a run.
+func kindsOf(s *experiment.Spec) (kinds []string) {
+	faults, _ := s.FaultList() // an invalid list fails the run
+	for _, f := range faults {
+		kinds = append(kinds, f.Kind)
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// includes reports whether the cell's mix permits any fault of some kinds.
+func (cl *cell) includes(kinds []string) bool {
+	restricted := strings.ContainsAny(cl.mix.Nemesis, ":@")
+	missing := func(kind string) bool { return restricted || !slices.Contains(cl.kinds, kind) }
+	return !slices.ContainsFunc(kinds, missing)
+}
+
+// narrowest returns the cell with the fewest kinds of fault that include those of a run, or nil.
+func narrowest(cells []*cell, s *experiment.Spec) (found *cell) {
+	kinds := kindsOf(s)
+	for _, cl := range cells {
+		eligible := !cl.exploratory && cl.only == nil && cl.includes(kinds)
+		if eligible && (found == nil || len(cl.kinds) < len(found.kinds)) {
+			found = cl
+		}
+	}
+	return found
+}
+
+// openClaims returns the claims of an aimed run that it can still show something about in a cell. A silent canary must
+// stay silent, and a run may not break a promise of the cell that does not apply to the run.
+func (c *Config) openClaims(cl *cell, s *experiment.Spec) []checkers.Claim {
+	deployed, _ := s.Deployed() // the planner has validated it
+	return slices.DeleteFunc(slices.Clone(s.Claims), func(claim checkers.Claim) bool {
 		e, err := c.entry(cl, claim)
-		return err != nil || e.State() != results.NotSeen
+		inCell, inRun := e.Expected == results.Holds, deployed.Expect(claim).Holds && !cl.exploratory
+		if inCell != inRun {
+			return inCell
+		}
+		return err != nil || e.Broken > 0 || e.State() == results.Silent
 	})
 }
 
-// nextAimed plans the next aimed run of a cell, or returns nil. The runs of rollbackMix are aimed already.
-func (c *Config) nextAimed(cl *cell) *aimedRun {
-	if !c.Aim || cl.mix == rollbackMix || len(cl.aimed) >= c.mostAimed() {
-		return nil
-	}
-	uncaught := c.uncaught(cl)
-	for range aims {
-		a := aims[cl.turn%len(aims)]
-		cl.turn++
-		s := c.spec(cl.row, cl.mix, len(cl.runs)+len(cl.aimed))
-		s.Claims = slices.DeleteFunc(slices.Clone(uncaught), func(claim checkers.Claim) bool {
-			d, _ := checkers.Define(claim)
-			return !a.exposes(d)
-		})
-		if len(s.Claims) == 0 {
-			continue
-		}
-		flags := a.apply(&s, c.Pinned)
-		if flags != "" {
-			return &aimedRun{spec: s, flags: flags}
-		}
-	}
-	return nil
-}
-
-func (w *sweep) aimedJob(r *rowRuns, cl *cell, aimed *aimedRun) campaign.Job {
+func (w *sweep) aimedJob(r *rowRuns, cl *cell, planned planner.Run) campaign.Job {
 	r.waiting++
-	i := len(cl.runs) + len(cl.aimed)
+	i := len(cl.runs) + cl.aimed
+	cl.aimed++
 	return func(ctx context.Context) campaign.Delivery {
-		run, out := w.runSpec(ctx, cl, i, aimed.spec)
+		run, out := w.runSpec(ctx, cl, i, planned)
 		if !run.done {
 			return nil
 		}
 		return w.counted(func() {
 			w.progress.Runs++
 			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
-			aimed.judged = run
-			cl.aimed = append(cl.aimed, aimed)
-			if len(run.verdict.Findings) > 0 && !cl.exploratory { // such as a crash
+			if !cl.exploratory {
 				w.m.Ledger.Add(run.verdict)
 			}
-			w.noteViolations(ctx, cl, witness{i, &aimed.judged, aimed.spec, out})
+			w.addExtra(ctx, cl, i, &extraRun{run, planned.Spec, planned.Flags}, out)
 			r.waiting--
-			w.advance(r)
+			w.advance(ctx, r)
 		})
 	}
 }
 
-// countAimed adds the aimed runs to an entry that the ordinary runs did not break.
-func (cl *cell) countAimed(e *results.Cell, claim checkers.Claim) {
-	for _, r := range cl.aimed {
+// addExtra gives a cell a run that is not one of its ordinary ones.
+func (w *sweep) addExtra(ctx context.Context, cl *cell, number int, run *extraRun, out *trial.Outcome) {
+	cl.extra = append(cl.extra, run)
+	w.noteViolations(ctx, cl, witness{number, &run.judged, run.spec, out})
+}
+
+// countExtra adds the extra runs to an entry, up to the first violation.
+func (cl *cell) countExtra(e *results.Cell, claim checkers.Claim) {
+	for _, r := range cl.extra {
+		if r.verdict.Verdict(claim) == checkers.Broken && e.Expected != results.Holds {
+			e.Expected = results.Holds
+			e.Note = "the setting promises it under " + cmp.Or(r.spec.Nemesis, "no fault")
+		}
 		switch {
 		case e.Broken > 0:
-			return
+			continue
 		case r.breaks(claim):
-			e.Broken, e.Aim = 1, r.flags
+			e.Broken, e.Aim = 1, cmp.Or(r.flags, "another seed")
 		case !slices.Contains(r.spec.Claims, claim):
 			continue
-		case r.err != nil:
+		case r.verdict.Status() == tally.Failed:
 			e.Failed++
 			e.Cause = fmt.Sprintf("seed %d with %s failed: %v", r.spec.Seed, r.flags, r.err)
 			continue
-		case r.result(claim).Verdict != checkers.Held:
+		case r.err != nil || r.result(claim).Verdict != checkers.Held:
 			continue
 		}
 		e.Runs++

@@ -34,7 +34,7 @@ func TestAimedRunsSaveCounterexamples(t *testing.T) {
 		cell := m.Rows[0].Cells[0]
 		require.NotEmpty(t, cell.Aim, c.Settings)
 		require.Equal(t, c.Runs, cell.Runs-cell.Aimed)
-		require.Equal(t, c.Runs*len(m.Columns), m.Ledger.Total().Runs, "aimed runs are no evidence")
+		require.Greater(t, m.Ledger.Total().Runs, c.Runs*len(m.Columns), "aimed runs count")
 		saved, err := results.Load(cell.Path) // saving has replayed the run
 		require.NoError(t, err)
 		require.Equal(t, c.Claims[0], results.Broken(saved)[0].Claim)

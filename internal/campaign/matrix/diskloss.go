@@ -24,25 +24,6 @@ func timedRollback(phase time.Duration) string {
 	return fmt.Sprintf("disk:rollback:one:%v@0s-%v,partition:same@%v-%v", 4*step, 2*step, step, 7*step)
 }
 
-// loseIsolatedNode is the aim of replaceMix: a node is lost while all are isolated.
-func loseIsolatedNode(s *experiment.Spec) (flags []flagValue) {
-	if s.Nemesis != replaceMix.Nemesis {
-		return nil
-	}
-	timed := *s
-	if experiment.WorldNamed(s.World).StateMachines {
-		// A store that queries all replicas first exposes only the writes that are in flight when the partition
-		// begins. So the load is dense until then, and ends before it overwrites them.
-		const rate = 30_000
-		timed.SetDuration(400 * time.Millisecond)
-		flags = []flagValue{{"duration", timed.Duration()}, {"max-ops", int(1.2 * rate * timed.Before.Seconds())},
-			{"rate", rate}, {"clients", 144}, {"keys", 200}, {"reads", 0.1}, {"tail-delay", "0.6ms"}}
-	}
-	step := (timed.During / 8).Truncate(time.Millisecond)
-	faults := fmt.Sprintf("partition:all@0s-%v,replace:lost@%v-%v", 2*step, step, 5*step)
-	return append(flags, flagValue{"nemesis", faults})
-}
-
 // addDiskLoss adds the first of those mixes that suits any row.
 func (c *Config) addDiskLoss(rows []row) {
 	for _, m := range []Mix{replaceMix, rollbackMix} {

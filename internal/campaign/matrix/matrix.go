@@ -21,6 +21,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -69,7 +70,7 @@ type Config struct {
 	// further runs, until one does or they are too many for chance; see
 	// sentinel.go.
 	Insist bool
-	// Aim gives a simulated cell further runs with other loads, while a claim that is not promised is unbroken.
+	// Aim adds the aimed runs of the catalogue, for the claims that the ordinary runs of a cell have not broken.
 	Aim bool
 	// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
 	// simulator, it also adds runs for each promise and fault that no mix tests together.
@@ -136,8 +137,10 @@ type cell struct {
 	runs  []judged                   // by seed; empty if the faults do not apply to the setting
 	first map[checkers.Claim]witness // the first run that broke a claim
 
-	aimed []*aimedRun // their seeds follow those of runs
-	turn  int         // selects the next aim
+	kinds []string // of its faults
+	aimed int      // runs that were planned
+	extra []*extraRun
+
 	// exploratory means that nobody asked for the mix and no promise covers it, so the verdict ignores the cell.
 	exploratory bool
 	// only, if not nil, lists the promises for which the cell was added. It checks no other claims.
@@ -152,10 +155,10 @@ type witness struct {
 	out    *trial.Outcome
 }
 
-// allRuns returns the ordinary runs and the aimed ones.
+// allRuns returns the ordinary runs and the extra ones.
 func (cl *cell) allRuns() []judged {
 	all := slices.Clone(cl.runs)
-	for _, r := range cl.aimed {
+	for _, r := range cl.extra {
 		all = append(all, r.judged)
 	}
 	return all
@@ -231,6 +234,7 @@ func (c *Config) cells(rows []row) []*cell {
 func (c *Config) newCell(r row, m Mix) *cell {
 	cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
 	s := c.spec(r, m, 0)
+	cl.kinds = kindsOf(&s)
 	if !s.Unfit() && !c.omits(r, m) {
 		cl.runs = make([]judged, c.Runs)
 	}
@@ -320,7 +324,8 @@ func tested(cells []*cell) string {
 }
 
 // runSpec executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
-func (c *Config) runSpec(ctx context.Context, cl *cell, i int, s experiment.Spec) (r judged, out *trial.Outcome) {
+func (c *Config) runSpec(ctx context.Context, cl *cell, i int, run planner.Run) (r judged, out *trial.Outcome) {
+	s := run.Spec
 	if !experiment.Simulated(c.Base.World) && c.Out != "" {
 		r.dir, r.err = results.Create(c.Out, cl.name(c, i))
 	}
@@ -332,11 +337,12 @@ func (c *Config) runSpec(ctx context.Context, cl *cell, i int, s experiment.Spec
 		out, r.err = c.execute(ctx, s, o)
 	}
 	deployed, _ := s.Deployed() // an invalid spec has no results to count
-	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
+	r.verdict = run.Classify(ctx, out, r.err, func(c checkers.Claim) bool {
 		excused := slices.Contains(cl.row.compared, c) && out.Result(c).Verdict == checkers.Unknown
 		return deployed.Expect(c).Holds && !excused && !cl.exploratory
 	})
-	r.verdict.Series = ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name}
+	r.verdict.Series.Scope = cl.row.scope()
+	r.verdict.Series.Name = cmp.Or(r.verdict.Series.Name, cl.mix.Name)
 	r.verdict.Number, r.verdict.Name = i, cl.name(c, i)
 	r.done = r.verdict.Status() != tally.Interrupted
 	if out != nil {
@@ -520,7 +526,7 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
 		}
 	}
-	cl.countAimed(&e, claim)
+	cl.countExtra(&e, claim)
 	if e.Cause != "" && e.Broken == 0 { // otherwise the cause does not explain the cell's verdict
 		e.Note += ". " + e.Cause
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -62,7 +62,7 @@ func (c *Config) require(l *ledger.Ledger, cells []*cell) {
 		if c.named(cl.row, cl.mix) && !nemesis.IsAll(cl.mix.Nemesis) {
 			need = ledger.Required
 		}
-		campaign.Require(l, cl.row.scope(), c.promises(cl), need)
+		planner.Require(l, cl.row.scope(), c.promises(cl), need)
 	}
 }
 
@@ -72,7 +72,7 @@ func (c *Config) wanted(l *ledger.Ledger, cells []*cell) []ledger.Obligation {
 	unserved := l.Unmet()
 	var listed []checkers.Claim
 	for _, cl := range cells {
-		unserved = campaign.Unserved(c.promises(cl), unserved)
+		unserved = planner.Unserved(c.promises(cl), unserved)
 		deployed, _ := cl.row.spec.Deployed() // the row was validated
 		listed = deployed.Claimed
 	}
@@ -91,9 +91,9 @@ func (c *Config) wanted(l *ledger.Ledger, cells []*cell) []ledger.Obligation {
 // narrowCells returns cells that serve the obligations with some of the faults of a row's cells.
 func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added []*cell) {
 	for _, cl := range cells {
-		for _, s := range campaign.Cover(c.promises(cl), unserved) {
+		for _, s := range planner.Cover(c.promises(cl), unserved) {
 			added = append(added, c.newCell(cl.row, MixOf(s.Nemesis)))
-			unserved = campaign.Unserved(s, unserved)
+			unserved = planner.Unserved(s, unserved)
 		}
 	}
 	return added
@@ -105,12 +105,12 @@ func (c *Config) supplements(cells []*cell, unserved []ledger.Obligation) []*cel
 		return nil
 	}
 	for _, cl := range cells {
-		unserved = campaign.Unserved(c.promises(cl), unserved)
+		unserved = planner.Unserved(c.promises(cl), unserved)
 	}
 	added := c.narrowCells(cells, unserved)
 	for _, cl := range added {
 		cl.runs = cl.runs[:min(len(cl.runs), c.addedRuns())]
-		rest := campaign.Unserved(c.promises(cl), unserved)
+		rest := planner.Unserved(c.promises(cl), unserved)
 		for _, o := range unserved {
 			if !slices.Contains(rest, o) {
 				cl.only = checkers.SortClaims(append(cl.only, o.Claim))
@@ -142,15 +142,11 @@ func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 	s := cells[0].row.spec
 	var kinds []string
 	for _, cl := range tried(cells) {
-		used := c.spec(cl.row, cl.mix, 0)
-		faults, _ := used.FaultList() // an invalid list fails the cell's runs
-		for _, f := range faults {
-			kinds = append(kinds, f.Kind)
-		}
+		kinds = append(kinds, cl.kinds...)
 	}
 	var lists []string
 	if !slices.Contains(c.Pinned, "nemesis") {
-		lists = append(lists, campaign.DefaultFaults(&s, false, ""))
+		lists = append(lists, planner.DefaultFaults(&s, false, ""))
 	}
 	for _, cl := range cells {
 		lists = append(lists, cl.mix.Nemesis)
@@ -158,7 +154,7 @@ func (c *Config) omitFaults(l *ledger.Ledger, cells []*cell) {
 	slices.Sort(kinds)
 	s.Nemesis = strings.Join(slices.Compact(kinds), ",")
 	for _, list := range lists {
-		campaign.OmitFaults(l, s, list)
+		planner.OmitFaults(l, s, list)
 	}
 }
 

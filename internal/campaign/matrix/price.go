@@ -49,8 +49,8 @@ func (c *Config) priceRuns(r *row) (runs []priceRun) {
 }
 
 // run executes the measurement, and returns what experiment.Execute did.
-func (p *priceRun) run(ctx context.Context) (*trial.Outcome, error) {
-	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{})
+func (p *priceRun) run(ctx context.Context, dir *results.Dir) (*trial.Outcome, error) {
+	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{Dir: dir})
 	err := runErr
 	if err == nil {
 		err = p.measure(out.Run.History)

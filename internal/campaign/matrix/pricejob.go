@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -12,54 +13,78 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
 )
 
 // priceJob measures a cost. Its run is no evidence for a promise, but can break one.
-func (w *sweep) priceJob(r *row, p *priceRun) campaign.Job {
-	counts := !w.OptionalPrices || w.tests(r, p.listed().Nemesis)
+func (w *sweep) priceJob(r *rowRuns, p *priceRun) campaign.Job {
+	r.waiting++
+	s, cells := p.listed(), tried(r.cells)
+	hasFault := func(cl *cell) bool { return s.Nemesis == "" || slices.Contains(cl.kinds, s.Nemesis) }
+	counts := !w.OptionalPrices || slices.ContainsFunc(cells, hasFault)
 	return func(ctx context.Context) campaign.Delivery {
-		out, err := p.run(workpool.Alone(ctx)) // other clusters would add to its latency
-		s := p.listed()
-		deployed, invalid := s.Deployed()
-		promised := func(c checkers.Claim) bool {
-			return counts && invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
-		}
-		run := campaign.Classify(ctx, &s, out, err, promised)
-		run.Series = ledger.Series{Scope: r.scope(), Name: "costs"}
-		if run.Status() != tally.Broken {
-			return w.counted(func() {})
-		}
+		run, out := w.runPrice(ctx, p, counts)
+		run.verdict.Series = ledger.Series{Scope: r.cells[0].row.scope(), Name: "costs", Extra: true}
 		return w.counted(func() {
-			w.m.Ledger.Add(run)
-			if w.Observe != nil {
-				w.Observe(s, out, err)
+			if counts && run.verdict.Status() != tally.Failed { // enterCosts reports a failed measurement
+				w.m.Ledger.Add(run.verdict)
 			}
-			w.announcePrice(ctx, s, run)
+			if run.verdict.Status() == tally.Broken {
+				w.showBrokenPrice(ctx, narrowest(cells, &s), &extraRun{run, s, "the load that measures costs"}, out)
+			}
+			r.waiting--
+			w.advance(ctx, r)
 		})
 	}
 }
 
-// tests reports whether a mix puts a row under a kind of fault. Every mix includes the empty kind.
-func (c *Config) tests(r *row, kind string) bool {
-	return kind == "" || slices.ContainsFunc(c.Mixes, func(m Mix) bool {
-		s := c.spec(*r, m, 0)
-		faults, _ := s.FaultList() // an invalid list fails the cell's runs
-		return slices.ContainsFunc(faults, func(f nemesis.Spec) bool { return f.Kind == kind })
+// runPrice executes a cost run. One in real time is saved as it happens, and kept if it breaks a promise.
+func (c *Config) runPrice(ctx context.Context, p *priceRun, counts bool) (r judged, out *trial.Outcome) {
+	s := p.listed()
+	if !experiment.Simulated(s.World) && c.Out != "" {
+		r.dir, _ = results.Create(c.Out, s.Name()) // the runs of the cells have reported an unusable directory
+	}
+	out, r.err = p.run(workpool.Alone(ctx), r.dir) // other clusters would add to its latency
+	deployed, invalid := s.Deployed()
+	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
+		return counts && invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
 	})
+	if r.verdict.Status() != tally.Broken {
+		r.verdict.Verified = nil
+		if r.dir != nil {
+			_ = os.RemoveAll(r.dir.Path()) // a directory that remains is harmless
+		}
+		return r, out
+	}
+	r.done = true
+	r.count(out.Run.History)
+	for _, f := range r.verdict.Findings {
+		r.results = append(r.results, out.Result(f.Claim))
+	}
+	return r, out
 }
 
-// announcePrice reports a broken promise that no cell shows, and saves its run if that can be repeated.
-func (w *sweep) announcePrice(ctx context.Context, s experiment.Spec, run ledger.Run) {
-	line := fmt.Sprintf("BROKEN  %s: %s, while its costs were measured: %s",
-		run.Findings[0].Claim, run.Series.Setting, run.Reason())
-	if w.Out != "" && experiment.Simulated(s.World) {
-		saved, err := w.save(context.WithoutCancel(ctx), s, campaign.SaveOptions{Root: w.Out})
-		if saved.Dir != nil {
-			line += "; see " + saved.Dir.Path()
-		} else {
+// showBrokenPrice reports a cost run that broke a promise. cl is the cell that has its fault, or nil.
+func (w *sweep) showBrokenPrice(ctx context.Context, cl *cell, run *extraRun, out *trial.Outcome) {
+	if w.Observe != nil {
+		w.Observe(run.spec, out, run.err)
+	}
+	if w.Out != "" && experiment.Simulated(run.spec.World) {
+		saved, err := w.save(context.WithoutCancel(ctx), run.spec, campaign.SaveOptions{Root: w.Out})
+		run.dir = saved.Dir
+		if run.dir == nil {
 			w.err = cmp.Or(w.err, err)
 		}
+	}
+	if cl != nil {
+		w.addExtra(ctx, cl, 0, run, out)
+		return
+	}
+	line := fmt.Sprintf("BROKEN  %s: %s, while its costs were measured: %s",
+		run.verdict.Findings[0].Claim, run.verdict.Series.Setting, run.verdict.Reason())
+	if run.dir != nil {
+		line += "; see " + run.dir.Path()
 	}
 	w.m.Notes = append(w.m.Notes, line)
 	if w.Announce != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -73,7 +74,7 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 		}
 		for i := range cl.runs {
 			jobs = append(jobs, func(ctx context.Context) campaign.Delivery {
-				cl.runs[i], _ = c.runSpec(ctx, cl, i, c.cellSpec(cl, i))
+				cl.runs[i], _ = c.runSpec(ctx, cl, i, planner.Run{Spec: c.cellSpec(cl, i)})
 				return func() bool { return true }
 			})
 		}

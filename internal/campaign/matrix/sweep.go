@@ -13,14 +13,15 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
 // sweep is the source of a matrix's runs. It goes through the rows in order, so that each can be
-// shown as soon as possible. A row has three steps: the runs of its cells, further runs while a
-// canary is in doubt or a counterexample is missing, and its saved counterexamples and prices.
+// shown as soon as possible. A row has four steps: the runs of its cells, further runs while a
+// canary is in doubt, aimed runs and cost runs, and its saved counterexamples.
 type sweep struct {
 	*Config
 	m    *results.Matrix
@@ -40,12 +41,13 @@ type sweep struct {
 
 // rowRuns is the state of one row.
 type rowRuns struct {
-	cells   []*cell
-	prices  []priceRun
-	setting string
-	leader  *harness.Leadership // the sum over its runs
-	waiting int                 // runs of cells that were queued and not delivered
-	filled  bool                // its cells in the matrix are final, except for the paths of counterexamples
+	cells    []*cell
+	prices   []priceRun
+	setting  string
+	leader   *harness.Leadership // the sum over its runs
+	waiting  int                 // runs of cells that were queued and not delivered
+	extended bool                // its aimed runs and cost runs were queued
+	filled   bool                // its cells in the matrix are final, except for the paths of counterexamples
 }
 
 // run fills the matrix. An error means that it could not be carried out.
@@ -63,7 +65,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 	w.show()
 	pool := w.pool()
 	pool.Drain = true
-	pool.Run(ctx, w.next)
+	pool.Run(ctx, func() campaign.Job { return w.next(ctx) })
 	if ctx.Err() != nil {
 		w.m.Ledger.Interrupt()
 	}
@@ -84,7 +86,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 	return w.err
 }
 
-func (w *sweep) next() (job campaign.Job) {
+func (w *sweep) next(ctx context.Context) (job campaign.Job) {
 	for w.err == nil {
 		switch {
 		case len(w.followUps) > 0:
@@ -103,7 +105,7 @@ func (w *sweep) next() (job campaign.Job) {
 				w.queue = append(w.queue, w.cellJob(r, cl, i))
 			}
 		}
-		w.advance(r)
+		w.advance(ctx, r)
 	}
 	return nil
 }
@@ -137,7 +139,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 	r.waiting++
 	return func(ctx context.Context) campaign.Delivery {
 		s := w.cellSpec(cl, i)
-		run, out := w.runSpec(ctx, cl, i, s)
+		run, out := w.runSpec(ctx, cl, i, planner.Run{Spec: s})
 		if !run.done {
 			return nil
 		}
@@ -169,7 +171,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 				return
 			}
 			r.waiting--
-			w.advance(r)
+			w.advance(ctx, r)
 		})
 	}
 }
@@ -179,11 +181,16 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 func (w *sweep) noteViolations(ctx context.Context, cl *cell, x witness) {
 	var promises []checkers.Claim
 	for _, r := range x.run.results {
-		if _, seen := cl.first[r.Claim]; seen || !x.run.breaks(r.Claim) {
+		promised := x.run.verdict.Verdict(r.Claim) == checkers.Broken
+		first, seen := cl.first[r.Claim]
+		if seen && promised { // a run with fewer faults may be the first to break it as a promise
+			seen = first.run.verdict.Verdict(r.Claim) == checkers.Broken
+		}
+		if seen || !x.run.breaks(r.Claim) {
 			continue
 		}
 		cl.first[r.Claim] = x
-		if x.run.verdict.Verdict(r.Claim) == checkers.Broken {
+		if promised {
 			promises = append(promises, r.Claim)
 		}
 	}
@@ -227,37 +234,34 @@ func (w *sweep) saveRun(ctx context.Context, cl *cell, x witness) (*results.Dir,
 }
 
 // advance queues the next step of a row once its runs are delivered.
-func (w *sweep) advance(r *rowRuns) {
+func (w *sweep) advance(ctx context.Context, r *rowRuns) {
 	if r.waiting > 0 || w.err != nil {
 		return
 	}
+	var jobs []campaign.Job
 	for _, cl := range tried(r.cells) {
-		job := w.furtherRun(r, cl)
-		if job != nil {
-			w.followUps = append(w.followUps, job)
-			w.progress.Of++
-			w.total++
+		if w.Insist && w.inDoubt(cl) {
+			cl.runs = append(cl.runs, judged{})
+			jobs = append(jobs, w.cellJob(r, cl, len(cl.runs)-1))
 		}
 	}
+	var prices []campaign.Job
+	if jobs == nil && !r.extended {
+		r.extended = true
+		jobs = w.aimedJobs(ctx, r)
+		for i := range r.prices {
+			prices = append(prices, w.priceJob(r, &r.prices[i]))
+		}
+	}
+	w.followUps = slices.Concat(w.followUps, jobs, prices)
+	w.progress.Of += len(jobs)
+	w.total += len(jobs)
 	if r.waiting == 0 {
 		w.err = w.finish(r)
 	}
 }
 
-// furtherRun returns the next run of a cell whose runs are all delivered, or nil if the cell is complete.
-func (w *sweep) furtherRun(r *rowRuns, cl *cell) campaign.Job {
-	if w.Insist && w.inDoubt(cl) {
-		cl.runs = append(cl.runs, judged{})
-		return w.cellJob(r, cl, len(cl.runs)-1)
-	}
-	aimed := w.nextAimed(cl)
-	if aimed == nil {
-		return nil
-	}
-	return w.aimedJob(r, cl, aimed)
-}
-
-// finish shows a row, and queues its counterexamples and prices.
+// finish shows a row, and queues its counterexamples.
 func (w *sweep) finish(r *rowRuns) error {
 	for _, cl := range r.cells {
 		var last error // a cell reports its last failure
@@ -277,9 +281,6 @@ func (w *sweep) finish(r *rowRuns) error {
 	w.total += len(examples) - len(tried(r.cells))
 	for _, x := range examples {
 		w.followUps = append(w.followUps, w.exampleJob(x))
-	}
-	for i := range r.prices {
-		w.followUps = append(w.followUps, w.priceJob(&r.cells[0].row, &r.prices[i]))
 	}
 	return nil
 }

@@ -99,7 +99,7 @@ func (st *Stage) add(r *executed) {
 	if r.out != nil {
 		c.Promises++ // checkers.Tested
 		c.Ops += len(r.out.Run.History.Ops)
-		if r.err == nil && r.known == nil {
+		if r.err == nil && r.known == nil && !r.Series.Extra {
 			c.Availability.add(availabilityOf(r.out.Run.History))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -29,20 +30,25 @@ type executed struct {
 }
 
 func (n *night) execute(ctx context.Context, s experiment.Spec, o experiment.Options) executed {
+	return n.executePlanned(ctx, planner.Run{Spec: s}, o)
+}
+
+func (n *night) executePlanned(ctx context.Context, run planner.Run, o experiment.Options) executed {
 	began := n.cfg.now()
-	out, err := experiment.Execute(ctx, s, o)
-	r := newExecuted(ctx, s, out, err)
+	out, err := experiment.Execute(ctx, run.Spec, o)
+	r := newExecuted(ctx, run, out, err)
 	r.took = n.cfg.now().Sub(began)
 	return r
 }
 
 // newExecuted classifies a run by the promises of its setting.
-func newExecuted(ctx context.Context, s experiment.Spec, out *trial.Outcome, runErr error) executed {
+func newExecuted(ctx context.Context, planned planner.Run, out *trial.Outcome, runErr error) executed {
+	s := planned.Spec
 	d, _ := s.Deployed() // An invalid spec is the cause of runErr, and has no results.
 	plan := s.Plan
 	plan.N, plan.R, plan.W = d.N, d.R, d.W
 	promised := func(c checkers.Claim) bool { return d.Expect(c).Holds }
-	run := campaign.Classify(ctx, &s, out, runErr, promised)
+	run := planned.Classify(ctx, out, runErr, promised)
 	return executed{Run: run, spec: s, scope: scopeOf(plan), out: out, err: runErr}
 }
 
@@ -78,7 +84,10 @@ func (n *night) count(stage *Stage, r *executed) *Failure {
 	if r.Status() == tally.Interrupted {
 		return nil
 	}
-	r.Number, r.Series.Name = n.counted, r.scope.label()+" ("+stage.Name+")"
+	r.Number = n.counted
+	if !r.Series.Extra {
+		r.Series.Name = r.scope.label() + " (" + stage.Name + ")"
+	}
 	n.counted++
 	if !r.excused() {
 		n.ledger.Add(r.Run)
@@ -86,6 +95,8 @@ func (n *night) count(stage *Stage, r *executed) *Failure {
 	if r.out != nil {
 		n.summary.CrossCheck.Add(checkers.CrossCheckOf(r.out.Results))
 	}
-	stage.add(r)
+	if !r.Series.Extra || r.Status() != tally.Unknown { // the ledger names undecided aimed runs
+		stage.add(r)
+	}
 	return n.addFailure(stage, r)
 }

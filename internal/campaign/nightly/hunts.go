@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -77,7 +78,7 @@ func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report
 		if err != nil {
 			return fmt.Errorf("repeating the failure of a hunt (%s): %w", &hunted, err)
 		}
-		r := newExecuted(ctx, s, hunted.Outcome(), nil)
+		r := newExecuted(ctx, planner.Run{Spec: s}, hunted.Outcome(), nil)
 		r.Findings = hunted.Findings
 		if hunted.Path != "" {
 			r.dir, err = results.Open(hunted.Path)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -19,7 +20,7 @@ func TestJUnitReportsTheGravestProblem(t *testing.T) {
 	add := func(seed uint64, v checkers.Verdict, runErr error) experiment.Spec {
 		s := abd("kill")
 		s.Seed = seed
-		r := newExecuted(t.Context(), s, outcome(v, checkers.Linearizable), runErr)
+		r := newExecuted(t.Context(), planner.Run{Spec: s}, outcome(v, checkers.Linearizable), runErr)
 		st.add(&r)
 		return s
 	}

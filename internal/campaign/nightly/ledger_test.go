@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -59,7 +60,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		record(n, s, undecided(checkers.Linearizable, "no answer"))
 		n.recheck(t.Context(), repetition{s, &listed[0]}, n.deadline(), func(s experiment.Spec, _ bool) executed {
 			if !answers {
-				return newExecuted(t.Context(), s, undecided(checkers.Linearizable, "no answer"), nil)
+				return newExecuted(t.Context(), planner.Run{Spec: s}, undecided(checkers.Linearizable, "no answer"), nil)
 			}
 			r := n.execute(t.Context(), s, experiment.Options{})
 			n.count(n.summary.stage("sim"), &r)
@@ -75,7 +76,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 
 func TestViolationOfAStoppedRunCounts(t *testing.T) {
 	n := newNight(config(t))
-	r := newExecuted(t.Context(), abd("kill"), crash("late"), context.Canceled)
+	r := newExecuted(t.Context(), planner.Run{Spec: abd("kill")}, crash("late"), context.Canceled)
 	require.NotNil(t, n.count(n.summary.stage("sim"), &r))
 	n.ledger.Interrupt()
 	require.Equal(t, results.ExitBroken, n.report().ExitStatus())
@@ -135,7 +136,7 @@ func TestFailuresAreStoredWhenFound(t *testing.T) {
 				require.Contains(t, string(text), message)
 			}
 		}
-		r := newExecuted(t.Context(), abd("kill"), crash(message), nil)
+		r := newExecuted(t.Context(), planner.Run{Spec: abd("kill")}, crash(message), nil)
 		n.enter(t.Context(), n.summary.stage("sim"), &r)
 		require.DirExists(t, n.summary.Failures[0].Path)
 	}

@@ -3,7 +3,7 @@
 //
 //	known     the failures of earlier nightly runs and hunts
 //	docker    runs in containers (or local: in plain processes), and hunts there if time allows
-//	sim       fresh seeds from the date, over all settings and mixes of faults
+//	sim       fresh seeds from the date, over all settings and mixes of faults, and then aimed runs
 //	hunt      a guided search of each setting
 //	matrix    as many runs per cell as there is time for
 //	sim       the rest of the time, except a reserve for shrinking the failures (budget.go)
@@ -30,6 +30,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -106,11 +107,10 @@ type night struct {
 	next     int // of the fresh seeds
 	canaries canaries
 	survey   survey
-	settled  int // seeds that nextNeeded has used
-	counted  int // runs outside hunts
-	duties   map[ledger.Obligation]*duty
-	required map[ledger.Scope]experiment.Spec // a spec of each scope that has obligations
-	saveErr  error                            // the first; the search goes on
+	settled  int                // seeds that nextNeeded has used
+	counted  int                // runs outside hunts
+	planners []*planner.Planner // one for each setting, world and list of faults
+	saveErr  error              // the first; the search goes on
 
 	failing       []campaign.Known       // the entries of failing.json that were not fixed
 	since         map[ledger.Case]string // when each known failure was found
@@ -121,8 +121,7 @@ type night struct {
 func newNight(cfg Config) *night {
 	n := &night{
 		cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{},
-		duties: map[ledger.Obligation]*duty{}, since: map[ledger.Case]string{},
-		required: map[ledger.Scope]experiment.Spec{},
+		since: map[ledger.Case]string{},
 	}
 	n.summary = Summary{
 		Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
@@ -315,8 +314,10 @@ func (n *night) finish(err error) (*Summary, error) {
 	for _, d := range n.canaries.doubts() {
 		n.ledger.Gap("%s", d)
 	}
-	for _, s := range n.required {
-		campaign.OmitSuspended(&n.ledger, s)
+	for _, p := range n.planners {
+		s := p.Spec
+		s.Claims = nil
+		planner.OmitSuspended(&n.ledger, s)
 	}
 	listErr := campaign.UpdateList(n.cfg.Dir, n.learn)
 	s := n.report()

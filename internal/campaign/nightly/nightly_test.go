@@ -21,6 +21,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -137,7 +138,7 @@ func TestSeeds(t *testing.T) {
 		require.NoError(t, a.Validate())
 		require.False(t, seen[a.Seed] || seen[b.Seed] || a.Seed == b.Seed)
 		seen[a.Seed], seen[b.Seed] = true, true
-		cells[newExecuted(t.Context(), a, nil, nil).scope.label()] = true
+		cells[newExecuted(t.Context(), planner.Run{Spec: a}, nil, nil).scope.label()] = true
 	}
 	require.Len(t, cells, 2*2*len(matrix.Mixes(experiment.Sim)), "settings, sizes and mixes")
 }
@@ -176,7 +177,7 @@ func TestStageCounts(t *testing.T) {
 		{&lww, unpromised(checkers.Linearizable), nil, false},
 		{&s, nil, errors.New("no room"), true},
 	} {
-		r := newExecuted(t.Context(), *c.spec, c.out, c.err)
+		r := newExecuted(t.Context(), planner.Run{Spec: *c.spec}, c.out, c.err)
 		st.add(&r)
 		require.Equal(t, c.worse, len(r.Findings) > 0)
 	}
@@ -218,7 +219,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	_, err = experiment.Execute(t.Context(), s, experiment.Options{Dir: dir})
 	require.NoError(t, err)
 	stage := first.summary.stage("sim")
-	broken := newExecuted(t.Context(), s, outcome(checkers.Broken, checkers.Linearizable), nil)
+	broken := newExecuted(t.Context(), planner.Run{Spec: s}, outcome(checkers.Broken, checkers.Linearizable), nil)
 	broken.dir = dir
 	first.count(stage, &broken)
 	require.Len(t, first.summary.Failures, 1)
@@ -348,7 +349,7 @@ func TestSilentSentinel(t *testing.T) {
 	s := abd("clock")
 	s.Setting = "majority-lww"
 	for _, verdict := range []checkers.Verdict{checkers.Held, checkers.Broken, checkers.Unknown} {
-		watch, run := canaries{}, newExecuted(t.Context(), s, outcome(verdict, checkers.NoLostWrites), nil)
+		watch, run := canaries{}, newExecuted(t.Context(), planner.Run{Spec: s}, outcome(verdict, checkers.NoLostWrites), nil)
 		for range matrix.Enough(&s, checkers.NoLostWrites) - 1 {
 			watch.see(&run)
 		}

@@ -2,47 +2,44 @@ package nightly
 
 import (
 	"context"
+	"math"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
-const (
-	// enoughRuns is the sample from which too many undecided runs are no longer attributed to chance.
-	enoughRuns = 12
-	// mostAttempts bounds the runs that are planned for one obligation.
-	mostAttempts = 4
-)
+// enoughRuns is the sample from which too many undecided runs are no longer attributed to chance.
+const enoughRuns = 12
 
-// require enters the promises of a spec's setting under each of its faults.
-func (n *night) require(s experiment.Spec) {
-	need := ledger.Default
-	if n.cfg.namedFaults(s.World) != "" {
-		need = ledger.Required
-	}
-	checked := slices.Concat(s.Judged(), s.Answered())
-	s.Claims, s.Promised = nil, true
-	n.required[campaign.ScopeOf(&s)] = s
-	var promises ledger.Ledger
-	campaign.Require(&promises, campaign.ScopeOf(&s), s, need)
-	for o, e := range promises.Evidence {
-		if !slices.Contains(checked, o.Claim) {
-			continue
-		}
-		n.ledger.Require(o, e.Need)
-		if n.duties[o] == nil {
-			n.duties[o] = &duty{spec: &s}
+// require returns the planner of a spec's setting and faults. The first call enters its promises as obligations.
+func (n *night) require(s experiment.Spec) *planner.Planner {
+	for _, p := range n.planners {
+		if campaign.ScopeOf(&p.Spec) == campaign.ScopeOf(&s) && p.Spec.Nemesis == s.Nemesis {
+			return p
 		}
 	}
-}
-
-// A duty has the spec from which an obligation came, and counts the runs that were planned for it.
-type duty struct {
-	spec     *experiment.Spec
-	attempts int
+	checked := checkers.SortClaims(slices.Concat(s.Judged(), s.Claimed()))
+	s.Claims = slices.DeleteFunc(checked, func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		return d.Incidental && len(checked) > 1
+	})
+	s.Promised = true
+	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), Options: n.cfg.withSelf(experiment.Options{})}
+	r.Rounds = math.MaxInt // the stages bound them by time
+	if n.cfg.namedFaults(s.World) == "" {
+		r.DefaultFaults = "all"
+		allFaults := experiment.Simulated(s.World) || nemesis.IsAll(n.cfg.DockerNemesis)
+		r.AnyFault = allFaults && s.SettingDefaults().Nemesis == ""
+	}
+	p := planner.New(&n.ledger, r)
+	n.planners = append(n.planners, p)
+	return p
 }
 
 // nextNeeded plans a run for an undecided cell, or else for one of some obligations in a world.
@@ -70,16 +67,15 @@ func (n *night) reseeded(s experiment.Spec) experiment.Spec {
 	return s
 }
 
-// serve plans a run for the first obligation of a world that has attempts left.
+// serve plans a run for an obligation of a world that has attempts left.
 func (n *night) serve(world string, unmet []ledger.Obligation) (experiment.Spec, bool) {
-	for _, o := range unmet {
-		d := n.duties[o]
-		if o.World != world || d == nil || d.attempts == mostAttempts {
+	for _, p := range n.planners {
+		if p.Spec.World != world {
 			continue
 		}
-		d.attempts++
-		if s, ok := campaign.Narrow(*d.spec, o); ok {
-			return n.reseeded(s), true
+		if run, ok := p.Retry(unmet); ok {
+			run.Spec.Claims = nil // only the promises under its faults
+			return n.reseeded(run.Spec), true
 		}
 	}
 	return experiment.Spec{}, false

@@ -13,10 +13,15 @@ import (
 // override applies the user's values to a spec, and the defaults of its setting to the rest. It returns
 // the flags of those values. Pinned values are not changed.
 func (c *Config) override(s *experiment.Spec, pinned ...string) []string {
+	return s.UseDefaults(c.chosen(s, pinned...)...)
+}
+
+// chosen does the same with the user's values alone.
+func (c *Config) chosen(s *experiment.Spec, pinned ...string) []string {
 	if !experiment.Simulated(s.World) {
 		pinned = c.DockerOverrides.Apply(s, pinned...)
 	}
-	return s.UseDefaults(c.Overrides.Apply(s, pinned...)...)
+	return c.Overrides.Apply(s, pinned...)
 }
 
 // overrideMatrix does the same for a matrix, and returns the flags that its command needs for that.

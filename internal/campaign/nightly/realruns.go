@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -34,6 +35,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	if !t.impossible && !errors.Is(ctx.Err(), context.Canceled) && t.turn < len(t.settings) {
 		n.ledger.Omit("new seeds %s, for lack of time: %s", where, textfmt.List(t.settings[t.turn:]))
 	}
+	planner.OmitAimed("for lack of time", t.aiming...)
 	return nil
 }
 
@@ -44,7 +46,9 @@ type realTimeRuns struct {
 	until    time.Time
 	settings []string
 
-	turn       int // runs that the settings have had in turn
+	turn       int              // runs that the settings have had in turn
+	latest     *planner.Planner // of the setting whose first aimed run is due, or nil
+	aiming     turns
 	started    int
 	running    []experiment.Spec // in the order of their starts
 	expected   time.Duration     // of the next run
@@ -76,7 +80,7 @@ func (t *realTimeRuns) overtime() time.Time {
 func (t *realTimeRuns) beginSetting(setting string) experiment.Spec {
 	s := t.realTimeSpec(setting, t.started)
 	t.require(s)
-	campaign.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
+	planner.OmitFaults(&t.ledger, s, cmp.Or(t.cfg.namedFaults(s.World), "all"))
 	return s
 }
 
@@ -93,20 +97,20 @@ func (t *realTimeRuns) repeatKnown(ctx context.Context) {
 		}
 		t.recheck(ctx, known, t.share(t.until, left+1), func(s experiment.Spec, _ bool) executed {
 			t.noteStart(s)
-			r, err := t.executeInRealTime(ctx, repetition{s, known.known})
+			r, err := t.executeInRealTime(ctx, planner.Run{Spec: s}, known.known)
 			return t.noteEnd(ctx, r, err)
 		})
 	}
 }
 
 func (t *realTimeRuns) nextJob(ctx context.Context) campaign.Job {
-	s, ok := t.next(ctx)
+	run, ok := t.next(ctx)
 	if !ok {
 		return nil
 	}
-	t.noteStart(s)
+	t.noteStart(run.Spec)
 	return func(running context.Context) campaign.Delivery {
-		r, err := t.executeInRealTime(running, repetition{spec: s})
+		r, err := t.executeInRealTime(running, run, nil)
 		return func() bool {
 			t.noteEnd(ctx, r, err)
 			return true
@@ -114,28 +118,53 @@ func (t *realTimeRuns) nextJob(ctx context.Context) campaign.Job {
 	}
 }
 
-// next plans what the verdict needs, then the first run of each setting, then the other obligations, and then the
-// settings in turn.
-func (t *realTimeRuns) next(ctx context.Context) (experiment.Spec, bool) {
+// next plans what the verdict needs, and then the first ordinary run and the first aimed run of each setting. The other
+// obligations follow. After that, the settings take turns, mostly with aimed runs.
+func (t *realTimeRuns) next(ctx context.Context) (planner.Run, bool) {
 	if !t.fits(ctx, t.overtime()) {
-		return experiment.Spec{}, false
+		return planner.Run{}, false
 	}
 	if s, ok := t.nextNeeded(t.stage, t.realTime(), t.unserved(t.ledger.Blocking())); ok {
-		return s, true
+		return planner.Run{Spec: s}, true
+	}
+	if latest := t.latest; latest != nil {
+		t.latest = nil
+		if run, ok := t.nextAimed(ctx, &turns{latest}); ok {
+			return run, true
+		}
 	}
 	if t.turn < len(t.settings) {
-		return t.withOutage(t.strongest(t.takeTurn())), true
+		s := t.takeTurn()
+		t.latest = t.require(s)
+		t.aiming = append(t.aiming, t.latest)
+		return planner.Run{Spec: t.strongest(s)}, true
 	}
 	if !t.fits(ctx, t.until) && t.simulated() != "" {
-		return experiment.Spec{}, false
+		return planner.Run{}, false
 	}
 	if s, ok := t.serve(t.realTime(), t.unserved(t.ledger.Unmet())); ok {
-		return s, true
+		return planner.Run{Spec: s}, true
 	}
 	if !t.fits(ctx, t.until) {
-		return experiment.Spec{}, false
+		return planner.Run{}, false
 	}
-	return t.takeTurn(), true
+	const ordinaryEvery = 4
+	if t.started%ordinaryEvery != 0 {
+		if run, ok := t.nextAimed(ctx, &t.aiming); ok {
+			return run, true
+		}
+	}
+	return planner.Run{Spec: t.takeTurn()}, true
+}
+
+// nextAimed returns the next aimed run of some planners, unless it may outlast the search.
+func (t *realTimeRuns) nextAimed(ctx context.Context, of *turns) (planner.Run, bool) {
+	run, ok := of.next(ctx)
+	if ok && run.Spec.Duration()+t.expected > t.left(t.searchEnd()) {
+		t.ledger.Omit("an aimed run (%s) %s, for lack of time", run.Entry.Name, experiment.Where(t.realTime()))
+		return run, false
+	}
+	return run, ok
 }
 
 func (t *realTimeRuns) takeTurn() experiment.Spec {
@@ -162,7 +191,7 @@ func (t *realTimeRuns) strongest(s experiment.Spec) experiment.Spec {
 func (t *realTimeRuns) unserved(all []ledger.Obligation) []ledger.Obligation {
 	for _, s := range t.running {
 		s.Promised = true // other claims are no evidence
-		left := campaign.Unserved(s, all)
+		left := planner.Unserved(s, all)
 		all = slices.DeleteFunc(all, func(o ledger.Obligation) bool {
 			return o.Scope == campaign.ScopeOf(&s) && !slices.Contains(left, o)
 		})
@@ -183,7 +212,9 @@ func (t *realTimeRuns) noteStart(s experiment.Spec) {
 func (t *realTimeRuns) noteEnd(ctx context.Context, r executed, err error) executed {
 	setting := t.running[0].Setting
 	t.running = t.running[1:]
-	t.expected = r.took
+	if !r.Series.Extra { // aimed runs vary in length
+		t.expected = r.took
+	}
 	if err == nil {
 		err = t.enterRun(ctx, &r)
 	}
@@ -212,16 +243,16 @@ func (t *realTimeRuns) enterRun(ctx context.Context, r *executed) error {
 
 // executeInRealTime executes a run that cannot be repeated, so it saves the run as it goes. An error means that
 // no further run can succeed. It may be called concurrently.
-func (n *night) executeInRealTime(ctx context.Context, run repetition) (executed, error) {
-	if err := run.spec.Validate(); err != nil {
+func (n *night) executeInRealTime(ctx context.Context, run planner.Run, known *campaign.Known) (executed, error) {
+	if err := run.Spec.Validate(); err != nil {
 		return executed{}, err
 	}
-	dir, err := results.Create(n.runsDir(), run.spec.Name())
+	dir, err := results.Create(n.runsDir(), run.Spec.Name())
 	if err != nil {
 		return executed{}, err
 	}
-	r := n.execute(ctx, run.spec, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: n.progress}))
-	r.known, r.dir = run.known, dir
+	r := n.executePlanned(ctx, run, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: n.progress}))
+	r.known, r.dir = known, dir
 	lacksWorld := errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces)
 	if lacksWorld || errors.Is(r.err, node.ErrNoFaultyDisks) {
 		return r, errors.Join(r.err, os.RemoveAll(dir.Path()))

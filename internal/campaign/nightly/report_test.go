@@ -13,13 +13,14 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // record counts a made-up outcome in the simulator's stage.
 func record(n *night, s experiment.Spec, out *trial.Outcome) {
-	r := newExecuted(context.Background(), s, out, nil)
+	r := newExecuted(context.Background(), planner.Run{Spec: s}, out, nil)
 	n.count(n.summary.stage("sim"), &r)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 )
 
 // unfinished is the gap in every summary but the last.
@@ -57,7 +58,7 @@ func (n *night) publish(ctx context.Context, f *Failure) {
 
 // adopt makes a saved run the example of a failure.
 func (n *night) adopt(ctx context.Context, f *Failure, saved *campaign.Saved, runErr error) {
-	r := newExecuted(ctx, saved.Spec, saved.Outcome, runErr)
+	r := newExecuted(ctx, planner.Run{Spec: saved.Spec}, saved.Outcome, runErr)
 	r.dir = saved.Dir
 	f.describe(&r)
 	n.checkpoint()

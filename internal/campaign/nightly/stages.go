@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -38,7 +39,7 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		run     func(ctx context.Context, until time.Time) error
 		percent int
 	}
-	steps := []step{{n.simulate, 30}, {n.hunt, 40}, {n.runMatrix, 90}, {n.simulate, 100}}
+	steps := []step{{n.simulate, 10}, {n.aim, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
 	case n.simulated() == "" && n.cfg.Budget >= 2*shortestRealHunt:
 		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}
@@ -219,7 +220,7 @@ func (n *night) sweep(ctx context.Context, cfg matrix.Config) error {
 		}
 	}
 	cfg.Observe = func(s experiment.Spec, out *trial.Outcome, err error) {
-		r := newExecuted(bounded, s, out, err)
+		r := newExecuted(bounded, planner.Run{Spec: s}, out, err)
 		n.enter(ctx, stage, &r)
 		if out != nil {
 			n.canaries.see(&r)

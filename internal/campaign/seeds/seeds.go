@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -65,18 +66,20 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 		return nil, err
 	}
 	c.Spec.InSeries = c.Runs > 1
-	plan := NewPlanner(c.Spec, c.Runs, c.DefaultFaults)
+	plan := planner.NewSeries(planner.Request{
+		Spec: c.Spec, DefaultFaults: c.DefaultFaults, Budget: planner.Budget{Runs: c.Runs},
+	})
 	report := &Report{Schema: reportSchema, World: c.Spec.World, Runs: []Run{}, Note: c.Spec.EmulationNote()}
 	var refusal error
-	plan.Run(ctx, c.pool(), c.execute, func(r Result) bool {
+	plan.Run(ctx, c.pool(), c.execute, func(r planner.Result) bool {
 		if r.Dir == nil || Refused(r.Dir, r.Outcome, r.Err) { // as the other seeds would be
-			r.discard()
+			r.Discard()
 			refusal = r.Err
 			return false
 		}
 		run := c.summarize(&r)
 		if r.Status() == tally.Held {
-			r.discard()
+			r.Discard()
 		} else {
 			run.Path = r.Dir.Path()
 		}
@@ -86,13 +89,14 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 		}
 		return c.KeepGoing || len(r.Findings) == 0
 	})
-	report.conclude(&plan.Ledger, plan.Runs)
+	report.conclude(plan.Ledger, plan.Runs)
 	return report, refusal
 }
 
 // execute runs one seed. Every run writes its directory, because a run in real time cannot be
 // repeated once its verdict is known.
-func (c *Config) execute(ctx context.Context, spec experiment.Spec) (r Result) {
+func (c *Config) execute(ctx context.Context, run planner.Run) (r planner.Result) {
+	spec := run.Spec
 	r.Dir, r.Err = results.Create(c.Out, spec.Name())
 	if r.Err != nil {
 		return r
@@ -119,7 +123,7 @@ func Refused(dir *results.Dir, out *trial.Outcome, err error) bool {
 }
 
 // summarize returns what the report shows of a run.
-func (c *Config) summarize(r *Result) Run {
+func (c *Config) summarize(r *planner.Result) Run {
 	run := Run{Seed: r.Spec.Seed, Verdict: tally.Word(r.Status()), Elapsed: r.Elapsed, CPU: r.CPU}
 	if r.Spec.Nemesis != c.Spec.Nemesis {
 		run.Nemesis = r.Spec.Nemesis

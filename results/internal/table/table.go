@@ -169,7 +169,7 @@ func (c Cell) Observed() checkers.Verdict {
 	switch {
 	case c.Broken > 0:
 		return checkers.Broken
-	case c.Failed > 0 || c.Runs == 0 || !tally.Tolerated(c.Unknown, c.Runs):
+	case c.Failed > 0 || c.Runs == 0 || !tally.Tolerated(c.Unknown, c.Runs-c.Aimed):
 		return checkers.Unknown
 	}
 	return checkers.Held

@@ -1,4 +1,4 @@
-package campaign_test
+package planner_test
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -72,7 +73,7 @@ func TestDefaultsHavePowerOrReportWhyNot(t *testing.T) {
 			require.Equal(t, "kill,power", s.Felt("kill,power"), "a named fault stays")
 			s.Nemesis = s.Usual(defaults)
 			var l ledger.Ledger
-			campaign.OmitFaults(&l, s, defaults)
+			planner.OmitFaults(&l, s, defaults)
 			require.Equal(t, c.probes, world.probes)
 			if c.why == "" {
 				require.Equal(t, "partition,kill,power", s.Nemesis)
@@ -91,7 +92,7 @@ func TestUnnamedFaultsAreReported(t *testing.T) {
 		s := experiment.Default(sut.Subject(), experiment.Sim)
 		s.Nemesis = faults
 		var l ledger.Ledger
-		campaign.OmitUnnamedFaults(&l, s)
+		planner.OmitUnnamedFaults(&l, s)
 		require.Len(t, l.Omitted, entries, "--nemesis %q", faults)
 	}
 }

@@ -1,35 +1,13 @@
-package campaign
+package planner
 
 import (
-	"context"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
-
-// ScopeOf returns the scope of a run in a campaign that does not compare quorums.
-func ScopeOf(s *experiment.Spec) ledger.Scope {
-	return ledger.Scope{World: s.World, Setting: s.Setting}
-}
-
-// Classify classifies what experiment.Execute returned for a spec; see [ledger.Ending] for counts. The
-// caller numbers the run.
-func Classify(
-	ctx context.Context, s *experiment.Spec, out *trial.Outcome, err error, counts func(checkers.Claim) bool,
-) ledger.Run {
-	e := ledger.Ending{Err: err, Cancelled: ctx.Err() != nil, Counts: counts}
-	e.Requested, _ = s.FaultList() // an invalid list is the cause of err
-	if out != nil {
-		e.Recorded, e.Results = out.Run, out.Results
-	}
-	r := ledger.Classify(e)
-	r.Series.Scope, r.Name = ScopeOf(s), s.Name()
-	return r
-}
 
 // Require enters the obligations of a spec: under each entry of its fault list, the claims that would count
 // in a run with that fault alone.

@@ -1,4 +1,4 @@
-package seeds
+package planner
 
 import (
 	"context"
@@ -27,31 +27,40 @@ func exceptClock(t *testing.T, profile, faults string) experiment.Spec {
 	return s
 }
 
-func execute(ctx context.Context, s experiment.Spec) (r Result) {
-	r.Outcome, r.Err = experiment.Execute(ctx, s, experiment.Options{})
+func execute(ctx context.Context, run Run) (r Result) {
+	r.Outcome, r.Err = experiment.Execute(ctx, run.Spec, experiment.Options{})
 	return r
 }
 
 func untilFailure(r Result) bool { return len(r.Findings) == 0 }
 
+func seriesOf(s experiment.Spec, runs int) *Series {
+	return NewSeries(Request{Spec: s, Budget: Budget{Runs: runs}})
+}
+
 func TestSuspendedPromiseGetsRuns(t *testing.T) {
 	for profile, status := range map[string]int{"abd": tally.Held, "one-one": tally.Broken} {
-		r, err := Execute(t.Context(), Config{Spec: exceptClock(t, profile, "partition,clock,kill"), Runs: 1, Out: t.TempDir()})
-		require.NoError(t, err)
-		require.Equal(t, status, r.ExitStatus(), profile)
-		require.Equal(t, 2, r.Planned)
-		require.Equal(t, "partition,kill", r.Runs[1].Nemesis)
-		require.Empty(t, r.Ledger.Remarks())
+		var last Result
+		p := seriesOf(exceptClock(t, profile, "partition,clock,kill"), 1)
+		p.Run(t.Context(), campaign.Pool{Jobs: 1}, execute, func(r Result) bool {
+			last = r
+			return true
+		})
+		require.Equal(t, status, last.Status(), profile)
+		require.Equal(t, status, p.Ledger.Status(), profile)
+		require.Equal(t, 2, p.Runs)
+		require.Equal(t, "partition,kill", last.Spec.Nemesis)
+		require.Empty(t, p.Ledger.Remarks())
 	}
 }
 
 func TestShorterListKeepsItsTiming(t *testing.T) {
-	p := NewPlanner(exceptClock(t, "abd", "partition@1x,clock,kill@after=clock"), 1, "")
+	p := seriesOf(exceptClock(t, "abd", "partition@1x,clock,kill@after=clock"), 1)
 	require.Equal(t, "partition@1x,kill", p.shares[1].spec.Nemesis)
 }
 
 func TestPromiseThatEveryFaultSuspendsIsNamed(t *testing.T) {
-	p := NewPlanner(exceptClock(t, "abd", "clock"), 1, "")
+	p := seriesOf(exceptClock(t, "abd", "clock"), 1)
 	require.Equal(t, 1, p.Runs)
 	require.Equal(t, []string{"linearizable, no-lost-write, which the setting only does not promise under these faults in sim"},
 		p.Ledger.Omitted)
@@ -62,13 +71,13 @@ func TestUnmetObligationIsRetried(t *testing.T) {
 	s, _ := campaign.Defaults(sut.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis, s.Seed, s.Rate = "abd", "partition,clock", 1, 500
 	for undecided, status := range map[int]int{1: tally.Held, 9: tally.Unknown} {
-		p := NewPlanner(s, 6, "")
-		p.Run(t.Context(), campaign.Pool{Jobs: 1}, func(ctx context.Context, s experiment.Spec) Result {
-			if s.Nemesis == "clock" && undecided > 0 {
+		p := seriesOf(s, 6)
+		p.Run(t.Context(), campaign.Pool{Jobs: 1}, func(ctx context.Context, run Run) Result {
+			if run.Spec.Nemesis == "clock" && undecided > 0 {
 				undecided--
-				s.Rate = 1
+				run.Spec.Rate = 1
 			}
-			return execute(ctx, s)
+			return execute(ctx, run)
 		}, untilFailure)
 		require.Equal(t, status, p.Ledger.Status())
 		require.Equal(t, 7, p.Runs)
@@ -80,16 +89,16 @@ func TestViolationAfterTheEndCounts(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer interrupt()
 		violated := make(chan struct{})
-		p := NewPlanner(exceptClock(t, "one-one", "partition"), 2, "")
-		p.Run(ctx, campaign.Pool{Jobs: 2}, func(ctx context.Context, s experiment.Spec) Result {
-			if s.Seed == 1 {
+		p := seriesOf(exceptClock(t, "one-one", "partition"), 2)
+		p.Run(ctx, campaign.Pool{Jobs: 2}, func(ctx context.Context, run Run) Result {
+			if run.Spec.Seed == 1 {
 				<-violated
 				if interrupted {
 					interrupt()
 				}
 				return Result{Err: errors.New("no space left on device")}
 			}
-			r := execute(ctx, s)
+			r := execute(ctx, run)
 			close(violated)
 			<-ctx.Done()
 			r.Err = ctx.Err()

@@ -1,4 +1,4 @@
-package hunt
+package catalogue
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
@@ -47,12 +48,12 @@ func (l *oneOrMore[T]) UnmarshalYAML(n *yaml.Node) error {
 }
 
 // decodeScenarios reads the YAML of a scenario file, which has the same spellings as a subject file.
-func decodeScenarios(text []byte) (all []scenario, err error) {
+func decodeScenarios(text []byte) (all []Scenario, err error) {
 	if len(text) > maxScenarioBytes {
 		return nil, errors.New("it is larger than 1 MiB: split it")
 	}
 	decoder, left := yaml.NewDecoder(bytes.NewReader(text)), maxScenarioValues
-	next := func(into *oneOrMore[scenario]) error {
+	next := func(into *oneOrMore[Scenario]) error {
 		var n yaml.Node
 		if err := decoder.Decode(&n); err != nil {
 			return err
@@ -63,7 +64,7 @@ func decodeScenarios(text []byte) (all []scenario, err error) {
 		return n.Decode(into)
 	}
 	for {
-		var document oneOrMore[scenario]
+		var document oneOrMore[Scenario]
 		if err := next(&document); errors.Is(err, io.EOF) {
 			return all, nil
 		} else if err != nil {
@@ -80,7 +81,16 @@ func decodeScenarios(text []byte) (all []scenario, err error) {
 }
 
 // UnmarshalYAML implements [yaml.Unmarshaler].
-func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
+func (s *Scenario) UnmarshalYAML(n *yaml.Node) error { return s.decode(n, nil) }
+
+// A field is where the value of a key goes, and what an error calls its type.
+type field struct {
+	into any
+	want string
+}
+
+// decode reads a scenario that may have some further keys.
+func (s *Scenario) decode(n *yaml.Node, further map[string]field) error {
 	if n.Kind != yaml.MappingNode {
 		return fmt.Errorf("line %d: expected a list of scenarios, each with a name and faults", n.Line)
 	}
@@ -89,10 +99,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 		return err
 	}
 	weight, repeat := "0", "1"
-	fields := map[string]struct {
-		into any
-		want string
-	}{
+	fields := map[string]field{
 		"name":       {&s.Name, "one word"},
 		"doc":        {&s.Doc, "a text"},
 		"faults":     {(*oneOrMore[words])(&s.Faults), "rows of faults; quote a value that has braces"},
@@ -106,6 +113,7 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 		"optional":   {&s.Optional, "true or false"},
 		"survivable": {&s.Survivable, "true or false"},
 	}
+	maps.Copy(fields, further)
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		value := given[key]
 		switch field, known := fields[key]; {
@@ -126,9 +134,9 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// parseFlag parses a value of a scenario's load into s.
-func parseFlag(s *experiment.Spec, flag, text string) error {
-	value := flagsOf(s).Lookup(flag).Value
+// SetFlag parses a value of a scenario's load into s.
+func SetFlag(s *experiment.Spec, flag, text string) error {
+	value := FlagsOf(s).Lookup(flag).Value
 	var want string
 	switch value.Type() {
 	case "bool":
@@ -153,8 +161,8 @@ func parseFlag(s *experiment.Spec, flag, text string) error {
 	return fmt.Errorf("%s is %q: use %s", flag, text, want)
 }
 
-// parseScenarios reads a file of scenarios.
-func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario, err error) {
+// Parse reads a file of scenarios.
+func Parse(text []byte, parse FaultParser) (all []Scenario, err error) {
 	if all, err = decodeScenarios(text); err != nil {
 		return nil, err
 	}
@@ -163,11 +171,10 @@ func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario,
 	}
 	for i := range all {
 		s := &all[i]
-		s.opens = opens
 		if err := textfmt.CheckName(fmt.Sprint("scenario ", i+1), s.Name); err != nil {
 			return nil, err
 		}
-		if slices.Contains(namesOf(all[:i]), s.Name) {
+		if slices.ContainsFunc(all[:i], func(other Scenario) bool { return other.Name == s.Name }) {
 			return nil, fmt.Errorf("two scenarios are named %s", s.Name)
 		}
 		if err := s.parseFields(parse); err != nil {
@@ -177,15 +184,15 @@ func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario,
 	return all, nil
 }
 
-// parseFields validates a decoded scenario, and sets its rows and values.
-func (s *scenario) parseFields(parse faultParser) error {
+// parseFields validates a decoded scenario, and sets its rows.
+func (s *Scenario) parseFields(parse FaultParser) error {
 	switch {
 	case len(s.Faults) == 0 || slices.ContainsFunc(s.Faults, func(row words) bool { return len(row) == 0 }):
 		return errors.New("faults needs at least one row, and each row at least one entry")
-	case slices.Contains(s.Faults[0], noFault):
+	case slices.Contains(s.Faults[0], NoFault):
 		return errors.New("the first row of faults cannot have the entry none")
-	case s.Weight < 0 || s.Weight > maxWeight:
-		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, maxWeight)
+	case s.Weight < 0 || s.Weight > MaxWeight:
+		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, MaxWeight)
 	case s.Repeat < 1 || s.Repeat > maxRepeat:
 		return fmt.Errorf("repeat is %d: use 1 to %d", s.Repeat, maxRepeat)
 	case s.Repeat > 1 && s.Frozen:
@@ -196,18 +203,19 @@ func (s *scenario) parseFields(parse faultParser) error {
 	if err := s.Shape.validate(); err != nil {
 		return err
 	}
-	s.rows = make([][]nemesis.Spec, len(s.Faults))
+	return s.parseRows(parse)
+}
+
+func (s *Scenario) parseRows(parse FaultParser) error {
+	s.Rows = make([][]nemesis.Spec, len(s.Faults))
 	for i, row := range s.Faults {
 		for _, text := range row {
 			entry, err := s.parseEntry(i, text, parse)
 			if err != nil {
 				return err
 			}
-			s.rows[i] = append(s.rows[i], entry)
+			s.Rows[i] = append(s.Rows[i], entry)
 		}
-	}
-	if err := s.parseLoad(); err != nil {
-		return fmt.Errorf("load: %w", err)
 	}
 	for _, flag := range s.Needs {
 		if s.Load[flag] == nil {
@@ -217,37 +225,16 @@ func (s *scenario) parseFields(parse faultParser) error {
 	return nil
 }
 
-func (s *scenario) parseLoad() error {
-	s.values = map[string][]value{}
-	for _, flag := range slices.Sorted(maps.Keys(s.Load)) {
-		p, err := parameterNamed(flag)
-		if err != nil {
-			return err
-		}
-		if len(s.Load[flag]) == 0 {
-			return fmt.Errorf("%s has no value", flag)
-		}
-		for _, text := range s.Load[flag] {
-			v, err := p.parse(text)
-			if err != nil {
-				return err
-			}
-			s.values[flag] = append(s.values[flag], v)
-		}
-	}
-	return nil
-}
-
 // parseEntry parses one fault of a row. The zero Spec is none.
-func (s *scenario) parseEntry(row int, text string, parse faultParser) (nemesis.Spec, error) {
-	if text == noFault {
+func (s *Scenario) parseEntry(row int, text string, parse FaultParser) (nemesis.Spec, error) {
+	if text == NoFault {
 		return nemesis.Spec{}, nil
 	}
-	plain, whole := strings.CutSuffix(strings.Replace(text, anyClass, allFiles, 1), throughout)
+	plain, whole := strings.CutSuffix(strings.Replace(text, anyClass, AllFiles, 1), throughout)
 	var earlier []string // an entry may refer to those of earlier rows
 	for _, r := range s.Faults[:row] {
-		if i := slices.IndexFunc(r, func(e string) bool { return e != noFault }); i >= 0 {
-			earlier = append(earlier, strings.TrimSuffix(strings.Replace(r[i], anyClass, allFiles, 1), throughout))
+		if i := slices.IndexFunc(r, func(e string) bool { return e != NoFault }); i >= 0 {
+			earlier = append(earlier, strings.TrimSuffix(strings.Replace(r[i], anyClass, AllFiles, 1), throughout))
 		}
 	}
 	list, err := parse(plain)
@@ -264,7 +251,15 @@ func (s *scenario) parseEntry(row int, text string, parse faultParser) (nemesis.
 	case whole && s.Frozen: // it stays in any case
 		list[0].When = nemesis.Timing{Times: 1}
 	case whole:
-		list[0].When = nemesis.Timing{To: wholePhase}
+		list[0].When = nemesis.Timing{To: WholePhase}
 	}
 	return list[0], nil
+}
+
+// FlagsOf returns flags that read and write a spec.
+func FlagsOf(s *experiment.Spec) *pflag.FlagSet {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SortFlags = false
+	s.Flags(flags)
+	return flags
 }

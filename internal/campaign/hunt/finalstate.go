@@ -1,39 +1,12 @@
 package hunt
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 )
-
-// A shape restricts a scenario to subjects of some size. The zero value allows all.
-type shape string
-
-const (
-	singleNode shape = "single-node"
-	multiNode  shape = "cluster"
-)
-
-func (s shape) validate() error {
-	if s != "" && s != singleNode && s != multiNode {
-		return fmt.Errorf("shape is %q: use %s or %s", s, singleNode, multiNode)
-	}
-	return nil
-}
-
-// check returns an error if a subject with so many nodes has another shape.
-func (s shape) check(nodes int) error {
-	switch {
-	case s == singleNode && nodes > 1:
-		return errors.New("it is for a single node")
-	case s == multiNode && nodes == 1:
-		return errors.New("it needs several nodes")
-	}
-	return nil
-}
 
 // briefSettle bounds the wait for the replicas in a real run whose claims do not depend on it. A store that may lose
 // data would otherwise spend most of each run waiting for that data.

@@ -1,4 +1,4 @@
-package campaign
+package planner
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -39,7 +40,7 @@ func OmitFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 		alone := withFaults(s, []nemesis.Spec{f})
 		switch why := experiment.CheckDefault(s, f); {
 		case why != nil:
-			l.Omit("%s: the default faults leave out %s, because %v", ScopeOf(&s), f.Kind, why)
+			l.Omit("%s: the default faults leave out %s, because %v", campaign.ScopeOf(&s), f.Kind, why)
 		case !alone.Unfit():
 			optional = append(optional, f.Kind)
 		case !f.Traits().Any(harness.Operates | harness.Upgrades): // these exist only if the subject defines them
@@ -50,7 +51,7 @@ func OmitFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 		l.Omit("the default faults in %s leave out %s", s.World, textfmt.List(slices.Compact(optional)))
 	}
 	if impossible != nil {
-		l.Omit("%s: %s cannot be applied", ScopeOf(&s), textfmt.List(slices.Compact(impossible)))
+		l.Omit("%s: %s cannot be applied", campaign.ScopeOf(&s), textfmt.List(slices.Compact(impossible)))
 	}
 }
 
@@ -75,7 +76,7 @@ func OmitPromises(l *ledger.Ledger, s experiment.Spec) {
 		claims = countedClaims(&calm)
 	}
 	var alone ledger.Ledger // the promises under each fault by itself
-	Require(&alone, ScopeOf(&s), s, ledger.Default)
+	Require(&alone, campaign.ScopeOf(&s), s, ledger.Default)
 	for _, o := range alone.Unmet() {
 		claims = append(claims, o.Claim)
 	}
@@ -95,7 +96,7 @@ func OmitSuspended(l *ledger.Ledger, s experiment.Spec) {
 // omitUncovered enters the claims that are neither covered nor in the ledger.
 func omitUncovered(l *ledger.Ledger, s experiment.Spec, claims, covered []checkers.Claim) {
 	for o := range l.Evidence {
-		if o.Scope == ScopeOf(&s) {
+		if o.Scope == campaign.ScopeOf(&s) {
 			covered = append(covered, o.Claim)
 		}
 	}

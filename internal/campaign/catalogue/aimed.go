@@ -1,0 +1,89 @@
+package catalogue
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// Entry is a scenario that is aimed at some claims. The first lines of aimed.yaml describe the fields.
+type Entry struct {
+	Scenario
+	Claims     []checkers.Claim
+	Worlds     []string
+	ExtraNodes bool
+}
+
+// UnmarshalYAML implements [yaml.Unmarshaler].
+func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
+	err := e.decode(n, map[string]field{
+		"exposes":     {&e.Claims, "a list of claims"},
+		"worlds":      {&e.Worlds, "a list of worlds"},
+		"extra-nodes": {&e.ExtraNodes, "true or false"},
+	})
+	if err != nil {
+		return err
+	}
+	return e.parseRows(nemesis.Parse)
+}
+
+var aimed = sync.OnceValue(func() (all []*Entry) {
+	text, err := files.ReadFile("scenarios/aimed.yaml")
+	if err == nil {
+		err = yaml.Unmarshal(text, &all)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("the aimed scenarios: %v", err))
+	}
+	return all
+})
+
+// Aimed returns the entries of a world, the most productive first. The caller must not change them.
+func Aimed(world string) []*Entry {
+	return slices.DeleteFunc(slices.Clone(aimed()), func(e *Entry) bool {
+		return e.Worlds != nil && !slices.Contains(e.Worlds, world)
+	})
+}
+
+// Exposes reports whether the entry is aimed at a claim.
+func (e *Entry) Exposes(c checkers.Claim) bool {
+	return slices.Contains(e.Claims, c) || slices.Contains(e.Claims, representative(c))
+}
+
+// Checks reports whether a violation of a claim in a run of the entry is a failure of the store.
+func (e *Entry) Checks(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	switch {
+	case d.Always != "", slices.Contains(e.Claims, c):
+		return true
+	case e.Load["move-every"] != nil: // a promise about sessions may assume that a client stays at its node
+		return false
+	case e.Load["tail-delay"] != nil && d.Models == nil: // the network stays too slow for a time bound
+		return false
+	}
+	return representative(c) != ""
+}
+
+// representative returns the claim that stands for c in the catalogue. There is none for a claim about a rate or a
+// delay during faults, because its promise assumes the ordinary load.
+func representative(c checkers.Claim) checkers.Claim {
+	d, _ := checkers.Define(c)
+	switch {
+	case c == checkers.BoundedStaleness:
+		return ""
+	case c == checkers.Recovers, d.Always != "":
+		return checkers.Recovers
+	case d.Models != nil && d.Ending:
+		return checkers.NoLostWrites
+	case d.Models != nil:
+		return checkers.Linearizable
+	case d.Replicas:
+		return checkers.Converges
+	}
+	return ""
+}

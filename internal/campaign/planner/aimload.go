@@ -1,0 +1,113 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// loadedRun is an aimed run that has its load, and no faults yet.
+type loadedRun struct {
+	Run
+	// scale is the ratio of the run's duration to the one for which the entry's faults are timed.
+	scale float64
+}
+
+// load applies the values of an entry that the user and the subject permit. It fails if the entry needs another one.
+func (a *aimer) load(e *catalogue.Entry, seed uint64) (loadedRun, bool) {
+	run := loadedRun{Run: Run{Spec: withFaults(a.Spec, nil), Entry: e}, scale: 1}
+	s := &run.Spec
+	s.Seed, s.Sampled, s.Budget = seed, true, campaign.SearchBudget(s.World, s.Budget)
+	if !s.InSeries { // Sampled would otherwise give Porcupine only some keys
+		s.Checker = cmp.Or(s.Checker, checkers.BothEngines)
+	}
+	if !a.pins("settle") { // the default may rest on the few keys of the ordinary load
+		s.Settle = experiment.AutoSettle
+	}
+	if !a.pins("cold-keys") {
+		s.ColdKeys = false
+	}
+	if larger, ok := a.grown(*s); ok && e.ExtraNodes && a.can.ExtraNodes {
+		*s = larger
+		run.Flags = fmt.Sprintf("--nodes %d --n %d", s.Nodes, s.N)
+	}
+	for _, flag := range slices.Sorted(maps.Keys(e.Load)) {
+		value := e.Load[flag][a.round%len(e.Load[flag])]
+		if a.set(s, flag, value) {
+			run.Flags += " --" + flag + " " + catalogue.FlagsOf(s).Lookup(flag).Value.String()
+		} else if slices.Contains(e.Needs, flag) {
+			return run, false
+		}
+		if timed, err := time.ParseDuration(value); err == nil && flag == "duration" {
+			run.scale = float64(s.Duration()) / float64(timed)
+		}
+	}
+	run.Flags = strings.ReplaceAll(run.Flags, " true", "")
+	return run, true
+}
+
+// set gives a flag a value if that is permitted and valid. A setting's own rate and duration say how slow its system
+// is, so they are the highest rate and the shortest duration.
+func (a *aimer) set(s *experiment.Spec, flag, value string) bool {
+	if !a.permits(flag) {
+		return false
+	}
+	changed := *s
+	if catalogue.SetFlag(&changed, flag, value) != nil {
+		return false
+	}
+	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
+	switch {
+	case flag == "rate" && setting.Rate > 0:
+		changed.Rate = min(changed.Rate, setting.Rate)
+	case flag == "duration":
+		changed.SetDuration(max(changed.Duration(), setting.Duration, s.LeastDuration()))
+	case flag == "clients":
+		changed.Clients = max(changed.Clients, s.Nodes)
+	}
+	if changed.Validate() != nil {
+		return false
+	}
+	*s = changed
+	return true
+}
+
+func (a *aimer) permits(flag string) bool {
+	switch {
+	case a.pins(flag):
+		return false
+	case flag == "deletes":
+		return a.can.Deletes
+	case flag == "burst":
+		return !a.pins("rate")
+	case flag == "cold-keys":
+		return !a.pins("keys")
+	}
+	return true
+}
+
+// grown returns a spec with two nodes more than a key has replicas. It fails unless the store has an N, and
+// neither the user nor the setting has fixed the size of the cluster.
+func (r *Request) grown(s experiment.Spec) (experiment.Spec, bool) {
+	d, err := s.Deployed()
+	if err != nil || d.N == 0 || s.Nodes != d.N || r.pins("nodes") {
+		return s, false
+	}
+	setting, _ := s.Subject.Setting(s.Setting) // it was deployed
+	if setting.Nodes > 0 && setting.MinNodes == 0 {
+		return s, false
+	}
+	s.N, s.Nodes = d.N, d.N+2
+	if !r.pins("clients") {
+		s.Clients = max(s.Clients, s.Nodes)
+	}
+	return s, s.Validate() == nil
+}

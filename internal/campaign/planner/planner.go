@@ -1,0 +1,133 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// mostRetries bounds the runs that are added for one obligation, because it may be impossible to meet.
+const mostRetries = 4
+
+// Planner chooses the runs of a request. It is not safe for concurrent use.
+type Planner struct {
+	Request
+	Ledger *ledger.Ledger
+
+	shares   []*share
+	ordinary int // runs so far
+	retries  map[ledger.Obligation]int
+
+	abilities *Abilities // nil until the subject was probed
+	rounds    int        // that were planned
+	aimed     []Run      // the rest of the latest round
+}
+
+// share is one fault list of the ordinary runs. The lists share the runs in proportion to the obligations that they
+// serve, and each gets at least one.
+type share struct {
+	spec              experiment.Spec
+	obligations, runs int
+}
+
+// New enters the obligations of a request into a ledger, which other planners may share.
+func New(l *ledger.Ledger, r Request) *Planner {
+	p := &Planner{Request: r, Ledger: l, retries: map[ledger.Obligation]int{}}
+	need := ledger.Required
+	if r.DefaultFaults != "" {
+		need = ledger.Default
+	}
+	var own ledger.Ledger
+	Require(&own, r.scope(), r.Spec, need)
+	l.Merge(&own)
+	unmet := own.Unmet()
+	for _, s := range slices.Insert(Cover(r.Spec, Unserved(r.Spec, unmet)), 0, r.Spec) {
+		left := Unserved(s, unmet)
+		p.shares = append(p.shares, &share{spec: s, obligations: len(unmet) - len(left)})
+		unmet = left
+	}
+	p.Runs = max(r.Runs, len(p.shares))
+	return p
+}
+
+// Ordinary returns the ordinary run with the next seed.
+func (p *Planner) Ordinary() Run {
+	behind := slices.MinFunc(p.shares, func(a, b *share) int { return a.runs*b.obligations - b.runs*a.obligations })
+	behind.runs++
+	return p.seeded(behind.spec)
+}
+
+func (p *Planner) seeded(s experiment.Spec) Run {
+	s.Seed += uint64(p.ordinary)
+	p.ordinary++
+	return Run{Spec: s}
+}
+
+// Retry returns an ordinary run for the first of some obligations that is the request's and has attempts left.
+func (p *Planner) Retry(unmet []ledger.Obligation) (Run, bool) {
+	for _, o := range unmet {
+		if o.Scope != p.scope() || p.retries[o] == mostRetries {
+			continue
+		}
+		if s, ok := Narrow(p.Spec, o); ok {
+			p.retries[o]++
+			return p.seeded(s), true
+		}
+	}
+	return Run{}, false
+}
+
+// Aimed returns the next aimed run, if the budget has one. The first call probes the subject.
+func (p *Planner) Aimed(ctx context.Context) (Run, bool) {
+	if len(p.aimed) == 0 && p.rounds < p.Rounds {
+		if p.abilities == nil {
+			p.abilities = new(p.Probe(ctx, p.Ledger))
+		}
+		p.aimed = p.Aim(p.rounds, *p.abilities)
+		p.rounds++
+	}
+	if len(p.aimed) == 0 {
+		return Run{}, false
+	}
+	run := p.aimed[0]
+	p.aimed = p.aimed[1:]
+	p.expect(&run)
+	return run, true
+}
+
+// expect enters the claims of an aimed run under the kinds of fault that it adds. Reports then show their evidence,
+// or name the lack of it.
+func (p *Planner) expect(run *Run) {
+	faults, _ := run.Spec.FaultList() // the run is valid
+	for _, f := range faults {
+		if _, added := related[f.Kind]; !added || !p.AnyFault {
+			continue
+		}
+		for _, c := range countedClaims(&run.Spec) {
+			p.Ledger.Require(ledger.Obligation{Scope: p.scope(), Claim: c, Fault: f.Kind}, ledger.Incidental)
+		}
+	}
+}
+
+// OmitAimed enters one sentence for the planners that have not finished their first round. They must share a ledger
+// and a world.
+func OmitAimed(reason string, planners ...*Planner) {
+	var settings []string
+	amount := "the"
+	for _, p := range planners {
+		partial := p.rounds == 1 && len(p.aimed) > 0
+		if partial || p.rounds == 0 {
+			settings = append(settings, p.scope().Setting)
+		}
+		if partial {
+			amount = "some"
+		}
+	}
+	if settings != nil {
+		p := planners[0]
+		p.Ledger.Omit("%s aimed runs of %s in %s, %s", amount, textfmt.List(settings), p.Spec.World, reason)
+	}
+}

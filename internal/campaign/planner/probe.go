@@ -1,0 +1,104 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// Abilities are what aimed runs may ask of a subject beyond its ordinary runs.
+type Abilities struct {
+	Deletes    bool
+	ExtraNodes bool // the cluster may have more nodes than a key has replicas
+}
+
+// Probe tries the abilities that a subject may only appear to have, in short runs without faults. For example, the
+// HTTP driver assumes a DELETE route. It enters those that do not work as omissions.
+func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
+	calm := withFaults(r.Spec, nil)
+	calm.Claims, calm.Promised = nil, true
+	calm.Claims = append(calm.Claimed(), checkers.NoCrash)
+	calm.Claims = checkers.SortClaims(calm.Claims)
+	calm.Keys, calm.ColdKeys, calm.Burst = 1, false, 0
+	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
+	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
+
+	deleting := calm
+	deleting.Deletes = 0.2
+	setting, _ := calm.Subject.Setting(calm.Setting)                                     // the request is valid
+	declared := setting.Deploy != nil || experiment.WorldNamed(calm.World).StateMachines // no driver has assumed it
+	switch {
+	case r.pins("deletes") || deleting.Validate() != nil:
+	case !calm.Subject.Deletes:
+		l.Omit("deletes, which the subject does not declare")
+	case declared || r.deletesWork(ctx, deleting):
+		can.Deletes = true
+	default:
+		l.Omit("%s: deletes, because none removed a value in a run without faults", r.scope())
+	}
+
+	if larger, ok := r.grown(calm); ok {
+		why := r.whyNotLarger(ctx, larger)
+		can.ExtraNodes = why == ""
+		if why != "" {
+			l.Omit("%s: more nodes than N, because a run on %d nodes failed without faults (%s)",
+				r.scope(), larger.Nodes, why)
+		}
+	}
+	return can
+}
+
+// The size of a probe.
+const probeRate, probeOps = 60, 120
+
+// deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
+// without a DELETE route may acknowledge the request and ignore it, or store an empty value.
+func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
+	s.Claims = []checkers.Claim{checkers.NoCrash}
+	out, err := experiment.Execute(ctx, s, r.Options)
+	if err != nil || out.Verdict == checkers.Broken {
+		return false
+	}
+	type replica struct {
+		key  int32
+		node int16
+	}
+	seen, deleted, removals := map[replica]bool{}, map[int32]bool{}, 0
+	for _, op := range out.Run.History.Ops {
+		at := replica{op.Key, op.Node}
+		switch {
+		case op.Outcome != history.OK:
+		case op.F == history.Delete:
+			deleted[op.Key] = true
+		case op.F != history.Read:
+		case op.Out == history.Garbage:
+			return false
+		case op.Out != history.Nil:
+			seen[at] = true
+		case seen[at] && deleted[op.Key]:
+			removals++
+		}
+	}
+	return removals > 1
+}
+
+// whyNotLarger returns why a store does not work on a larger cluster, or "". A setting that declares a range of sizes,
+// or derives its promises from the size, needs no run.
+func (r *Request) whyNotLarger(ctx context.Context, s experiment.Spec) string {
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	if setting.MinNodes > 0 || setting.Deploy != nil {
+		return ""
+	}
+	out, err := experiment.Execute(ctx, s, r.Options)
+	run := campaign.Classify(ctx, &s, out, err, nil)
+	if len(run.Findings) == 0 {
+		return ""
+	}
+	return run.Reason()
+}

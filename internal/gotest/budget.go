@@ -1,0 +1,82 @@
+package gotest
+
+import (
+	"cmp"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// request describes the test to the planner.
+func (k *test) request() planner.Request {
+	r := planner.Request{
+		Spec: k.base, Pinned: k.overrides().Apply(new(experiment.Spec)), DefaultFaults: k.defaultFaults,
+		AnyFault: k.opts.nemesis == "" && k.base.SettingDefaults().Nemesis == "",
+		Options:  k.with(experiment.Options{}),
+	}
+	if k.opts.nodes != 0 {
+		r.Pinned = append(r.Pinned, "nodes")
+	}
+	r.Runs, r.Until = k.runs, k.began.Add(k.flags.during)
+	r.Chosen = k.flags.runs != 0 || k.flags.during != 0
+	r.Brief = !experiment.Simulated(k.base.World) && k.flags.during == 0
+	if k.whyNotAimed() == "" {
+		r.Rounds = planner.RoundsFor(k.base.World, k.runs)
+	}
+	return r
+}
+
+// whyNotAimed returns why the test has no aimed runs, or "". A test that expects a violation may need them to pass.
+func (k *test) whyNotAimed() string {
+	switch {
+	case k.flags.runs == 1:
+		return "because of -assay.runs=1"
+	case testing.Short() && k.opts.breaks == "":
+		return "because of -short"
+	}
+	return ""
+}
+
+// started is when the timeout of go test began, or shortly before.
+var started = time.Now()
+
+// aimedTime is how long the aimed runs of all tests in this process have taken.
+var aimedTime atomic.Int64
+
+// A pace keeps the tests of a package within their timeout, without knowing how many follow.
+//
+// Aimed runs may take a quarter of the timeout in all, and none of its second half. Later tests win that time back:
+// each starts runs for only half as long as its ordinary runs would take.
+type pace struct {
+	runs     int           // ordinary ones that the test would have
+	ordinary time.Duration // the time of the first
+	spent    time.Duration
+}
+
+func (p *pace) add(r *planner.Result) {
+	p.ordinary = cmp.Or(p.ordinary, r.Elapsed)
+	p.spent += r.Elapsed
+	if r.Entry != nil {
+		aimedTime.Add(int64(r.Elapsed))
+	}
+}
+
+// outOfTime reports whether the test should end, given the time that the process and its aimed runs have taken.
+func (p *pace) outOfTime(timeout, elapsed, aimed time.Duration) bool {
+	plenty := aimed < timeout/4 && elapsed < timeout/2
+	return !plenty && p.spent+p.ordinary > p.ordinary*time.Duration(p.runs)/2
+}
+
+// outOfTime returns planner.Budget.OutOfTime. A test that expects a violation needs all of its runs.
+func (k *test) outOfTime(p *pace) func() bool {
+	deadline, bounded := k.Deadline()
+	if !bounded || k.opts.breaks != "" {
+		return nil
+	}
+	return func() bool {
+		return p.outOfTime(deadline.Sub(started), time.Since(started), time.Duration(aimedTime.Load()))
+	}
+}
