@@ -39,7 +39,7 @@ type Subject struct {
 	// Key-value workloads need clients that implement workloads.KV, and transactional ones need
 	// harness.Transactor or harness.Beginner.
 	Workloads []string
-	// Deletes means that the clients can delete keys, so hunts include deletions.
+	// Deletes means that the clients can delete keys, so aimed runs and hunts include deletions.
 	Deletes bool
 	// Variations are optional changes to the settings that have a Deploy function.
 	Variations []Variation
@@ -79,7 +79,7 @@ type Setting struct {
 	// Nodes is the default size of the setting's cluster. Zero means the default of each command.
 	// A matrix, a hunt and a nightly run do not vary a size that is set here, unless MinNodes is set too.
 	Nodes int
-	// MinNodes, if not 0, lets a simulated hunt vary Nodes, down to this size.
+	// MinNodes, if not 0, lets a simulated hunt vary Nodes, down to this size, and aimed runs add nodes beyond N.
 	MinNodes int
 
 	// System starts nodes and connects clients. It must implement sim.System, program.System or
@@ -115,7 +115,8 @@ type Setting struct {
 
 	// Rate, Duration, OpTimeout and Nemesis are the values of --rate, --duration, --op-timeout and
 	// --nemesis in every command and Go test that does not set them. Zero means the default of each
-	// command. Faults that do not apply to the setting or the world are omitted.
+	// command. Faults that do not apply to the setting or the world are omitted. An aimed run may have a
+	// lower rate and a longer duration.
 	Rate                float64
 	Duration, OpTimeout time.Duration
 	Nemesis             string

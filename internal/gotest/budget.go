@@ -48,8 +48,9 @@ var aimedTime atomic.Int64
 
 // A pace keeps the tests of a package within their timeout, without knowing how many follow.
 //
-// Aimed runs may take a quarter of the timeout in all, and none of its second half. Later tests win that time back:
-// each starts runs for only half as long as its ordinary runs would take.
+// Aimed runs may add a quarter of the timeout in all. After that, a test takes no longer than its ordinary runs would,
+// and aimed runs replace its further seeds. In the second half of the timeout it takes half as long, which wins the
+// added time back.
 type pace struct {
 	runs     int           // ordinary ones that the test would have
 	ordinary time.Duration // the time of the first
@@ -66,8 +67,14 @@ func (p *pace) add(r *planner.Result) {
 
 // outOfTime reports whether the test should end, given the time that the process and its aimed runs have taken.
 func (p *pace) outOfTime(timeout, elapsed, aimed time.Duration) bool {
-	plenty := aimed < timeout/4 && elapsed < timeout/2
-	return !plenty && p.spent+p.ordinary > p.ordinary*time.Duration(p.runs)/2
+	limit := p.ordinary * time.Duration(p.runs)
+	switch {
+	case elapsed > timeout/2:
+		limit /= 2
+	case aimed < timeout/4:
+		return false
+	}
+	return p.spent+p.ordinary > limit
 }
 
 // outOfTime returns planner.Budget.OutOfTime. A test that expects a violation needs all of its runs.

@@ -100,3 +100,10 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 	require.False(t, passed, out)
 	require.Contains(t, out, "no-crash is broken with seed 1")
 }
+
+func TestShortOmitsAimedRuns(t *testing.T) {
+	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short")
+	require.True(t, passed, out)
+	require.Contains(t, out, "Not tested: the aimed runs of only in sim, because of -short.")
+	require.NotContains(t, out, "aimed runs, with")
+}

@@ -66,7 +66,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// further runs, until one does or they are too many for chance; see
 //		// sentinel.go.
 //		Insist bool
-//		// Aim gives a simulated cell further runs with other loads, while a claim that is not promised is unbroken.
+//		// Aim adds the aimed runs of the catalogue, for the claims that the ordinary runs of a cell have not broken.
 //		Aim bool
 //		// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
 //		// simulator, it also adds runs for each promise and fault that no mix tests together.

@@ -39,7 +39,8 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		run     func(ctx context.Context, until time.Time) error
 		percent int
 	}
-	steps := []step{{n.simulate, 10}, {n.aim, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
+	// The first round of simulate needs no share of its own.
+	steps := []step{{n.simulate, 0}, {n.aim, 25}, {n.simulate, 10}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
 	case n.simulated() == "" && n.cfg.Budget >= 2*shortestRealHunt:
 		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}

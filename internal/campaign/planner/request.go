@@ -68,7 +68,7 @@ func runsPerRound(world string) int {
 	if experiment.WorldNamed(world).StateMachines {
 		return 5
 	}
-	return 2
+	return 3
 }
 
 // RoundsFor returns the rounds that go with a number of ordinary runs.

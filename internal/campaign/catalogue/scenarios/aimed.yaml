@@ -16,7 +16,7 @@
   exposes: &everything [linearizable, no-lost-write, converges, recovers]
   faults:
     - [power:unsynced:all:20ms@1s, power:all:20ms@1s, kill:quick:all@1s, kill:all@1s]
-  load: {duration: 8s, rate: 120, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.3}
+  load: {duration: 6.4s, rate: 150, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.3}
 
 - name: lagging-replica
   doc: One node misses many writes and deletes, and its own clients cannot reach a quorum.
@@ -34,7 +34,7 @@
   extra-nodes: true
   faults:
     - [link:delay:all:1ms:jitter=120ms@throughout, link:loss:all:20%@throughout]
-  load: {duration: 8s, rate: 150, keys: 1, clients: 24, reads: 0.9}
+  load: {duration: 6s, rate: 200, keys: 1, clients: 24, reads: 0.9}
 
 - name: torn-writes
   doc: Power fails in the middle of a write. The nodes then append to their logs, and have to recover again.
@@ -59,6 +59,7 @@
   faults:
     - [clock:jump:-5s:n0@2.3s-5s, clock:jump:5s:n0@2.3s-5s]
     - [kill:n1@2s-5s, partition:one:n1@2s-5s]
+    - [clock:jump:5s:n2@4s-5s]
   load: {duration: 8s, rate: 100, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.5}
 
 - name: changing-quorums
@@ -134,12 +135,50 @@
     - [kill:quick:one@1s]
   load: {duration: 6s, rate: 120, keys: 5, clients: 24, cold-keys: true, reads: 0.7}
 
+- name: stalled-node
+  doc: One node and its disk are so slow that requests time out, and their replies arrive afterwards.
+  exposes: [linearizable, no-lost-write, recovers]
+  shape: cluster
+  optional: true
+  faults:
+    - [link:delay:n0:400ms@throughout, pause:n0@1s]
+    - [disk:slow:n0:120ms@throughout]
+  load: {duration: 8s, rate: 120, keys: 10, clients: 9, reads: 0.7, cold-keys: true}
+
+- name: no-quorum
+  doc: No node reaches another, so hundreds of requests fail. Whatever they held must be released.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  faults:
+    - [partition:all@0.5s-5s, kill:majority@0.5s-5s]
+  load: {duration: 8s, rate: 120, keys: 10, clients: 24, reads: 0.3, deletes: 0.1}
+
+- name: flapping-links
+  doc: The network splits in another way every second, so that repairs are interrupted and overlap new writes.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  faults:
+    - [partition@1s]
+    - [pause:one@2s]
+  load: {duration: 10s, rate: 80, keys: 8, deletes: 0.15}
+
+- name: rare-sites
+  doc: Nodes crash at the file operations that they perform least often.
+  exposes: [no-lost-write, recovers]
+  worlds: [program]
+  faults:
+    - [kill:rare@1s, power:rare@1s]
+  load: {duration: 8s, rate: 100, keys: 20, reads: 0.1}
+
 - name: crash-loops
   doc: Nodes crash again while they recover from a crash.
   exposes: *everything
   optional: true
   faults:
     - [kill:loop:all@2s]
+    - [disk:slow:all:30ms@throughout]
   load: {duration: 8s, rate: 60, keys: 20, reads: 0.3, deletes: 0.1}
 
 - name: lost-renames
@@ -155,7 +194,7 @@
   doc: A few messages outlast a timeout, so a write stays in flight while many clients read its key.
   exposes: [linearizable]
   worlds: [sim]
-  load: {keys: 1, clients: 48, reads: 0.9, tail-delay: 1s}
+  load: {keys: 1, clients: 96, reads: 0.95, tail-delay: 1s}
   needs: [tail-delay]
 
 - name: missed-writes

@@ -1,0 +1,124 @@
+package planner
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+// aimed returns two rounds of aimed runs of a subject that can do everything.
+func aimed(t *testing.T, r Request) []Run {
+	all := Abilities{Deletes: true, ExtraNodes: true}
+	runs := append(r.Aim(0, all), r.Aim(1, all)...)
+	require.NotEmpty(t, runs)
+	return runs
+}
+
+func reference(world, faults string) experiment.Spec {
+	s, _ := campaign.Defaults(sut.Subject(), world)
+	s.Setting, s.Nemesis, s.Seed = "abd", faults, 1
+	return s
+}
+
+func kindsIn(t *testing.T, runs ...Run) []string {
+	kinds := map[string]bool{}
+	for _, run := range runs {
+		faults, err := run.Spec.FaultList()
+		require.NoError(t, err)
+		for _, f := range faults {
+			kinds[f.Kind] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(kinds))
+}
+
+// A mistake in an entry would otherwise drop it, or a part of it, silently.
+func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
+	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker} {
+		s := reference(world, "partition,kill,power,pause,replace")
+		s.Claims = checkers.UsualClaims()
+		runs := aimed(t, Request{Spec: s, AnyFault: true})
+		for _, e := range catalogue.Aimed(world) {
+			i := slices.IndexFunc(runs, func(r Run) bool { return r.Entry == e })
+			require.NotEqual(t, -1, i, "%s in %s", e.Name, world)
+			faults, _ := runs[i].Spec.FaultList()
+			require.GreaterOrEqual(t, len(faults), len(e.Rows), "%s in %s", e.Name, world)
+			for flag := range e.Load {
+				if flag != "backlog" || world == experiment.Sim {
+					require.Contains(t, runs[i].Flags, "--"+flag, "%s in %s", e.Name, world)
+				}
+			}
+		}
+	}
+}
+
+func TestAimedRunsKeepTheUsersChoices(t *testing.T) {
+	s := reference(experiment.Sim, "partition,kill")
+	runs := aimed(t, Request{Spec: s, Pinned: []string{"nodes", "rate", "duration"}})
+	require.Equal(t, []string{"kill", "partition"}, kindsIn(t, runs...))
+	for _, run := range runs {
+		require.Equal(t, []any{s.Nodes, s.Rate, s.Duration()}, []any{run.Spec.Nodes, run.Spec.Rate, run.Spec.Duration()})
+	}
+	for list, want := range map[string]string{
+		"kill:one": `^(kill:one(@\S+)?)?$`, "kill:n1@1x": `^(kill:n1@1x)?$`, "kill,survivable": `^(.*,survivable)?$`,
+	} {
+		for _, run := range aimed(t, Request{Spec: reference(experiment.Sim, list)}) {
+			require.Regexp(t, want, run.Spec.Nemesis)
+		}
+	}
+}
+
+func TestExceptionsExtendToRelatedFaults(t *testing.T) {
+	for except, want := range map[string][]string{
+		"clock":     {"disk", "kill", "link", "partition", "power"},
+		"partition": {"clock", "disk", "kill", "power"},
+		"kill:all":  {"clock", "link", "partition", "power"},
+	} {
+		s := exceptClock(t, "abd", "partition,kill,power")
+		s.Subject.Settings[0].Promises[0].Except = except
+		runs := slices.DeleteFunc(aimed(t, Request{Spec: s, AnyFault: true}), func(r Run) bool {
+			return !slices.Contains(r.Spec.Claims, checkers.Linearizable)
+		})
+		require.Equal(t, want, kindsIn(t, runs...), except)
+	}
+}
+
+func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
+	for err, want := range map[error]int{errors.ErrUnsupported: tally.Held, harness.ErrStandstill: tally.Failed} {
+		p := NewSeries(Request{Spec: exceptClock(t, "abd", "kill"), Budget: Budget{Runs: 1, Rounds: 1}})
+		p.Run(t.Context(), campaign.Pool{Jobs: 1}, func(ctx context.Context, run Run) Result {
+			if run.Entry != nil {
+				return Result{Err: err}
+			}
+			return execute(ctx, run)
+		}, untilFailure)
+		require.Equal(t, want, p.Ledger.Status())
+		if want == tally.Held {
+			require.Contains(t, strings.Join(p.Ledger.Remarks(), " "), "the runs of power-outages were undecided")
+		}
+	}
+}
+
+func TestOutOfTimeKeepsTheRunsThatTheVerdictNeeds(t *testing.T) {
+	for chosen, want := range map[bool]int{false: 2, true: 4} {
+		budget := Budget{Runs: 4, Rounds: 1, Chosen: chosen, OutOfTime: func() bool { return true }}
+		p := NewSeries(Request{Spec: exceptClock(t, "abd", "kill,clock"), Budget: budget})
+		p.Run(t.Context(), campaign.Pool{Jobs: 1}, execute, untilFailure)
+		require.Equal(t, tally.Held, p.Ledger.Status())
+		require.Equal(t, want, p.Ledger.Total().Runs)
+		require.True(t, p.CutShort())
+	}
+}

@@ -1,0 +1,52 @@
+package defaults
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/subject/subjectfile"
+)
+
+// allBugs returns the names in the table of testdata/README.md.
+func allBugs(t *testing.T) (names []string) {
+	text, err := os.ReadFile("testdata/README.md")
+	require.NoError(t, err)
+	for _, row := range regexp.MustCompile(`(?m)^\| (\w+-[\w-]+) \|`).FindAllSubmatch(text, -1) {
+		names = append(names, string(row[1]))
+	}
+	require.Len(t, names, 22)
+	return names
+}
+
+// TestStore passes unless the environment variable BUG names a bug.
+func TestStore(t *testing.T) {
+	testsize.Long(t)
+	assay.Test(t, subjectfile.Must(t, "testdata/assay.yaml"), "register")
+}
+
+func TestDefaultTestFindsTheBugs(t *testing.T) {
+	testsize.Long(t)
+	sample := []string{"ack-before-fsync", "log-error-ignored", "repair-wrong-owners", "tombstone-not-repaired"}
+	for _, bug := range testsize.Pick(sample, allBugs(t)) {
+		t.Run(bug, func(t *testing.T) {
+			broken, output := goTest(t, "TestStore", "BUG="+bug)
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
+
+// The HTTP driver assumes a DELETE route. These variants of the store lack one, and are correct.
+func TestStoreWithoutDeletesPasses(t *testing.T) {
+	testsize.Long(t)
+	variants := []string{"delete-reads", "delete-not-found", "delete-rejected"}
+	for _, variant := range testsize.Pick(variants[:1], variants) {
+		broken, output := goTest(t, "TestStore", "BUG="+variant)
+		require.Empty(t, broken, output)
+		require.Contains(t, output, "deletes, because none removed a value")
+	}
+}
