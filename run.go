@@ -72,6 +72,8 @@ func Workload(name string) Option { return gotest.Workload(name) }
 // "partition,kill,power,pause" and the subject's actions. That list and "all" omit faults that do not
 // apply to the setting, or that the world cannot inject. In docker and local they have power if the nodes
 // have data directories, the setting promises durability, and the machine can mount faulty disks.
+//
+// Aimed runs stay within the listed kinds. Without any list, they also have slow links, clock skew and disk errors.
 func Nemesis(list string) Option { return gotest.Nemesis(list) }
 
 // In chooses a setting by name. The default is the first setting that shows the workload, or else

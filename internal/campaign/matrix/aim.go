@@ -20,7 +20,7 @@ import (
 // Each row gets the planner's aimed runs after its ordinary ones, whether or not its claims are promised. An aimed run
 // belongs to the cell with the fewest kinds of fault that include its own.
 
-// extraRun is an aimed run or a cost run that a cell shows.
+// extraRun is an aimed run, a supplement or a cost run that a cell shows.
 type extraRun struct {
 	judged
 	spec  experiment.Spec
@@ -29,7 +29,7 @@ type extraRun struct {
 
 // request describes a cell to the planner.
 func (c *Config) request(cl *cell) planner.Request {
-	r := planner.Request{Spec: c.cellSpec(cl, 0), Scope: cl.row.scope(), Pinned: c.Pinned}
+	r := planner.Request{Spec: c.spec(cl.row, cl.mix, 0), Scope: cl.row.scope(), Pinned: c.Pinned}
 	r.AnyFault = c.ExtendMixes && nemesis.IsAll(cl.mix.Nemesis) && !c.named(cl.row, cl.mix)
 	r.Options.Building = c.Building
 	if !c.DefaultNodes {
@@ -40,7 +40,7 @@ func (c *Config) request(cl *cell) planner.Request {
 
 // aimedJobs returns the aimed runs of a row. Runs of servers are costly, so there only the widest mixes request any.
 func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job) {
-	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return cl.only != nil || cl.mix == rollbackMix })
+	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return cl.mix == rollbackMix })
 	if !w.Aim || len(cells) == 0 {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job)
 				run.Spec.Claims = w.openClaims(home, &run.Spec)
 				if !planned[id] && slices.ContainsFunc(run.Spec.Claims, run.Entry.Exposes) {
 					planned[id] = true
-					jobs = append(jobs, w.aimedJob(r, home, run))
+					jobs = append(jobs, w.extraJob(r, home, run))
 				}
 			}
 		}
@@ -97,7 +97,7 @@ func (cl *cell) includes(kinds []string) bool {
 func narrowest(cells []*cell, s *experiment.Spec) (found *cell) {
 	kinds := kindsOf(s)
 	for _, cl := range cells {
-		eligible := !cl.exploratory && cl.only == nil && cl.includes(kinds)
+		eligible := !cl.exploratory && cl.includes(kinds)
 		if eligible && (found == nil || len(cl.kinds) < len(found.kinds)) {
 			found = cl
 		}
@@ -108,10 +108,10 @@ func narrowest(cells []*cell, s *experiment.Spec) (found *cell) {
 // openClaims returns the claims of an aimed run that it can still show something about in a cell. A silent canary must
 // stay silent, and a run may not break a promise of the cell that does not apply to the run.
 func (c *Config) openClaims(cl *cell, s *experiment.Spec) []checkers.Claim {
-	deployed, _ := s.Deployed() // the planner has validated it
+	promised := planner.Promises(s)
 	return slices.DeleteFunc(slices.Clone(s.Claims), func(claim checkers.Claim) bool {
 		e, err := c.entry(cl, claim)
-		inCell, inRun := e.Expected == results.Holds, deployed.Expect(claim).Holds && !cl.exploratory
+		inCell, inRun := e.Expected == results.Holds, promised(claim) && !cl.exploratory
 		if inCell != inRun {
 			return inCell
 		}
@@ -119,10 +119,10 @@ func (c *Config) openClaims(cl *cell, s *experiment.Spec) []checkers.Claim {
 	})
 }
 
-func (w *sweep) aimedJob(r *rowRuns, cl *cell, planned planner.Run) campaign.Job {
+func (w *sweep) extraJob(r *rowRuns, cl *cell, planned planner.Run) campaign.Job {
 	r.waiting++
-	i := len(cl.runs) + cl.aimed
-	cl.aimed++
+	i := len(cl.runs) + cl.added
+	cl.added++
 	return func(ctx context.Context) campaign.Delivery {
 		run, out := w.runSpec(ctx, cl, i, planned)
 		if !run.done {
@@ -150,10 +150,6 @@ func (w *sweep) addExtra(ctx context.Context, cl *cell, number int, run *extraRu
 // countExtra adds the extra runs to an entry, up to the first violation.
 func (cl *cell) countExtra(e *results.Cell, claim checkers.Claim) {
 	for _, r := range cl.extra {
-		if r.verdict.Verdict(claim) == checkers.Broken && e.Expected != results.Holds {
-			e.Expected = results.Holds
-			e.Note = "the setting promises it under " + cmp.Or(r.spec.Nemesis, "no fault")
-		}
 		switch {
 		case e.Broken > 0:
 			continue

@@ -49,16 +49,13 @@ func TestNamedRollbackLosesOnlySingleCopies(t *testing.T) {
 	require.Equal(t, results.ExitBroken, m.ExitStatus())
 }
 
-func TestSupplementHasAColumnOnlyIfItFails(t *testing.T) {
-	for profile, columns := range map[string][]string{
-		"abd":     {"pause", "partition+clock"},
-		"one-one": {"pause", "partition+clock", "partition"},
-	} {
+func TestSupplementShowsItsBrokenPromise(t *testing.T) {
+	for profile, state := range map[string]results.State{"abd": results.NotSeen, "one-one": results.Surprise} {
 		c := exceptClock(t, profile, "pause")
 		c.Mixes, c.ExtendMixes = append(c.Mixes, MixOf("partition,clock")), true
 		m, err := Run(t.Context(), c)
 		require.NoError(t, err)
-		require.Equal(t, columns, m.Columns)
+		require.Equal(t, state, cellOf(t, m, checkers.Linearizable, "partition+clock").State())
 		require.Empty(t, m.Ledger.Unmet())
 	}
 }

@@ -138,13 +138,11 @@ type cell struct {
 	first map[checkers.Claim]witness // the first run that broke a claim
 
 	kinds []string // of its faults
-	aimed int      // runs that were planned
+	added int      // extra runs that were planned
 	extra []*extraRun
 
 	// exploratory means that nobody asked for the mix and no promise covers it, so the verdict ignores the cell.
 	exploratory bool
-	// only, if not nil, lists the promises for which the cell was added. It checks no other claims.
-	only []checkers.Claim
 }
 
 // witness is a run that broke a claim.
@@ -267,15 +265,6 @@ func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	return s
 }
 
-// cellSpec returns the ordinary run i of a cell, with the claims that it checks.
-func (c *Config) cellSpec(cl *cell, i int) experiment.Spec {
-	s := c.spec(cl.row, cl.mix, i)
-	if cl.only != nil {
-		s.Claims = cl.only
-	}
-	return s
-}
-
 func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
 
 // count records how much a run tested.
@@ -336,10 +325,10 @@ func (c *Config) runSpec(ctx context.Context, cl *cell, i int, run planner.Run) 
 	if r.err == nil {
 		out, r.err = c.execute(ctx, s, o)
 	}
-	deployed, _ := s.Deployed() // an invalid spec has no results to count
+	promised := planner.Promises(&s)
 	r.verdict = run.Classify(ctx, out, r.err, func(c checkers.Claim) bool {
 		excused := slices.Contains(cl.row.compared, c) && out.Result(c).Verdict == checkers.Unknown
-		return deployed.Expect(c).Holds && !excused && !cl.exploratory
+		return promised(c) && !excused && !cl.exploratory
 	})
 	r.verdict.Series.Scope = cl.row.scope()
 	r.verdict.Series.Name = cmp.Or(r.verdict.Series.Name, cl.mix.Name)
@@ -491,11 +480,12 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 	if err != nil {
 		return e, err
 	}
-	if d, _ := checkers.Define(claim); cl.only != nil && !slices.Contains(cl.only, claim) && d.Always == "" {
-		return e, nil
-	}
 	if x.Holds && cl.exploratory {
 		x = subject.Expectation{Reason: "a promise covers the loss of a node's data only if --nemesis names that mix"}
+	}
+	brokePromise := func(r judged) bool { return r.verdict.Verdict(claim) == checkers.Broken }
+	if !x.Holds && slices.ContainsFunc(cl.allRuns(), brokePromise) {
+		x = subject.Expectation{Holds: true, Reason: "a run broke it without the faults that its promise excepts"}
 	}
 	e.Expected = results.Breaks
 	if x.Holds {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -32,7 +33,6 @@ func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*ce
 		var l ledger.Ledger
 		c.require(&l, tried(given))
 		added := c.narrowCells(tried(given), c.wanted(&l, tried(given)))
-		added = append(added, c.supplements(tried(slices.Concat(given, added)), l.Unmet())...)
 		for _, cl := range added {
 			if !slices.Contains(m.Columns, cl.mix.Name) {
 				m.Columns = append(m.Columns, cl.mix.Name)
@@ -99,42 +99,31 @@ func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added
 	return added
 }
 
-// supplements returns cells for the obligations that a row's cells do not serve; see [Config.ExtendMixes].
-func (c *Config) supplements(cells []*cell, unserved []ledger.Obligation) []*cell {
-	if !c.ExtendMixes || !experiment.Simulated(c.Base.World) {
+// supplements returns ordinary runs with fewer faults, for the obligations that a row's cells have left unmet; see
+// [Config.ExtendMixes].
+func (w *sweep) supplements(r *rowRuns) (jobs []campaign.Job) {
+	if !w.ExtendMixes || !experiment.Simulated(w.Base.World) {
 		return nil
 	}
+	unserved := slices.DeleteFunc(w.m.Ledger.Unmet(), func(o ledger.Obligation) bool {
+		return o.Scope != r.cells[0].row.scope()
+	})
+	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return w.addedDiskLoss(cl.mix) })
 	for _, cl := range cells {
-		unserved = planner.Unserved(c.promises(cl), unserved)
+		unserved = planner.Unserved(w.promises(cl), unserved)
 	}
-	added := c.narrowCells(cells, unserved)
-	for _, cl := range added {
-		cl.runs = cl.runs[:min(len(cl.runs), c.addedRuns())]
-		rest := planner.Unserved(c.promises(cl), unserved)
-		for _, o := range unserved {
-			if !slices.Contains(rest, o) {
-				cl.only = checkers.SortClaims(append(cl.only, o.Claim))
+	for _, cl := range cells {
+		for _, s := range planner.Cover(w.promises(cl), unserved) {
+			unserved = planner.Unserved(s, unserved)
+			promised := planner.Promises(&s)
+			s.Claims = slices.DeleteFunc(slices.Clone(s.Claims), func(c checkers.Claim) bool { return !promised(c) })
+			for range w.addedRuns() {
+				jobs = append(jobs, w.extraJob(r, cl, planner.Run{Spec: s, Flags: "--nemesis " + s.Nemesis}))
+				s.Seed++
 			}
 		}
 	}
-	return added
-}
-
-// dropSupplements removes the columns that have only supplements, if these held. The ledger keeps their evidence.
-func dropSupplements(m *results.Matrix, rows [][]*cell) {
-	for j := len(m.Columns) - 1; j >= 0; j-- {
-		ordinary := func(cells []*cell) bool { return len(cells[j].runs) > 0 && cells[j].only == nil }
-		notable := func(r results.Row) bool {
-			return j >= len(r.Cells) || (r.Cells[j].Tried() && r.Cells[j].Observed() != checkers.Held)
-		}
-		if slices.ContainsFunc(rows, ordinary) || slices.ContainsFunc(m.Rows, notable) {
-			continue
-		}
-		m.Columns = slices.Delete(m.Columns, j, j+1)
-		for i := range m.Rows {
-			m.Rows[i].Cells = slices.Delete(m.Rows[i].Cells, j, j+1)
-		}
-	}
+	return jobs
 }
 
 // omitFaults enters the faults that the cells of a row leave out.

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -46,9 +47,9 @@ func (c *Config) runPrice(ctx context.Context, p *priceRun, counts bool) (r judg
 		r.dir, _ = results.Create(c.Out, s.Name()) // the runs of the cells have reported an unusable directory
 	}
 	out, r.err = p.run(workpool.Alone(ctx), r.dir) // other clusters would add to its latency
-	deployed, invalid := s.Deployed()
+	promised := planner.Promises(&s)
 	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
-		return counts && invalid == nil && deployed.Unfit == nil && deployed.Expect(c).Holds
+		return counts && promised(c)
 	})
 	if r.verdict.Status() != tally.Broken {
 		r.verdict.Verified = nil

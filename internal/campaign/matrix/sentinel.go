@@ -38,7 +38,7 @@ func likeMeasured(s *experiment.Spec) bool {
 
 // inDoubt reports whether a canary of the cell is unbroken, possibly by chance.
 func (c *Config) inDoubt(cl *cell) bool {
-	s := c.cellSpec(cl, 0)
+	s := c.spec(cl.row, cl.mix, 0)
 	return slices.ContainsFunc(s.Claims, func(claim checkers.Claim) bool {
 		enough := Enough(&s, claim)
 		return len(cl.runs) < enough && !slices.ContainsFunc(cl.runs,
@@ -74,7 +74,7 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 		}
 		for i := range cl.runs {
 			jobs = append(jobs, func(ctx context.Context) campaign.Delivery {
-				cl.runs[i], _ = c.runSpec(ctx, cl, i, planner.Run{Spec: c.cellSpec(cl, i)})
+				cl.runs[i], _ = c.runSpec(ctx, cl, i, planner.Run{Spec: c.spec(cl.row, cl.mix, i)})
 				return func() bool { return true }
 			})
 		}

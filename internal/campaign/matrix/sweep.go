@@ -79,7 +79,6 @@ func (w *sweep) run(ctx context.Context, rows []row, cells [][]*cell) error {
 		return !slices.Contains(w.m.Claims, r.Group) &&
 			!slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
-	dropSupplements(w.m, cells)
 	w.noteLeaders()
 	w.m.Tested, w.m.Interrupted = tested(slices.Concat(cells...)), w.m.Ledger.Interrupted
 	w.priceErr = w.enterCosts(w.m, rows, prices)
@@ -138,7 +137,7 @@ func (w *sweep) counted(deliver func()) campaign.Delivery {
 func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 	r.waiting++
 	return func(ctx context.Context) campaign.Delivery {
-		s := w.cellSpec(cl, i)
+		s := w.spec(cl.row, cl.mix, i)
 		run, out := w.runSpec(ctx, cl, i, planner.Run{Spec: s})
 		if !run.done {
 			return nil
@@ -248,7 +247,7 @@ func (w *sweep) advance(ctx context.Context, r *rowRuns) {
 	var prices []campaign.Job
 	if jobs == nil && !r.extended {
 		r.extended = true
-		jobs = w.aimedJobs(ctx, r)
+		jobs = append(w.supplements(r), w.aimedJobs(ctx, r)...)
 		for i := range r.prices {
 			prices = append(prices, w.priceJob(r, &r.prices[i]))
 		}

@@ -47,8 +47,7 @@ func newExecuted(ctx context.Context, planned planner.Run, out *trial.Outcome, r
 	d, _ := s.Deployed() // An invalid spec is the cause of runErr, and has no results.
 	plan := s.Plan
 	plan.N, plan.R, plan.W = d.N, d.R, d.W
-	promised := func(c checkers.Claim) bool { return d.Expect(c).Holds }
-	run := planned.Classify(ctx, out, runErr, promised)
+	run := planned.Classify(ctx, out, runErr, planner.Promises(&s))
 	return executed{Run: run, spec: s, scope: scopeOf(plan), out: out, err: runErr}
 }
 

@@ -14,9 +14,11 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // aimed returns two rounds of aimed runs of a subject that can do everything.
@@ -120,5 +122,22 @@ func TestOutOfTimeKeepsTheRunsThatTheVerdictNeeds(t *testing.T) {
 		require.Equal(t, tally.Held, p.Ledger.Status())
 		require.Equal(t, want, p.Ledger.Total().Runs)
 		require.True(t, p.CutShort())
+	}
+}
+
+func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
+	profile, err := sut.ProfileByName("abd")
+	require.NoError(t, err)
+	for replicas, want := range map[int]bool{3: true, 5: false} {
+		s := exceptClock(t, "abd", "kill")
+		setting := &s.Subject.Settings[0]
+		setting.Quorums = "3/2/2"
+		setting.Configure = func(subject.Configuration) (harness.System, error) {
+			return sut.New(profile.For(replicas)), nil
+		}
+		var l ledger.Ledger
+		r := Request{Spec: s}
+		require.Equal(t, want, r.Probe(t.Context(), &l).ExtraNodes, l.Omitted)
+		require.Equal(t, !want, strings.Contains(strings.Join(l.Omitted, " "), "more nodes than N"))
 	}
 }

@@ -82,14 +82,19 @@ func Cover(s experiment.Spec, unmet []ledger.Obligation) (specs []experiment.Spe
 	return specs
 }
 
+// Promises returns a function that selects the claims which are promised in a run. An invalid spec promises nothing.
+func Promises(s *experiment.Spec) func(checkers.Claim) bool {
+	d, err := s.Deployed()
+	return func(c checkers.Claim) bool { return err == nil && d.Expect(c).Holds }
+}
+
 // countedClaims returns the claims that decide the verdict of a run. If the spec has both Claims and Promised,
 // these are the promises among its claims.
 func countedClaims(s *experiment.Spec) []checkers.Claim {
-	informational := s.Informational()
+	informational, promised := s.Informational(), Promises(s)
 	return slices.DeleteFunc(s.Answered(), func(c checkers.Claim) bool {
 		if s.Promised && s.Claims != nil {
-			x, _ := s.Expect(c) // an invalid spec promises nothing
-			return c == checkers.Tested || !x.Holds
+			return c == checkers.Tested || !promised(c)
 		}
 		return c == checkers.Tested || slices.Contains(informational, c)
 	})

@@ -3,9 +3,11 @@ package planner
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -47,8 +49,7 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 		why := r.whyNotLarger(ctx, larger)
 		can.ExtraNodes = why == ""
 		if why != "" {
-			l.Omit("%s: more nodes than N, because a run on %d nodes failed without faults (%s)",
-				r.scope(), larger.Nodes, why)
+			l.Omit("%s: more nodes than N, because a run on %d nodes %s", r.scope(), larger.Nodes, why)
 		}
 	}
 	return can
@@ -88,17 +89,25 @@ func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
 	return removals > 1
 }
 
-// whyNotLarger returns why a store does not work on a larger cluster, or "". A setting that declares a range of sizes,
-// or derives its promises from the size, needs no run.
+// whyNotLarger returns why a store is not known to keep N replicas on a larger cluster, or "". A store that was written
+// for one size may copy each key to all nodes, and its quorums would then not overlap.
 func (r *Request) whyNotLarger(ctx context.Context, s experiment.Spec) string {
 	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
-	if setting.MinNodes > 0 || setting.Deploy != nil {
+	unsized := s
+	unsized.N = 0
+	byDefault, err := unsized.Deployed()
+	deploysN := setting.Deploy != nil && err == nil && byDefault.N != s.N
+	if setting.MinNodes > 0 || deploysN {
 		return ""
 	}
 	out, err := experiment.Execute(ctx, s, r.Options)
 	run := campaign.Classify(ctx, &s, out, err, nil)
-	if len(run.Findings) == 0 {
-		return ""
+	if err != nil || len(run.Findings) > 0 {
+		return "failed without faults (" + run.Reason() + ")"
 	}
-	return run.Reason()
+	elsewhere := func(replica harness.Replica) bool { return replica.Elsewhere }
+	if !slices.ContainsFunc(slices.Concat(out.Run.Replicas...), elsewhere) {
+		return "did not show that only N nodes hold a key (set MinNodes if they do)"
+	}
+	return ""
 }

@@ -200,7 +200,7 @@
 - name: missed-writes
   doc: Keys are written so rarely that no later write hides one that a replica has missed.
   exposes: [linearizable, no-lost-write, converges]
-  worlds: [sim, program]
+  optional: true
   load: {keys: 50, rate: 200, deletes: [0.1, 0], backlog: 16}
 
 - name: moving-clients
