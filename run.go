@@ -21,7 +21,7 @@ func Main(subjects ...*Subject) {
 // Test runs a workload on a subject under faults. It fails if a promise is broken, or if more than
 // one ordinary run in four is undecided. The empty workload is the subject's default.
 //
-// Ordinary runs have faults at random times. Unless -short is given, aimed runs also attack each promise
+// Ordinary runs have faults at random times. Aimed runs, of which -short omits most, also attack each promise
 // with the loads and faults that expose known classes of bug; see docs/how-to/go-tests.md.
 //
 // These flags of go test apply to every such test: -assay.seed, -assay.runs, -assay.for,

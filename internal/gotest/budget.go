@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -23,21 +24,25 @@ func (k *test) request() planner.Request {
 	r.Runs, r.Until = k.runs, k.began.Add(k.flags.during)
 	r.Chosen = k.flags.runs != 0 || k.flags.during != 0
 	r.Brief = !experiment.Simulated(k.base.World) && k.flags.during == 0
-	if k.whyNotAimed() == "" {
+	if k.flags.runs != 1 {
 		r.Rounds = planner.RoundsFor(k.base.World, k.runs)
 	}
 	return r
 }
 
-// whyNotAimed returns why the test has no aimed runs, or "". A test that expects a violation may need them to pass.
-func (k *test) whyNotAimed() string {
+// reportOmittedRuns names the runs that a flag or the timeout has left out.
+func (k *test) reportOmittedRuns(plan *planner.Series) {
 	switch {
 	case k.flags.runs == 1:
-		return "because of -assay.runs=1"
-	case testing.Short() && k.opts.breaks == "":
-		return "because of -short"
+		planner.OmitAimed("because of -assay.runs=1", plan.Planner)
+	case !plan.CutShort():
+	case testing.Short():
+		planner.OmitAimed("because of -short", plan.Planner)
+	default:
+		planner.OmitAimed("for lack of time", plan.Planner)
+		// Unlike a log, this is shown without -v when go test runs in the package's directory.
+		fmt.Printf("assay: %s left out some runs to fit the timeout: use a longer -timeout\n", k.Name())
 	}
-	return ""
 }
 
 // started is when the timeout of go test began, or shortly before.
@@ -55,10 +60,12 @@ type pace struct {
 	runs     int           // ordinary ones that the test would have
 	ordinary time.Duration // the time of the first
 	spent    time.Duration
+	ended    int // runs
 }
 
 func (p *pace) add(r *planner.Result) {
 	p.ordinary = cmp.Or(p.ordinary, r.Elapsed)
+	p.ended++
 	p.spent += r.Elapsed
 	if r.Entry != nil {
 		aimedTime.Add(int64(r.Elapsed))
@@ -78,12 +85,16 @@ func (p *pace) outOfTime(timeout, elapsed, aimed time.Duration) bool {
 }
 
 // outOfTime returns planner.Budget.OutOfTime. A test that expects a violation needs all of its runs.
+// With -short, a test has no more runs in all than it has ordinary ones.
 func (k *test) outOfTime(p *pace) func() bool {
 	deadline, bounded := k.Deadline()
-	if !bounded || k.opts.breaks != "" {
+	if k.opts.breaks != "" {
 		return nil
 	}
 	return func() bool {
-		return p.outOfTime(deadline.Sub(started), time.Since(started), time.Duration(aimedTime.Load()))
+		if testing.Short() && p.ended >= p.runs {
+			return true
+		}
+		return bounded && p.outOfTime(deadline.Sub(started), time.Since(started), time.Duration(aimedTime.Load()))
 	}
 }

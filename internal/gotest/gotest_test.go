@@ -228,11 +228,9 @@ func TestCommandRepeatsTheRun(t *testing.T) {
 	require.False(t, passed, repeated)
 	require.Contains(t, repeated, said[0]+";")
 
-	out, passed = planted(t, t.TempDir(), "majority-query-tag", append(flags, "-test.short")...)
+	out, passed = planted(t, t.TempDir(), "one-one", flags...) // an ordinary run fails, and is repeated alone
 	require.False(t, passed, out)
-	said = regexp.MustCompile(`linearizable is broken with seed (\d+)`).FindStringSubmatch(out)
-	require.NotEqual(t, "2", said[1])
-	require.Equal(t, append([]string{"-assay.seed=" + said[1], "-assay.runs=1"}, flags[2:]...), again(t, out))
+	require.Equal(t, append([]string{"-assay.seed=2", "-assay.runs=1"}, flags[2:]...), again(t, out))
 }
 
 // TestOdd has a name that means something in a pattern, and two subjects.

@@ -63,15 +63,7 @@ func (k *test) runAll() {
 		timing.add(&r)
 		return all.add(r)
 	})
-	if why := k.whyNotAimed(); why != "" {
-		planner.OmitAimed(why, plan.Planner)
-	} else if plan.CutShort() {
-		planner.OmitAimed("for lack of time", plan.Planner)
-	}
-	if plan.CutShort() {
-		// Unlike a log, this is shown without -v when go test runs in the package's directory.
-		fmt.Printf("assay: %s left out some runs to fit the timeout: use a longer -timeout\n", k.Name())
-	}
+	k.reportOmittedRuns(plan)
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}
@@ -118,7 +110,7 @@ func (k *test) reportFailures(runs []planner.Result) {
 		}
 	}
 	if unexpected != nil && unexpected.Entry != nil {
-		k.Logf("the aimed run %s failed. %s", unexpected.Entry.Name, unexpected.Entry.Doc)
+		k.Logf("the aimed run %s failed; its seed derives from -assay.seed. %s", unexpected.Entry.Name, unexpected.Entry.Doc)
 	}
 	switch {
 	case unexpected != nil && experiment.Simulated(k.base.World):
@@ -151,8 +143,12 @@ func (k *test) conclude(l *ledger.Ledger, all *series) {
 		k.Fatalf("the test could not be decided, and none of %s broke a promise\n%s%s",
 			runs, evidence, k.undecidedReport(all.undecided))
 	}
+	faults := cmp.Or(k.base.Nemesis, "none")
+	if all.aimed > 0 && k.request().AnyFault {
+		faults += " in ordinary runs"
+	}
 	k.Logf("%s in the %s world, seeds %d to %d, %s (%s): held %s\n%s",
-		runs, k.base.World, first, last, load, cmp.Or(k.base.Nemesis, "none"),
+		runs, k.base.World, first, last, load, faults,
 		checkers.ListClaims(heldClaims(l)), evidence)
 	if note := k.base.EmulationNote(); note != "" {
 		k.Log(note)

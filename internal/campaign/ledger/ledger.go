@@ -40,6 +40,8 @@ type Series struct {
 	// Extra marks runs that no obligation depends on, such as aimed ones. Their failures and their evidence count.
 	// If they are undecided, they are named and do not change the verdict.
 	Extra bool `json:"extra,omitempty"`
+	// OneSided marks extra runs that can break a claim but never hold it, so they are not named either.
+	OneSided bool `json:"one_sided,omitempty"`
 }
 
 func (s Series) compare(other Series) int {

@@ -54,7 +54,7 @@ func (l *Ledger) Omissions() []string {
 func (l *Ledger) undecidedExtras() (sentences []string) {
 	byName := map[string][]Series{}
 	for _, s := range l.Counts.Keys() {
-		if c := l.Counts[s]; s.Extra && c.Undecided == c.Runs {
+		if c := l.Counts[s]; s.Extra && !s.OneSided && c.Undecided == c.Runs {
 			byName[s.Name] = append(byName[s.Name], s)
 		}
 	}

@@ -163,6 +163,8 @@ func (cl *cell) countExtra(e *results.Cell, claim checkers.Claim) {
 			continue
 		case r.err != nil || r.result(claim).Verdict != checkers.Held:
 			continue
+		case e.Expected == results.Holds: // its count is that of --runs, and the ledger has the further evidence
+			continue
 		}
 		e.Runs++
 		e.Aimed++

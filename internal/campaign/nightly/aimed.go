@@ -14,7 +14,8 @@ import (
 // aimedRuns stands for the faults in the cell of a setting's simulated aimed runs.
 const aimedRuns = "aimed faults"
 
-// aim makes simulated aimed runs until the time is up. The settings take turns.
+// aim makes simulated aimed runs until the time is up. The settings take turns. The first round finds the most
+// bugs for its cost, so it may use most of the time of later stages.
 func (n *night) aim(ctx context.Context, until time.Time) error {
 	stage, end := n.begin(n.simulated())
 	defer end()
@@ -23,36 +24,37 @@ func (n *night) aim(ctx context.Context, until time.Time) error {
 	for i := range n.cfg.Settings {
 		all = append(all, n.require(n.fresh((i+1)*mixes-1))) // the last mix has all faults
 	}
+	overtime := until.Add(n.searchEnd().Sub(until) * 3 / 4)
+	running, cancel := n.withDeadline(ctx, n.searchEnd())
+	defer cancel()
 	waiting := turns(slices.Clone(all))
 	pool := campaign.PoolFor(n.simulated(), n.cfg.Workers)
 	pool.Drain, pool.Window = true, pool.Workers()+1
-	pool.Run(ctx, func() campaign.Job {
-		if n.left(n.within(until)) == 0 {
+	pool.Run(running, func() campaign.Job {
+		lastStart := until
+		if slices.ContainsFunc(all, (*planner.Planner).InFirstRound) {
+			lastStart = overtime
+		}
+		if n.left(n.within(lastStart)) == 0 {
 			return nil
 		}
-		run, ok := waiting.next(ctx)
+		run, ok := waiting.next(running)
 		if !ok {
 			return nil
 		}
-		return func(ctx context.Context) campaign.Delivery {
-			ctx, cancel := n.withDeadline(ctx, n.lastAimedEnd(until))
-			defer cancel()
-			r := n.executePlanned(ctx, run, experiment.Options{})
+		return func(running context.Context) campaign.Delivery {
+			r := n.executePlanned(running, run, experiment.Options{})
 			r.scope = Scope{Setting: run.Spec.Setting, Faults: aimedRuns}
 			return func() bool {
-				n.enter(context.WithoutCancel(ctx), stage, &r)
+				n.enter(ctx, stage, &r)
 				n.progress("aimed runs: %s, %s", run.Spec.Setting, run.Entry.Name)
 				return !r.Stopped
 			}
 		}
 	})
+	n.aimedLate = n.left(overtime) == 0
 	planner.OmitAimed("for lack of time", all...)
 	return nil
-}
-
-// lastAimedEnd is when an aimed run that outlasts its stage is stopped, so that the later stages can start.
-func (n *night) lastAimedEnd(until time.Time) time.Time {
-	return until.Add(n.deadline().Sub(until) / 2)
 }
 
 // turns is a queue of the planners that have aimed runs left.

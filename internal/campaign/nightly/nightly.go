@@ -110,7 +110,9 @@ type night struct {
 	settled  int                // seeds that nextNeeded has used
 	counted  int                // runs outside hunts
 	planners []*planner.Planner // one for each setting, world and list of faults
-	saveErr  error              // the first; the search goes on
+	// aimedLate means that aimed runs took the time of later stages, which must not make the verdict unknown.
+	aimedLate bool
+	saveErr   error // the first; the search goes on
 
 	failing       []campaign.Known       // the entries of failing.json that were not fixed
 	since         map[ledger.Case]string // when each known failure was found

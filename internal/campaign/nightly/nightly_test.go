@@ -35,7 +35,7 @@ import (
 func config(t *testing.T) Config {
 	var looks atomic.Int64
 	clock := func() time.Time { return time.Unix(looks.Add(2), 0) }
-	return Config{Subject: sut.Subject(), Budget: 8 * time.Minute, Date: "2026-11-25", Dir: t.TempDir(), Worlds: []string{experiment.Sim}, Settings: []string{"abd"},
+	return Config{Subject: sut.Subject(), Budget: 14 * time.Minute, Date: "2026-11-25", Dir: t.TempDir(), Worlds: []string{experiment.Sim}, Settings: []string{"abd"},
 		DockerNemesis: "kill", DockerDuration: 8 * time.Second, clock: clock}
 }
 

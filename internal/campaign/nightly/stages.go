@@ -40,7 +40,7 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		percent int
 	}
 	// The first round of simulate needs no share of its own.
-	steps := []step{{n.simulate, 0}, {n.aim, 25}, {n.simulate, 10}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
+	steps := []step{{n.simulate, 0}, {n.aim, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
 	case n.simulated() == "" && n.cfg.Budget >= 2*shortestRealHunt:
 		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}
@@ -57,7 +57,9 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 	n.replay(ctx, known, n.until(20))
 	for _, s := range steps {
 		if ctx.Err() != nil {
-			if parent.Err() == nil {
+			if n.aimedLate {
+				n.ledger.Omit("the stages after the aimed runs, for lack of time")
+			} else if parent.Err() == nil {
 				n.ledger.Gap("a run did not end in time, so the later stages were not run; raise --for")
 			}
 			return parent.Err()

@@ -95,6 +95,8 @@ func TestExceptionsExtendToRelatedFaults(t *testing.T) {
 			return !slices.Contains(r.Spec.Claims, checkers.Linearizable)
 		})
 		require.Equal(t, want, kindsIn(t, runs...), except)
+		outlastsTimeout := func(r Run) bool { return r.Spec.TailDelay > r.Spec.OpTimeout }
+		require.Equal(t, except != "partition", slices.ContainsFunc(runs, outlastsTimeout), except)
 	}
 }
 

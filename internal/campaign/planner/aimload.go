@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // loadedRun is an aimed run that has its load, and no faults yet.
@@ -70,6 +71,8 @@ func (a *aimer) set(s *experiment.Spec, flag, value string) bool {
 		changed.Rate = min(changed.Rate, setting.Rate)
 	case flag == "duration":
 		changed.SetDuration(max(changed.Duration(), setting.Duration, s.LeastDuration()))
+	case flag == "tail-delay" && a.exceptsPartitions():
+		changed.TailDelay = min(changed.TailDelay, s.OpTimeout/4)
 	case flag == "clients":
 		changed.Clients = max(changed.Clients, s.Nodes)
 	}
@@ -78,6 +81,17 @@ func (a *aimer) set(s *experiment.Spec, flag, value string) bool {
 	}
 	*s = changed
 	return true
+}
+
+// exceptsPartitions reports whether partitions suspend a promise about data. A delay beyond the store's timeouts would
+// have the same effect as a partition.
+func (a *aimer) exceptsPartitions() bool {
+	calm, cut := withFaults(a.Spec, nil), withFaults(a.Spec, []nemesis.Spec{{Kind: "partition"}})
+	whenCalm, whenCut := Promises(&calm), Promises(&cut)
+	return slices.ContainsFunc(a.wanted, func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		return d.Models != nil && whenCalm(c) && !whenCut(c)
+	})
 }
 
 func (a *aimer) permits(flag string) bool {

@@ -112,17 +112,20 @@ func (p *Planner) expect(run *Run) {
 	}
 }
 
+// InFirstRound reports whether some entry of the catalogue has not had its first run.
+func (p *Planner) InFirstRound() bool { return p.rounds == 0 || (p.rounds == 1 && len(p.aimed) > 0) }
+
 // OmitAimed enters one sentence for the planners that have not finished their first round. They must share a ledger
 // and a world.
 func OmitAimed(reason string, planners ...*Planner) {
 	var settings []string
 	amount := "the"
 	for _, p := range planners {
-		partial := p.rounds == 1 && len(p.aimed) > 0
-		if partial || p.rounds == 0 {
-			settings = append(settings, p.scope().Setting)
+		if !p.InFirstRound() {
+			continue
 		}
-		if partial {
+		settings = append(settings, p.scope().Setting)
+		if p.rounds > 0 {
 			amount = "some"
 		}
 	}

@@ -41,7 +41,7 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 		l.Omit("deletes, which the subject does not declare")
 	case declared || r.deletesWork(ctx, deleting):
 		can.Deletes = true
-	default:
+	case ctx.Err() == nil:
 		l.Omit("%s: deletes, because none removed a value in a run without faults", r.scope())
 	}
 

@@ -103,10 +103,14 @@ func (r *Run) Classify(
 		return run
 	}
 	run.Series.Name, run.Series.Extra = r.Entry.Name, true
+	run.Series.OneSided = r.Spec.MaxOps > 0 // the load ends before the recovery
 	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
 		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
 	})
+	if run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0 {
+		run.Untested = "no fault was seen to take effect"
+	}
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
 	if machineLacksFault && run.Status() == tally.Failed {
 		run.Untested = run.Reason()

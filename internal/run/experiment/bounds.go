@@ -15,15 +15,20 @@ const MaxNodes = 64
 // Workers is the valid range for the number of concurrent runs.
 var Workers = rangecheck.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one per processor"}
 
-// checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
+// checkRanges returns an error if a number of a flag or of the schedule is out of range. It reports the first flag in
+// alphabetical order, so --n precedes the --nodes that may derive from it.
 func (s *Spec) checkRanges() error {
-	var errs []error
+	var first string
+	var outside error
 	for _, p := range s.parameters() {
-		if p.check != nil {
-			errs = append(errs, p.check(p.flag))
+		if p.check == nil || (outside != nil && first < p.flag) {
+			continue
+		}
+		if err := p.check(p.flag); err != nil {
+			first, outside = p.flag, err
 		}
 	}
-	return rangecheck.First(append(errs, s.boundSchedule())...)
+	return rangecheck.First(outside, s.boundSchedule())
 }
 
 // boundSchedule rejects a schedule with faults that are outside the fault phase, out of order, or on nodes that

@@ -13,9 +13,9 @@ import (
 func (m *Matrix) Thoroughness() string {
 	var held []int
 	m.each(func(_ *Row, _ string, c *Cell) {
-		if c.Expected == Holds && c.Broken == 0 && c.Runs-c.Aimed > c.Unknown &&
-			confidence.Informative(confidence.Unseen(c.Runs-c.Aimed-c.Unknown)) {
-			held = append(held, c.Runs-c.Aimed-c.Unknown)
+		if c.Expected == Holds && c.Broken == 0 && c.Runs > c.Unknown &&
+			confidence.Informative(confidence.Unseen(c.Runs-c.Unknown)) {
+			held = append(held, c.Runs-c.Unknown)
 		}
 	})
 	if held == nil {

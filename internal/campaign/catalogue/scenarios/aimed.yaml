@@ -197,6 +197,13 @@
   load: {keys: 1, clients: 96, reads: 0.95, tail-delay: 1s}
   needs: [tail-delay]
 
+- name: hot-key
+  doc: The load on one key is so dense that reads overlap a write which has reached only some replicas.
+  exposes: [linearizable]
+  worlds: [program]
+  load: {duration: 1s, rate: 4000, keys: 1, clients: 24, reads: 0.8}
+  needs: [duration]
+
 - name: missed-writes
   doc: Keys are written so rarely that no later write hides one that a replica has missed.
   exposes: [linearizable, no-lost-write, converges]
