@@ -35,6 +35,8 @@ func (k *test) reportOmittedRuns(plan *planner.Series) {
 	switch {
 	case k.flags.runs == 1:
 		planner.OmitAimed("because of -assay.runs=1", plan.Planner)
+	case !plan.CutShort() && plan.Brief:
+		plan.Ledger.Omit("a long outage and some other aimed runs, which need -assay.for in real time")
 	case !plan.CutShort():
 	case testing.Short():
 		planner.OmitAimed("because of -short", plan.Planner)
