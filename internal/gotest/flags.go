@@ -48,7 +48,8 @@ func init() {
 	given.rerun.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0,
-		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
+		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+
+			usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "most runs at a time in each assay.Test, and if given in each assay.Hunt")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,

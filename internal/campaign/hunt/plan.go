@@ -109,7 +109,9 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 func (h *hunter) rotate(scenarios []scenario) (names []string) {
 	for step := range catalogue.MaxWeight {
 		for _, s := range scenarios {
-			if weight := max(1, s.Weight); (step+1)*weight/catalogue.MaxWeight > step*weight/catalogue.MaxWeight && len(h.able(s.Name)) > 0 {
+			weight := max(1, s.Weight)
+			due := (step+1)*weight/catalogue.MaxWeight > step*weight/catalogue.MaxWeight
+			if due && len(h.able(s.Name)) > 0 {
 				names = append(names, s.Name)
 			}
 		}

@@ -12,6 +12,9 @@ import (
 // mostRetries bounds the runs that are added for one obligation, because it may be impossible to meet.
 const mostRetries = 4
 
+// retry identifies the obligations that share their attempts, because the same run serves them.
+type retry struct{ fault, list string }
+
 // Planner chooses the runs of a request. It is not safe for concurrent use.
 type Planner struct {
 	Request
@@ -19,7 +22,7 @@ type Planner struct {
 
 	shares   []*share
 	ordinary int // runs so far
-	retries  map[ledger.Obligation]int
+	retries  map[retry]int
 
 	abilities *Abilities // nil until the subject was probed
 	rounds    int        // that were planned
@@ -35,7 +38,7 @@ type share struct {
 
 // New enters the obligations of a request into a ledger, which other planners may share.
 func New(l *ledger.Ledger, r Request) *Planner {
-	p := &Planner{Request: r, Ledger: l, retries: map[ledger.Obligation]int{}}
+	p := &Planner{Request: r, Ledger: l, retries: map[retry]int{}}
 	need := ledger.Required
 	if r.DefaultFaults != "" {
 		need = ledger.Default
@@ -69,11 +72,13 @@ func (p *Planner) seeded(s experiment.Spec) Run {
 // Retry returns an ordinary run for the first of some obligations that is the request's and has attempts left.
 func (p *Planner) Retry(unmet []ledger.Obligation) (Run, bool) {
 	for _, o := range unmet {
-		if o.Scope != p.scope() || p.retries[o] == mostRetries {
+		if o.Scope != p.scope() {
 			continue
 		}
-		if s, ok := Narrow(p.Spec, o); ok {
-			p.retries[o]++
+		s, ok := Narrow(p.Spec, o)
+		key := retry{o.Fault, s.Nemesis}
+		if ok && p.retries[key] < mostRetries {
+			p.retries[key]++
 			return p.seeded(s), true
 		}
 	}
