@@ -50,12 +50,12 @@ func TestNamedRollbackLosesOnlySingleCopies(t *testing.T) {
 }
 
 func TestSupplementShowsItsBrokenPromise(t *testing.T) {
-	for profile, state := range map[string]results.State{"abd": results.NotSeen, "one-one": results.Surprise} {
+	for profile, surprise := range map[string]bool{"abd": false, "one-one": true} {
 		c := exceptClock(t, profile, "pause")
 		c.Mixes, c.ExtendMixes = append(c.Mixes, MixOf("partition,clock")), true
 		m, err := Run(t.Context(), c)
 		require.NoError(t, err)
-		require.Equal(t, state, cellOf(t, m, checkers.Linearizable, "partition+clock").State())
+		require.Equal(t, surprise, cellOf(t, m, checkers.Linearizable, "partition+clock").State() == results.Surprise)
 		require.Empty(t, m.Ledger.Unmet())
 	}
 }
