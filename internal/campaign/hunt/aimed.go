@@ -16,6 +16,7 @@ func (h *hunter) planAimed(ctx context.Context) {
 	w, world := h.swarm, experiment.WorldNamed(h.Base.World)
 	suited := world.StateMachines || w.deployed.N > 0
 	if !suited || h.Scenarios != "" || h.Partial || w.freezes { // the campaign of a partial hunt has its own
+		h.aimed = noAimedRuns
 		return
 	}
 	r := planner.Request{Spec: h.Base, Pinned: h.Pinned, AnyFault: h.Base.Nemesis == "", Options: h.Run}
@@ -34,9 +35,11 @@ func (h *hunter) planAimed(ctx context.Context) {
 	})
 }
 
+func noAimedRuns() []planner.Run { return nil }
+
 // aimedLead returns the lead of the i-th aimed run, if there is one.
 func (h *hunter) aimedLead(i int) (lead, bool) {
-	if h.aimed == nil || i >= len(h.aimed()) {
+	if i >= len(h.aimed()) {
 		return lead{}, false
 	}
 	return lead{aimed: &h.aimed()[i]}, true

@@ -3,14 +3,17 @@ package hunt
 import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 )
 
-// A backlog plans runs for the obligations that other runs have left unmet.
+// A backlog plans runs for the obligations and the required scenarios that other runs have left without evidence.
 type backlog struct {
-	duties   duties
-	evidence ledger.Ledger
-	planned  map[pairing]int
-	underWay map[pairing]bool
+	duties    duties
+	evidence  ledger.Ledger
+	scenarios map[string]ScenarioRuns
+	planned   planner.Attempts[pairing]
+	underWay  map[pairing]bool
+	retried   planner.Attempts[string] // by scenario
 }
 
 // A pairing is a workload under a fault. One of its runs usually meets all of its obligations.
@@ -25,11 +28,11 @@ type task struct {
 	claim checkers.Claim
 }
 
-// mostServings bounds the runs for a pairing, because its obligations may be impossible to meet.
-const mostServings = 3
-
 func newBacklog(all duties) *backlog {
-	b := &backlog{duties: all, planned: map[pairing]int{}, underWay: map[pairing]bool{}}
+	b := &backlog{
+		duties: all, scenarios: map[string]ScenarioRuns{}, underWay: map[pairing]bool{},
+		planned: planner.Attempts[pairing]{}, retried: planner.Attempts[string]{},
+	}
 	for o, d := range all {
 		b.evidence.Require(o, d.need)
 	}
@@ -38,6 +41,9 @@ func newBacklog(all duties) *backlog {
 
 func (b *backlog) add(o *observation) {
 	b.evidence.Add(o.run)
+	if f := o.from.drew; f != nil {
+		b.scenarios[f.Name] = b.scenarios[f.Name].plus(o.scenarioRuns())
+	}
 	for _, t := range o.from.serves {
 		delete(b.underWay, t.pairing)
 	}
@@ -46,7 +52,7 @@ func (b *backlog) add(o *observation) {
 // serve returns a lead for those of some obligations that have had the fewest runs, if any can have another.
 // Faults share their first run. A later one has a single fault, because the others may have been the obstacle.
 func (b *backlog) serve(unmet []ledger.Obligation) (from lead, ok bool) {
-	for earlier := 0; earlier < mostServings && from.serves == nil; earlier++ {
+	for earlier := 0; earlier < planner.MostAttempts && from.serves == nil; earlier++ {
 		for _, o := range unmet {
 			d := b.duties[o]
 			if d.faults == nil {
@@ -56,7 +62,7 @@ func (b *backlog) serve(unmet []ledger.Obligation) (from lead, ok bool) {
 			fits := from.serves == nil ||
 				(earlier == 0 && len(from.serves) < faultsPerTurn && from.serves[0].swarm == t.swarm)
 			if fits && b.planned[t.pairing] == earlier && !b.underWay[t.pairing] {
-				b.planned[t.pairing]++
+				b.planned.Take(t.pairing)
 				b.underWay[t.pairing] = true
 				from.serves = append(from.serves, t)
 				from.due = append(from.due, d.faults[earlier%len(d.faults)])
@@ -64,4 +70,16 @@ func (b *backlog) serve(unmet []ledger.Obligation) (from lead, ok bool) {
 		}
 	}
 	return from, from.serves != nil
+}
+
+// retry returns one of some scenarios whose runs have ended without counting, or "".
+func (b *backlog) retry(required []string) string {
+	for _, name := range required {
+		n := b.scenarios[name]
+		ended := n.Runs > b.retried[name]
+		if ended && n.Counted == 0 && !n.inapplicable() && b.retried.Take(name) {
+			return name
+		}
+	}
+	return ""
 }

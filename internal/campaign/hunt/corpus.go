@@ -37,8 +37,6 @@ type lead struct {
 	drew     *fittedScenario // the scenario that the run got
 	retry    string          // the name of a scenario that is to run again
 	first    nemesis.Spec    // the entry of the scenario's first row whose turn it is; zero: any
-	spent    []string        // scenarios whose runs mostly repeat a known symptom
-	hopeless []string        // scenarios whose first fault never takes effect
 	// due are the faults of a random run, whose turn it is.
 	due      []nemesis.Spec
 	serves   []task // the obligations for which those faults are due; the claim of the first must count

@@ -96,11 +96,11 @@ func (w *swarm) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits boo
 	w.adjust(s, "rate", func(s *experiment.Spec) { s.Rate = 30 })
 	w.adjust(s, "reads", func(s *experiment.Spec) { s.Reads = 0.1 })
 	if smallLimits {
-		w.adjust(s, optionsField.flag, func(s *experiment.Spec) { optionsField.set(s, w.lowestOptions()) })
+		w.adjust(s, optionsFlag, func(s *experiment.Spec) { s.With = w.lowestOptions().String() })
 		return
 	}
 	for _, c := range w.free {
-		if c.flag == optionsField.flag || c.flag == "deletes" {
+		if c.flag == optionsFlag || c.flag == "deletes" {
 			w.adjust(s, c.flag, pick(rng, c.values).applyTo)
 		}
 	}

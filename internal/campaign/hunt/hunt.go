@@ -37,11 +37,14 @@ type hunter struct {
 	planner search
 	swarm   *swarm   // of the default workload
 	swarms  []*swarm // of all workloads, each repeated according to its weight
+	// opening has the user's scenarios, which own counts, and then the other required ones.
+	opening []string
+	own     int
 	// rotation is the order in which the scenarios of servers take turns after the opening.
 	rotation      []string
 	duties        duties
-	aimed         func() []planner.Run // nil if the hunt has none
-	saved         []savedRun           // the corpus of earlier hunts
+	aimed         func() []planner.Run
+	saved         []savedRun // the corpus of earlier hunts
 	report        *Report
 	announced     int // failures of the report
 	keptUndecided int // run directories
@@ -102,6 +105,12 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 			return fmt.Errorf("the scenario %s does not apply: %s", s.Name, entry.Inapplicable)
 		case s.opens:
 			q.Opening = append(q.Opening, entry)
+		}
+		if s.own {
+			h.own++
+		}
+		if entry.Inapplicable == "" && (s.own || !s.Optional) {
+			h.opening = append(h.opening, s.Name)
 		}
 	}
 	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
@@ -235,6 +244,9 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 	}
 	o := h.observe(ctx, h.planner.beforeRun(number, s, from))
 	o.from = from
+	if from.aimed != nil {
+		from.aimed.MarkAimed(&o.run)
+	}
 	h.excuseSingleNode(o)
 	return o
 }

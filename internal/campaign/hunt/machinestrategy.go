@@ -22,7 +22,7 @@ func (machineStrategy) describe(_ context.Context, w *swarm, _ experiment.Option
 	w.storesFiles = true
 }
 
-func (machineStrategy) candidates(w *swarm, p parameter) []value { return p.machines(w) }
+func (machineStrategy) candidates(w *swarm, p parameter) []value { return p.machines.values(w, p.flag) }
 
 func (machineStrategy) pool(_ *swarm, possible []nemesis.Spec) pool {
 	p := pool{targets: simulatedTargets, period: 500 * time.Millisecond}

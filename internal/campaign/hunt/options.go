@@ -15,16 +15,8 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// optionsField is the list of the subject's variations and options.
-var optionsField = &field[optionlist.List]{
-	flag: "with",
-	get: func(s *experiment.Spec) optionlist.List {
-		list, _ := optionlist.Parse(s.With) // the spec has been resolved
-		return list
-	},
-	set:   func(s *experiment.Spec, list optionlist.List) { s.With = list.String() },
-	parse: optionlist.Parse,
-}
+// optionsFlag lists the subject's variations and options.
+const optionsFlag = "with"
 
 // combinations is how many random lists of variations, or of options, a hunt draws from.
 const combinations = 96
@@ -129,7 +121,7 @@ func (w *swarm) acceptedOptions() (options [][]optionlist.Entry) {
 		var entries []optionlist.Entry
 		for _, v := range o.Values {
 			e := optionlist.Entry{Name: o.Name, Value: v, HasValue: true}
-			if w.accepts(func(s *experiment.Spec) { optionsField.set(s, optionlist.List{e}) }) {
+			if w.accepts(func(s *experiment.Spec) { s.With = optionlist.List{e}.String() }) {
 				entries = append(entries, e)
 			}
 		}
@@ -140,9 +132,10 @@ func (w *swarm) acceptedOptions() (options [][]optionlist.Entry) {
 	return options
 }
 
-// countOptions returns how many options a value of optionsField sets.
+// countOptions returns how many options a value of optionsFlag sets.
 func countOptions(v value) (n int) {
-	for _, e := range v.(assignment[optionlist.List]).value {
+	list, _ := optionlist.Parse(v.text) // it is valid
+	for _, e := range list {
 		if e.HasValue {
 			n++
 		}

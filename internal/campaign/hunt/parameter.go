@@ -4,72 +4,104 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"time"
+	"strconv"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// A parameter is a field of the plan that a hunt varies.
+// A value is a flag of a run with a valid argument.
+type value struct{ flag, text string }
+
+func (v value) applyTo(s *experiment.Spec) {
+	_ = catalogue.SetFlag(s, v.flag, v.text) // it is valid
+}
+
+func (v value) isSetIn(s *experiment.Spec) bool {
+	changed := *s
+	v.applyTo(&changed)
+	return valueIn(changed, v.flag) == valueIn(*s, v.flag)
+}
+
+func valueIn(s experiment.Spec, flag string) value {
+	return value{flag, catalogue.FlagsOf(&s).Lookup(flag).Value.String()}
+}
+
+// A parameter is a flag that a hunt varies, with its candidates in each kind of world. One without candidates is not
+// varied in a simulator, and only by scenarios in real time.
 type parameter struct {
-	flag string // its name in Config.Pinned and in scenario files
-	// These return the candidates of random runs. A value that is listed twice is drawn twice as often.
-	machines, programs, realTime func(*swarm) []value
-	parse                        func(text string) (value, error)
+	flag                         string
+	machines, programs, realTime candidates
+}
+
+// candidates returns the arguments of a flag in random runs. One that is listed twice is drawn twice as often.
+type candidates func(*swarm) []string
+
+func among(list string) candidates {
+	return func(*swarm) []string { return strings.Fields(list) }
+}
+
+func (c candidates) values(w *swarm, flag string) (all []value) {
+	if c == nil {
+		return nil
+	}
+	for _, text := range c(w) {
+		all = append(all, value{flag, text})
+	}
+	return all
 }
 
 // parameters are drawn in this order, so any change to the list changes every seeded hunt.
 var parameters = []parameter{
-	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).
-		either(sizes(0, 0, 0, 1, 2, 2), sizes(0, 0, 0, 0, 0, 2)), // five servers cost 2.5 times as much as three
-	fieldAt("n", func(s *experiment.Spec) *int { return &s.N }).among(0, 0, 3),
-	fieldAt("clients", func(s *experiment.Spec) *int { return &s.Clients }).
-		inRealTime(func(w *swarm) []int { return []int{w.base.Clients, w.base.Clients, 2 * w.base.Clients} }).
-		byWorld([]int{5, 8, 12, 24}, []int{5, 12, 12, 24}),
-	fieldAt("keys", func(s *experiment.Spec) *int { return &s.Keys }).
-		inRealTime(func(*swarm) []int { return []int{2, 4, 8} }). // with more, operations seldom overlap
-		byWorld([]int{1, 1, 1, 2, 2, 4, 16, 100, 300}, []int{1, 2, 2, 4, 16, 100}),
-	fieldAt("skew", func(s *experiment.Spec) *float64 { return &s.Skew }).among(0, 0, 0.8),
-	fieldAt("reads", func(s *experiment.Spec) *float64 { return &s.Reads }).
-		inRealTime(func(*swarm) []float64 { return []float64{0, 0, 0.2} }).
-		byWorld([]float64{0, 0, 0, 0.1, 0.75, 0.9}, []float64{0, 0, 0.1, 0.1, 0.75}),
-	fieldAt("deletes", func(s *experiment.Spec) *float64 { return &s.Deletes }).
-		inRealTime(deleteShares(0, 0, 0.2)). // only state machines have enough operations for a small share
-		either(deleteShares(0, 0, 0, 0.05, 0.2), deleteShares(0, 0, 0.2)),
-	fieldAt("speculate", func(s *experiment.Spec) *bool { return &s.Speculate }).among(false, false, true),
-	fieldAt("move-every", func(s *experiment.Spec) *int { return &s.MoveEvery }).among(0, 0, 0, 1, 10),
-	optionsField.inRealTime((*swarm).optionLists).from((*swarm).optionLists),
+	{"nodes", sizes(0, 0, 0, 1, 2, 2), sizes(0, 0, 0, 0, 0, 2), nil}, // five servers cost 2.5 times as much as three
+	{"n", among("0 0 3"), among("0 0 3"), nil},
+	{"clients", among("5 8 12 24"), among("5 12 12 24"), realClients},
+	// In real time, operations seldom overlap on more keys.
+	{"keys", among("1 1 1 2 2 4 16 100 300"), among("1 2 2 4 16 100"), among("2 4 8")},
+	{"skew", among("0 0 0.8"), among("0 0 0.8"), nil},
+	{"reads", among("0 0 0 0.1 0.75 0.9"), among("0 0 0.1 0.1 0.75"), among("0 0 0.2")},
+	// Only state machines have enough operations for a small share.
+	{"deletes", deleteShares(0, 0, 0, 0.05, 0.2), deleteShares(0, 0, 0.2), deleteShares(0, 0, 0.2)},
+	{"speculate", among("false false true"), among("false false true"), nil},
+	{"move-every", among("0 0 0 1 10"), among("0 0 0 1 10"), nil},
+	{optionsFlag, optionTexts, optionTexts, optionTexts},
 	// A frozen run of servers lasts minutes, so only scenarios have one.
-	fieldAt("freeze", func(s *experiment.Spec) *bool { return &s.Freeze }).
-		byWorld([]bool{false, false, false, true}, nil),
-	fieldAt("tail-delay", func(s *experiment.Spec) *time.Duration { return &s.TailDelay }).
-		among(0, 0, 0, 0, 50*time.Millisecond),
-	fieldAt("faster", func(s *experiment.Spec) *int { return &s.Faster }).among(0, 0, 0, 0, 5),
-	fieldAt("backlog", func(s *experiment.Spec) *int { return &s.Backlog }).among(0, 0, 16),
-	fieldAt("rate", func(s *experiment.Spec) *float64 { return &s.Rate }).either(machineRates, serverRates),
-	fieldAt("burst", func(s *experiment.Spec) *int { return &s.Burst }).
-		byWorld(nil, []int{20, 40}),
+	{"freeze", among("false false false true"), nil, nil},
+	{"tail-delay", among("0 0 0 0 50ms"), among("0 0 0 0 50ms"), nil},
+	{"faster", among("0 0 0 0 5"), among("0 0 0 0 5"), nil},
+	{"backlog", among("0 0 16"), among("0 0 16"), nil},
+	{"rate", machineRates, serverRates, nil},
+	{"burst", nil, among("20 40"), nil},
 	// Preemption finds races in memory, but makes races between messages rarer.
-	fieldAt("preempt", func(s *experiment.Spec) *bool { return &s.Preempt }).
-		byWorld(nil, []bool{false, false, false, true}),
-	fieldAt("large-values", func(s *experiment.Spec) *int { return &s.LargeValues }).
-		byWorld(nil, []int{0, 0, 0, 0, 0, 1}),
-	fieldAt("quiet-checks", func(s *experiment.Spec) *bool { return &s.QuietChecks }).
-		byWorld(nil, []bool{false, true}),
-	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).
-		either(machineDurations, serverDurations),
+	{"preempt", nil, among("false false false true"), nil},
+	{"large-values", nil, among("0 0 0 0 0 1"), nil},
+	{"quiet-checks", nil, among("false true"), nil},
+	{"duration", machineDurations, serverDurations, nil},
 }
 
-// parameterNamed returns the parameter of a flag.
-func parameterNamed(flag string) (parameter, error) {
+// checkParameter returns an error unless a hunt can vary a flag.
+func checkParameter(flag string) error {
 	var known []string
 	for _, p := range parameters {
-		if p.flag == flag {
-			return p, nil
-		}
 		known = append(known, p.flag)
 	}
-	return parameter{}, textfmt.Unknown("flag", flag, known)
+	if !slices.Contains(known, flag) {
+		return textfmt.Unknown("flag", flag, known)
+	}
+	return nil
+}
+
+func parseValue(flag, text string) (value, error) {
+	if flag == optionsFlag {
+		list, err := optionlist.Parse(text)
+		return value{flag, list.String()}, err
+	}
+	var s experiment.Spec
+	err := catalogue.SetFlag(&s, flag, text)
+	return valueIn(s, flag), err
 }
 
 // minOpsBeforeFaults bounds the rate from below. With fewer operations before the faults, most runs
@@ -77,43 +109,47 @@ func parameterNamed(flag string) (parameter, error) {
 const minOpsBeforeFaults = 100
 
 // sizes returns clusters with some more nodes than the smallest.
-func sizes(more ...int) func(*swarm) []int {
-	return func(w *swarm) (all []int) {
+func sizes(more ...int) candidates {
+	return func(w *swarm) (all []string) {
 		smallest := 3
 		if w.minNodes > 0 {
 			smallest = w.base.Nodes
 		}
 		for _, n := range more {
-			all = append(all, smallest+n)
+			all = append(all, strconv.Itoa(smallest+n))
 		}
 		return all
 	}
 }
 
-func machineRates(w *swarm) []float64 {
+func realClients(w *swarm) []string { return texts(w.base.Clients, w.base.Clients, 2*w.base.Clients) }
+
+func optionTexts(w *swarm) []string { return texts(w.optionLists()...) }
+
+func machineRates(w *swarm) []string {
 	rate := w.base.Rate
 	least := min(rate, math.Ceil(minOpsBeforeFaults/w.base.Before.Seconds()))
-	return []float64{max(rate/5, least), max(rate/5, least), max(rate/2, least), rate}
+	return texts(max(rate/5, least), max(rate/5, least), max(rate/2, least), rate)
 }
 
-func serverRates(*swarm) []float64 { return []float64{serverRate / 2, serverRate, 2 * serverRate} }
+func serverRates(*swarm) []string { return texts(serverRate/2, serverRate, 2*serverRate) }
 
-func machineDurations(w *swarm) []time.Duration {
+func machineDurations(w *swarm) []string {
 	d := w.base.Duration()
-	return []time.Duration{d, d, d, 2 * d}
+	return texts(d, d, d, 2*d)
 }
 
-func serverDurations(w *swarm) []time.Duration {
+func serverDurations(w *swarm) []string {
 	d := max(serverDuration, w.base.LeastDuration())
-	return []time.Duration{d, d, d, d, d, 2 * d}
+	return texts(d, d, d, d, d, 2*d)
 }
 
-func deleteShares(shares ...float64) func(*swarm) []float64 {
-	return func(w *swarm) []float64 {
+func deleteShares(shares ...float64) candidates {
+	return func(w *swarm) []string {
 		if !w.base.Subject.Deletes {
 			return nil
 		}
-		return shares
+		return texts(shares...)
 	}
 }
 

@@ -35,17 +35,16 @@ func TestVariationsThatDoNotApplyAreNotCombined(t *testing.T) {
 	require.NotRegexp(t, "empty-values|mixed-contexts|smaller|collect", all)
 }
 
-func TestEveryParameterSetsTheFieldOfItsFlag(t *testing.T) {
+func TestEveryCandidateIsValid(t *testing.T) {
+	w := swarmOf(t, "abd", "")
 	for _, p := range parameters {
-		var want, got experiment.Spec
-		flag := catalogue.FlagsOf(&want).Lookup(p.flag).Value
-		text := map[string]string{"bool": "true", "int": "7", "float64": "0.25", "duration": "3s", "string": "a,b=1"}[flag.Type()]
-		require.NoError(t, flag.Set(text))
-		v, err := p.parse(text)
-		require.NoError(t, err)
-		require.False(t, v.isSetIn(&got), p.flag)
-		v.applyTo(&got)
-		require.True(t, v.isSetIn(&got), p.flag)
-		require.Equal(t, want, got, p.flag)
+		for _, c := range []candidates{p.machines, p.programs, p.realTime} {
+			for _, v := range c.values(w, p.flag) {
+				s := w.base
+				require.NoError(t, catalogue.SetFlag(&s, v.flag, v.text))
+				require.True(t, v.isSetIn(&s), v)
+			}
+		}
 	}
+	require.False(t, value{"keys", "999"}.isSetIn(&w.base))
 }

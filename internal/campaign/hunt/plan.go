@@ -14,8 +14,8 @@ import (
 // ofServers reports whether the nodes are whole programs.
 func (q *Question) ofServers() bool { return experiment.WorldNamed(q.World).Compiled }
 
-// openingRuns returns how many runs the opening has, in which the scenarios take turns. A hunt of
-// servers has one round, because its scenarios continue to take turns afterwards.
+// openingRuns returns how many runs precede the first guided one. In a hunt of state machines, the scenarios of the
+// opening take turns in them.
 func (q *Question) openingRuns() int {
 	if q.ofServers() {
 		return len(q.opening())
@@ -23,25 +23,8 @@ func (q *Question) openingRuns() int {
 	return openingRounds * len(q.opening())
 }
 
-// A slot is the kind of a run of servers after the opening.
-type slot int
-
-const (
-	scenarioSlot slot = iota
-	guidedSlot
-	randomSlot
-)
-
-// cycle is the order of the slots. Random runs are sparse: they find the bugs that a dense run would hide. A guided
-// slot retries a scenario that has not counted, or mutates a run of a saved corpus; otherwise it has any scenario.
-var cycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot}
-
-// slotOf returns the slot of a run after the opening, and how many earlier runs had that slot.
-func (q *Question) slotOf(number int) (s slot, turn int) {
-	i := number - q.openingRuns()
-	s = cycle[i%len(cycle)]
-	return s, occurrences(cycle, s, i)
-}
+// guidedPeriod is the interval of the runs of servers that may serve the backlog.
+const guidedPeriod = 8
 
 // drawn reports whether a run is independent of all others.
 func (q *Question) drawn(number int) bool {
@@ -51,8 +34,9 @@ func (q *Question) drawn(number int) bool {
 	case !q.ofServers() || q.Opening == nil: // hunts of earlier releases had no slots
 		return q.Search.drawn(number)
 	}
-	s, _ := q.slotOf(number)
-	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs && q.Inherited == nil
+	guided := (number-q.openingRuns())%guidedPeriod == guidedPeriod-1
+	unprepared := number%q.Block < MostJobs && q.Inherited == nil
+	return !guided || q.Unguided || unprepared
 }
 
 // follow returns the swarm of a simulated run that its lead or the opening determines, and otherwise nil.
@@ -66,7 +50,7 @@ func (h *hunter) follow(number int, from *lead) *swarm {
 		return h.swarmOf(&from.parent.test)
 	case from.retry != "":
 		return h.planScenario(from.retry, h.rng(number, ofWorkloads).IntN(h.Block), from)
-	case number < h.report.openingRuns() || h.Scenarios != "":
+	case h.Scenarios != "", number < h.report.openingRuns() && !h.report.ofServers():
 		return h.planScenario(opening[number%len(opening)], number/len(opening), from)
 	}
 	return nil

@@ -41,7 +41,6 @@ type simulated struct {
 type block struct {
 	corpus  *corpus
 	backlog *backlog
-	retries retries // only for programs
 }
 
 func (p *simulated) start(context.Context, func()) (campaign.Pool, error) {

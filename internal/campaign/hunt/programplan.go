@@ -21,8 +21,7 @@ func (p *programPlanner) plan(number int) attempt {
 	if number%p.h.Block == 0 {
 		p.crashes = p.h.newCrashSteps(number)
 	}
-	from, b := p.guide(number), p.blockOf(number)
-	from.hopeless, from.spent = b.retries.hopeless(), b.retries.spent()
+	from := p.guide(number)
 	w := p.choose(number, &from)
 	try := func(ctx context.Context) *observation { return p.h.tryIn(ctx, w, number, from) }
 	return p.inTime(p.crashes.before(number, try))
@@ -31,14 +30,11 @@ func (p *programPlanner) plan(number int) attempt {
 // guide returns what a run takes from earlier ones. Mutants of the hunt's own runs found no bug sooner than
 // scenarios did.
 func (p *programPlanner) guide(number int) lead {
-	if from, ok := p.h.aimedAt(number, 0, 2); ok { // in the slots of scenarios
-		return from
-	}
 	if p.h.report.drawn(number) {
 		return lead{}
 	}
 	b := p.blockOf(number)
-	if name := b.retries.next(); name != "" {
+	if name := b.backlog.retry(p.h.report.required()); name != "" {
 		return lead{retry: name}
 	}
 	if from, ok := p.serve(number); ok || b.corpus.saved == nil {
@@ -53,25 +49,26 @@ func (p *programPlanner) choose(number int, from *lead) *swarm {
 	if w := h.follow(number, from); w != nil {
 		return w
 	}
-	s, turn := h.report.slotOf(number)
-	switch {
-	case s == randomSlot || h.rotation == nil:
-		w := pick(rng, h.swarms)
-		from.due = w.faults.due(h.Base.Seed+uint64(s), turn)
-		return w
-	case s == guidedSlot: // without guidance
-		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
+	s, turn := h.sequence().at(number)
+	switch s {
+	case openingSlot:
+		return h.planScenario(h.opening[turn], 0, from)
+	case aimedSlot:
+		from.aimed = &h.aimed()[turn]
+		return h.swarm
+	case scenarioSlot:
+		name := h.rotation[turn%len(h.rotation)]
+		earlier := occurrences(h.rotation, name, turn)
+		if slices.Contains(h.opening, name) {
+			earlier++
+		}
+		if !p.blockOf(number).backlog.scenarios[name].inapplicable() {
+			return h.planScenario(name, earlier, from)
+		}
 	}
-	name := h.rotation[turn%len(h.rotation)]
-	skipped := from.hopeless
-	if from.spent != nil && rng.IntN(4) > 0 { // it keeps some turns, because it may show another bug too
-		skipped = slices.Concat(skipped, from.spent)
-	}
-	skips := func(s string) bool { return slices.Contains(skipped, s) }
-	if others := slices.DeleteFunc(slices.Clone(h.rotation), skips); len(others) > 0 && skips(name) {
-		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
-	}
-	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)
+	w := pick(rng, h.swarms)
+	from.due = w.faults.due(h.Base.Seed, turn)
+	return w
 }
 
 func (p *programPlanner) beforeRun(_ int, s experiment.Spec, _ lead) experiment.Spec {
@@ -107,7 +104,6 @@ func (p *programPlanner) learn(o *observation) {
 		p.finish()
 		p.counting = b
 	}
-	p.counting.retries.add(o)
 	if o.failure != nil {
 		p.counting.corpus.suspect(o)
 	}

@@ -31,7 +31,7 @@ func (programStrategy) describe(ctx context.Context, w *swarm, o experiment.Opti
 	w.costly = true
 }
 
-func (programStrategy) candidates(w *swarm, p parameter) []value { return p.programs(w) }
+func (programStrategy) candidates(w *swarm, p parameter) []value { return p.programs.values(w, p.flag) }
 
 func (programStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
 	p := pool{targets: simulatedTargets, period: serverPeriod}

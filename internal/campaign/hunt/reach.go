@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +29,26 @@ type ScenarioRuns struct {
 	Unstarted int `json:"unstarted,omitempty"`
 	// Why is the reason of the first run that did not count.
 	Why string `json:"why,omitempty"`
+}
+
+func (n ScenarioRuns) plus(later ScenarioRuns) ScenarioRuns {
+	return ScenarioRuns{
+		Runs: n.Runs + later.Runs, Counted: n.Counted + later.Counted, Ineffective: n.Ineffective + later.Ineffective,
+		Unstarted: n.Unstarted + later.Unstarted, Why: cmp.Or(n.Why, later.Why),
+	}
+}
+
+// scenarioRuns counts one run of a scenario.
+func (o *observation) scenarioRuns() ScenarioRuns {
+	switch {
+	case o.unstarted:
+		return ScenarioRuns{Runs: 1, Unstarted: 1, Why: o.idle}
+	case o.idle != "" || o.ops == 0:
+		return ScenarioRuns{Runs: 1, Why: o.idle}
+	case !o.firstVerified:
+		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: "its first fault did not take effect"}
+	}
+	return ScenarioRuns{Runs: 1, Counted: 1}
 }
 
 // openingRounds is how many runs a scenario gets before its first fault is considered ineffective.
@@ -72,7 +93,7 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 		}
 	}
 	if untried != nil && r.Shard.Of == 1 && r.Lost == nil {
-		remedy := "use at least " + textfmt.Plural(openingRounds*len(r.opening()), "run")
+		remedy := "use at least " + textfmt.Plural(openingRounds*len(r.required()), "run")
 		if r.inRealTime() {
 			remedy = huntLonger
 		}

@@ -45,13 +45,12 @@ type agenda struct {
 	later    int            // runs after those of the required scenarios
 	turn     int            // the position in the rotation
 	aimed    int            // runs so far
-	retries  retries
-	futile   bool // no further run can make the hunt hold
+	futile   bool           // no further run can make the hunt hold
 }
 
 func (a *agenda) add(o *observation) {
 	a.timings.add(o.timings)
-	if a.retries.add(o); a.shortest == 0 || o.took < a.shortest {
+	if a.shortest == 0 || o.took < a.shortest {
 		a.shortest = o.took
 	}
 }
@@ -88,12 +87,7 @@ func (p *realPlanner) requiredScenario() string {
 	if i := slices.IndexFunc(required, a.untried); i >= 0 {
 		return required[i]
 	}
-	for name := a.retries.next(); name != ""; name = a.retries.next() {
-		if slices.Contains(required, name) {
-			return name
-		}
-	}
-	return ""
+	return p.backlog.retry(required)
 }
 
 // nextScenario returns a scenario, or "" for a random run. Each optional one has a run, and then all take turns.

@@ -184,7 +184,7 @@ func (p *realPlanner) probe(ctx context.Context) (lost []string, err error) {
 	r.Pool, r.Opening, r.demands = able.report.Pool, able.report.Opening, able.report.demands
 	p.probed, p.backlog.duties = true, able.duties
 	if len(lost) > 0 {
-		h.aimed = nil // they may have those faults
+		h.aimed = noAimedRuns // they may have those faults
 		r.demands.Omit("this machine cannot inject %s", textfmt.List(lost))
 	}
 	return lost, nil

@@ -31,7 +31,12 @@ func (realStrategy) describe(_ context.Context, w *swarm, _ experiment.Options) 
 	w.survivable = w.base.Nemesis == "" && survives != nil && *survives > 0
 }
 
-func (realStrategy) candidates(w *swarm, p parameter) []value { return p.realTime(w) }
+func (realStrategy) candidates(w *swarm, p parameter) []value {
+	if p.realTime == nil {
+		return []value{valueIn(w.base, p.flag)}
+	}
+	return p.realTime.values(w, p.flag)
+}
 
 func (realStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
 	p := pool{targets: []string{""}, notDurable: experiment.CheckDurable(w.calm)}

@@ -47,15 +47,14 @@ func parseScenarios(text []byte, opens bool, parse catalogue.FaultParser) ([]sce
 func (s *scenario) parseLoad() error {
 	s.values = map[string][]value{}
 	for _, flag := range slices.Sorted(maps.Keys(s.Load)) {
-		p, err := parameterNamed(flag)
-		if err != nil {
+		if err := checkParameter(flag); err != nil {
 			return err
 		}
 		if len(s.Load[flag]) == 0 {
 			return fmt.Errorf("%s has no value", flag)
 		}
 		for _, text := range s.Load[flag] {
-			v, err := p.parse(text)
+			v, err := parseValue(flag, text)
 			if err != nil {
 				return err
 			}

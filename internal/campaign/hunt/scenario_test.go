@@ -120,11 +120,7 @@ func TestScenarioSpellings(t *testing.T) {
 		require.Len(t, all, 1)
 		s := all[0]
 		require.Equal(t, []any{"a", 2, true, [][]nemesis.Spec{{{Kind: "kill"}}}}, []any{s.Name, s.Weight, s.Frozen, s.Rows})
-		var freezes []bool
-		for _, v := range s.values["freeze"] {
-			freezes = append(freezes, v.(assignment[bool]).value)
-		}
-		require.Equal(t, []bool{false, true}, freezes)
+		require.Equal(t, []value{{"freeze", "false"}, {"freeze", "true"}}, s.values["freeze"])
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -149,47 +150,42 @@ func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
 }
 
 func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
-	var r retries
+	b, required := newBacklog(nil), []string{"unlucky", "idle", "no effect"}
 	run := func(name, idle string) {
-		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: name}}}}, idle: idle, firstVerified: true})
+		drew := &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: name}}}
+		b.add(&observation{from: lead{drew: drew}, ops: 1, idle: idle, firstVerified: name != "no effect"})
 	}
 	run("unlucky", "too few operations")
 	run("unlucky", "")
-	require.Empty(t, r.next())
-	for range mostRetries {
+	require.Empty(t, b.retry(required))
+	for range planner.MostAttempts {
 		run("idle", "too few operations")
-		require.Equal(t, "idle", r.next())
+		require.Equal(t, "idle", b.retry(required))
+		require.Empty(t, b.retry(required), "that run is under way")
 	}
 	run("idle", "too few operations")
-	require.Empty(t, r.next())
-
+	require.Empty(t, b.retry(required))
 	for range openingRounds {
-		require.Empty(t, r.hopeless())
-		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: "no effect"}}}}})
+		require.False(t, b.scenarios["no effect"].inapplicable())
+		run("no effect", "")
 	}
-	require.Equal(t, []string{"no effect"}, r.hopeless())
-	require.Empty(t, r.next())
+	require.True(t, b.scenarios["no effect"].inapplicable())
+	require.Empty(t, b.retry(required))
 }
 
-func TestScenarioThatRepeatsASymptomLosesMostTurns(t *testing.T) {
-	var r retries
-	for _, cause := range []string{"panic", "panic", "short log", "panic", "panic"} {
-		drew := &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: "single-node"}}}
-		r.add(&observation{from: lead{drew: drew}, failure: &Failure{Claim: checkers.NoCrash, Cause: cause}})
-		require.Equal(t, r.runs["single-node"].Runs == 5, r.spent() != nil)
+func TestSequenceUsesEachTurnOnce(t *testing.T) {
+	q := sequence{own: 2, required: 3, aimed: 4, rotates: true}
+	var slots []slot
+	turns := map[slot]int{}
+	for number := range 100 {
+		s, turn := q.at(number)
+		require.Equal(t, turns[s], turn)
+		turns[s]++
+		slots = append(slots, s)
 	}
-	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
-	turns := func(spent []string) (n int) {
-		for number := range 2000 {
-			from := lead{spent: spent}
-			if h.plan(number, &from); from.scenario != nil && from.scenario.Name == "single-node" {
-				n++
-			}
-		}
-		return n
-	}
-	require.NotZero(t, turns(r.spent()))
-	require.Less(t, 2*turns(r.spent()), turns(nil))
+	const o, a = openingSlot, aimedSlot
+	require.Equal(t, []slot{o, o, o, a, o, a, o, a, a, scenarioSlot}, slots[:10])
+	require.Equal(t, map[slot]int{o: 5, a: 4, randomSlot: 7, scenarioSlot: 84}, turns)
 }
 
 func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {

@@ -84,7 +84,7 @@ func (w *swarm) surveyFiles(ctx context.Context, o experiment.Options) []string 
 	s.SetDuration(surveyLength)
 	s.Rate, s.Burst, s.Schedule = 2, 100, nil
 	for _, c := range w.free {
-		if c.flag == optionsField.flag { // small limits create more classes
+		if c.flag == optionsFlag { // small limits create more classes
 			slices.MaxFunc(c.values, func(a, b value) int { return countOptions(a) - countOptions(b) }).applyTo(&s)
 		}
 	}

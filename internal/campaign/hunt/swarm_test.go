@@ -145,9 +145,9 @@ func TestNoRateIsTooLowToCount(t *testing.T) {
 		experiment.Program: {100, 100, 100, 200},
 	} {
 		w := swarm{base: Usual(sut.Subject(), world).Base}
-		require.Equal(t, want, machineRates(&w), world)
+		require.Equal(t, texts(want...), machineRates(&w), world)
 		w.base.Rate = 10
-		require.Equal(t, []float64{10, 10, 10, 10}, machineRates(&w), "none is above that of the base")
+		require.Equal(t, texts(10, 10, 10, 10), machineRates(&w), "none is above that of the base")
 	}
 }
 

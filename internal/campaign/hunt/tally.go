@@ -90,14 +90,7 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		t.Uncounted = []Uncounted{o.uncounted(number)}
 	}
 	if f := o.from.drew; f != nil && f.opens {
-		n := ScenarioRuns{Runs: 1, Counted: t.Tested, Why: o.idle}
-		if t.Tested > 0 && !o.firstVerified {
-			n.Counted, n.Ineffective, n.Why = 0, 1, "its first fault did not take effect"
-		}
-		if o.unstarted {
-			n.Unstarted = 1
-		}
-		t.Scenarios[f.Name] = n
+		t.Scenarios[f.Name] = o.scenarioRuns()
 	}
 	for _, f := range o.injected {
 		t.Injected[f] = t.Tested
@@ -118,6 +111,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		}
 	}
 	for _, r := range o.run.Answers {
+		if o.run.Series.Extra && r.Verdict == checkers.Unknown {
+			continue
+		}
 		var a Answers
 		switch {
 		case r.Verdict == checkers.Held && drawn:
@@ -175,9 +171,7 @@ func (t *Tally) add(later *Tally) {
 		t.Injected[f] += n
 	}
 	for name, b := range later.Scenarios {
-		a := t.Scenarios[name]
-		t.Scenarios[name] = ScenarioRuns{a.Runs + b.Runs, a.Counted + b.Counted, a.Ineffective + b.Ineffective,
-			a.Unstarted + b.Unstarted, cmp.Or(a.Why, b.Why)}
+		t.Scenarios[name] = t.Scenarios[name].plus(b)
 	}
 	for c, b := range later.Claims {
 		a := t.Claims[c]

@@ -39,7 +39,7 @@ func (r *Report) Ledger() *ledger.Ledger {
 			l.Add(ledger.Run{Series: r.series(), Number: f.Number, Name: f.Test.Name, Findings: f.findings()})
 		}
 	}
-	for _, gap := range slices.Concat(r.gaps(), r.crashPointDoubts(t), r.shortfalls(t)) {
+	for _, gap := range slices.Concat(r.gaps(), r.crashPointDoubts(t), r.shortfalls(t, l)) {
 		l.Gap("%s", gap)
 	}
 	return l
@@ -54,12 +54,12 @@ func (r *Report) Doubts() []string { return r.Ledger().Doubts() }
 
 // shortfalls returns sentences on what a hunt needs beyond its obligations: enough runs, in total and for each
 // claim, and its required scenarios.
-func (r *Report) shortfalls(t *Tally) (all []string) {
+func (r *Report) shortfalls(t *Tally, l *ledger.Ledger) (all []string) {
 	_, onlyCrashPoints := r.namesCrashPoints() // its few runs only provide the states
 	switch {
 	case r.Partial, onlyCrashPoints:
 		return nil
-	case !tally.Tolerated(t.Runs-t.Tested, t.Runs): // the ledger reports that, and more runs would not help
+	case !tally.Tolerated(t.Runs-t.Tested, t.Runs) && len(l.Doubts()) > 0: // more runs would not help
 		return nil
 	case t.Tested >= fewestTested, t.Tested >= fewestRealRuns && t.Episodes >= fewestEpisodes:
 	case r.inRealTime():
@@ -150,9 +150,9 @@ func (r *Report) Thoroughness() *Thoroughness {
 	return t
 }
 
-func texts(numbers ...int) (all []string) {
-	for _, n := range numbers {
-		all = append(all, fmt.Sprint(n))
+func texts[T any](values ...T) (all []string) {
+	for _, v := range values {
+		all = append(all, fmt.Sprint(v))
 	}
 	return all
 }

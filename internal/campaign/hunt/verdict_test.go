@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
@@ -170,9 +171,9 @@ func TestUnmetObligationsGetRunsInWhichTheyCount(t *testing.T) {
 	from, ok := b.serve([]ledger.Obligation{o, underClock})
 	require.True(t, ok)
 	require.Equal(t, "partition", h.planned(t, 0, from).Nemesis, "the promise excepts clock")
-	for runs := 1; runs <= mostServings; runs++ {
+	for runs := 1; runs <= planner.MostAttempts; runs++ {
 		b.add(&observation{from: from})
 		from, ok = b.serve([]ledger.Obligation{o})
-		require.Equal(t, runs < mostServings, ok)
+		require.Equal(t, runs < planner.MostAttempts, ok)
 	}
 }

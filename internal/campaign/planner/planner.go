@@ -9,9 +9,6 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// mostRetries bounds the runs that are added for one obligation, because it may be impossible to meet.
-const mostRetries = 4
-
 // retry identifies the obligations that share their attempts, because the same run serves them.
 type retry struct{ fault, list string }
 
@@ -22,7 +19,7 @@ type Planner struct {
 
 	shares   []*share
 	ordinary int // runs so far
-	retries  map[retry]int
+	retries  Attempts[retry]
 
 	abilities *Abilities // nil until the subject was probed
 	rounds    int        // that were planned
@@ -38,7 +35,7 @@ type share struct {
 
 // New enters the obligations of a request into a ledger, which other planners may share.
 func New(l *ledger.Ledger, r Request) *Planner {
-	p := &Planner{Request: r, Ledger: l, retries: map[retry]int{}}
+	p := &Planner{Request: r, Ledger: l, retries: Attempts[retry]{}}
 	need := ledger.Required
 	if r.DefaultFaults != "" {
 		need = ledger.Default
@@ -76,9 +73,7 @@ func (p *Planner) Retry(unmet []ledger.Obligation) (Run, bool) {
 			continue
 		}
 		s, ok := Narrow(p.Spec, o)
-		key := retry{o.Fault, s.Nemesis}
-		if ok && p.retries[key] < mostRetries {
-			p.retries[key]++
+		if ok && p.retries.Take(retry{o.Fault, s.Nemesis}) {
 			return p.seeded(s), true
 		}
 	}

@@ -102,6 +102,17 @@ func (r *Run) Classify(
 	if r.Entry == nil {
 		return run
 	}
+	r.MarkAimed(&run)
+	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
+	if machineLacksFault && run.Status() == tally.Failed {
+		run.Untested = run.Reason()
+		run.Findings = nil
+	}
+	return run
+}
+
+// MarkAimed moves the result of an aimed run to the extra series of its entry.
+func (r *Run) MarkAimed(run *ledger.Run) {
 	run.Series.Name, run.Series.Extra = r.Entry.Name, true
 	run.Series.OneSided = r.Spec.MaxOps > 0 // the load ends before the recovery
 	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
@@ -111,10 +122,4 @@ func (r *Run) Classify(
 	if run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0 {
 		run.Untested = "no fault was seen to take effect"
 	}
-	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
-	if machineLacksFault && run.Status() == tally.Failed {
-		run.Untested = run.Reason()
-		run.Findings = nil
-	}
-	return run
 }

@@ -40,6 +40,7 @@
   repeat: 3
   failover: 2500ms
   weight: 4
+  optional: true
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
@@ -72,6 +73,7 @@
   repeat: 3
   failover: 2500ms
   weight: 4
+  optional: true
 
 - name: crash-during-catch-up
   doc: A node that has fallen behind crashes while it catches up.
@@ -81,6 +83,7 @@
   load: {nodes: [3], duration: [8s], rate: [20], burst: [2], reads: [0.1]}
   repeat: 3
   weight: 4
+  optional: true
 
 - name: repeated-kills
   doc: Nodes are killed again and again.
@@ -88,6 +91,7 @@
     - [kill:all@3s, kill:one@2s, kill:majority@3s, kill:all@3s, kill:leader@2s]
   load: {quiet-checks: [false, true]}
   weight: 2
+  optional: true
 
 - name: stalled-node
   doc: A fault of one node stays in place, and the others must serve.
@@ -104,6 +108,7 @@
     - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay@throughout, link:delay@throughout, pause:failpoint]
   load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
   weight: 3
+  optional: true
 
 - name: power-under-load
   doc: Several nodes lose power at once, with writes in flight.
@@ -127,6 +132,7 @@
     - [kill:rare, power:rare, power:torn:rare, power:reorder:rare]
     - [none, action@2s, partition:one@4s]
   weight: 2
+  optional: true
 
 - name: long-outage
   doc: One node misses enough writes to need a snapshot.
@@ -135,6 +141,7 @@
     - [none, none, action@3s]
   load: {rate: [30], burst: [4], quiet-checks: [false, true]}
   weight: 2
+  optional: true
 
 - name: forgetful-majority
   doc: A node that lost power forms a majority with one that has fallen behind.
@@ -144,30 +151,35 @@
     - [pause:n2@7.5s-19s, kill:n2@7.5s-19s]
   load: {nodes: [3], duration: [32s], rate: [6]}
   weight: 2
+  optional: true
 
 - name: slow-timers
   doc: The leader's timers run slowly while packets are lost.
   faults:
     - [clock:timer-drift:-95%:leader@2s, clock:timer-drift:-50%:leader@2s]
     - [link:loss:15%:all@throughout]
+  optional: true
 
 - name: power-during-recovery
   doc: Nodes crash again while they recover from a crash.
   faults:
     - [power:20ms@1s, power:majority:20ms@2s, kill:loop@3s]
     - [none, disk:slow:all:15ms@throughout]
+  optional: true
 
 - name: failed-sync
   doc: Syncs fail on a node, which then loses power.
   faults:
     - [disk:eio:sync:one@2s-3s, disk:eio:sync:leader@2s-3s, "disk:eio:one:files={class}@2s-3s"]
     - [power:same@after=disk]
+  optional: true
 
 - name: hung-disk
   doc: The leader's disk stops responding for several election timeouts.
   faults:
     - [disk:hang:leader@1s-8s, "disk:hang:leader:files={class}@1s-8s"]
   failover: 5s
+  optional: true
 
 - name: paused-leader
   doc: The leader freezes until another is elected, and old messages arrive late.
@@ -176,6 +188,7 @@
     - [none, link:hold@2s]
   load: {reads: [0, 0.75]}
   failover: 3s
+  optional: true
 
 - name: membership
   doc: The members change during other faults.
@@ -190,12 +203,14 @@
     - [link:delay@3s]
     - [none, pause:failpoint]
   load: {rate: [100], burst: [0], duration: [6s], clients: [12, 24]}
+  optional: true
 
 - name: long-quiet
   doc: After one fault the cluster is left almost idle, until timers of a minute expire.
   faults:
     - [kill:leader@1s-4s, partition:one:leader@1s-8s, power:majority@1s-3s]
   load: {nodes: [3], duration: [100s], rate: [1], burst: [200]}
+  optional: true
 
 - name: damaged-checkpoint
   doc: After a clean restart, one class of files is damaged on one node, which then crashes.
@@ -215,3 +230,4 @@
     - [kill:stop:all@44s-46s, kill:leader@46s-48s]
   load: {nodes: [3], duration: [112s], rate: [1], burst: [200], keys: [100]}
   survivable: true
+  optional: true
