@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -46,12 +47,13 @@ type realTimeRuns struct {
 	until    time.Time
 	settings []string
 
-	turn       int              // runs that the settings have had in turn
-	latest     *planner.Planner // of the setting whose first aimed run is due, or nil
+	turn       int               // runs that the settings have had in turn
+	begun      []experiment.Spec // an ordinary run of each setting that has had its first run
+	followed   int               // settings that have had their second run
 	aiming     turns
 	started    int
 	running    []experiment.Spec // in the order of their starts
-	expected   time.Duration     // of the next run
+	expected   time.Duration     // of the next ordinary run
 	impossible bool              // no further run can succeed
 }
 
@@ -61,10 +63,19 @@ func (t *realTimeRuns) fits(ctx context.Context, until time.Time) bool {
 		return false
 	}
 	slow := t.expected*3/2 + 5*time.Second
+	if t.hadOnlyOutages() { // The first ordinary run needs no margin.
+		slow = t.expected
+	}
 	return t.started == 0 || (t.expected <= t.left(until) && slow <= t.left(t.searchEnd()))
 }
 
-// overtime returns the deadline of the first run of each setting, and of the runs on which the verdict depends.
+// hadOnlyOutages reports whether every setting has begun with its outage, and none has had a second run.
+func (t *realTimeRuns) hadOnlyOutages() bool {
+	beganOrdinary := func(s experiment.Spec) bool { return !t.beginsWithOutage(s) }
+	return len(t.begun) == len(t.settings) && t.followed == 0 && !slices.ContainsFunc(t.begun, beganOrdinary)
+}
+
+// overtime returns the deadline of the first two runs of each setting, and of the runs on which the verdict depends.
 // They may take the time of a hunt, and most of the time of a simulator that needs no build.
 func (t *realTimeRuns) overtime() time.Time {
 	switch {
@@ -118,8 +129,8 @@ func (t *realTimeRuns) nextJob(ctx context.Context) campaign.Job {
 	}
 }
 
-// next plans what the verdict needs, and then the first ordinary run and the first aimed run of each setting. The other
-// obligations follow. After that, the settings take turns, mostly with aimed runs.
+// next plans what the verdict needs, and then two passes over the settings, in which each gets an ordinary run and its
+// first aimed run. The other obligations follow. After that, the settings take turns, mostly with aimed runs.
 func (t *realTimeRuns) next(ctx context.Context) (planner.Run, bool) {
 	if !t.fits(ctx, t.overtime()) {
 		return planner.Run{}, false
@@ -127,17 +138,16 @@ func (t *realTimeRuns) next(ctx context.Context) (planner.Run, bool) {
 	if s, ok := t.nextNeeded(t.stage, t.realTime(), t.unserved(t.ledger.Blocking())); ok {
 		return planner.Run{Spec: s}, true
 	}
-	if latest := t.latest; latest != nil {
-		t.latest = nil
-		if run, ok := t.nextAimed(ctx, &turns{latest}); ok {
-			return run, true
-		}
-	}
 	if t.turn < len(t.settings) {
 		s := t.takeTurn()
-		t.latest = t.require(s)
-		t.aiming = append(t.aiming, t.latest)
-		return planner.Run{Spec: t.strongest(s)}, true
+		t.begun = append(t.begun, s)
+		t.aiming = append(t.aiming, t.require(s))
+		return t.firstOfKind(ctx, s, t.beginsWithOutage(s))
+	}
+	if t.followed < len(t.begun) {
+		s := t.begun[t.followed]
+		t.followed++
+		return t.firstOfKind(ctx, s, !t.beginsWithOutage(s))
 	}
 	if !t.fits(ctx, t.until) && t.simulated() != "" {
 		return planner.Run{}, false
@@ -155,6 +165,26 @@ func (t *realTimeRuns) next(ctx context.Context) (planner.Run, bool) {
 		}
 	}
 	return planner.Run{Spec: t.takeTurn()}, true
+}
+
+// beginsWithOutage reports whether a setting's first aimed run, in which all nodes lose power, precedes its ordinary
+// run. There may be time for only one, and in a smaller outage the other replicas hide a missing sync. If the user
+// named the faults, the verdict needs the ordinary run.
+func (t *realTimeRuns) beginsWithOutage(s experiment.Spec) bool {
+	faults, _ := s.FaultList() // an invalid list fails the run
+	byDefault := t.cfg.namedFaults(s.World) == ""
+	return byDefault && s.Nodes > 1 && slices.Contains(faults, nemesis.Spec{Kind: "power"})
+}
+
+// firstOfKind returns the first aimed or ordinary run of a setting. Without such a run, the plan continues.
+func (t *realTimeRuns) firstOfKind(ctx context.Context, s experiment.Spec, aimed bool) (planner.Run, bool) {
+	if !aimed {
+		return planner.Run{Spec: t.strongest(s)}, true
+	}
+	if run, ok := t.nextAimed(ctx, &turns{t.require(s)}); ok {
+		return run, true
+	}
+	return t.next(ctx)
 }
 
 // nextAimed returns the next aimed run of some planners, unless it may outlast the search.
@@ -202,8 +232,9 @@ func (t *realTimeRuns) unserved(all []ledger.Obligation) []ledger.Obligation {
 func (t *realTimeRuns) noteStart(s experiment.Spec) {
 	t.started++
 	t.running = append(t.running, s)
-	t.expected = cmp.Or(t.expected, s.Duration()*3/2) // until a run has ended
-	d, _ := s.Deployed()                              // executeInRealTime reports the error.
+	length := max(s.Duration(), t.cfg.DockerDuration)
+	t.expected = cmp.Or(t.expected, length*3/2) // until a run has ended
+	d, _ := s.Deployed()                        // executeInRealTime reports the error.
 	cluster := Scope{Setting: s.Setting, N: d.N, R: d.R, W: d.W}.cluster()
 	t.progress("%s: run %d, %s", t.stage.Name, t.started, cluster)
 }
@@ -214,6 +245,8 @@ func (t *realTimeRuns) noteEnd(ctx context.Context, r executed, err error) execu
 	t.running = t.running[1:]
 	if !r.Series.Extra { // aimed runs vary in length
 		t.expected = r.took
+	} else if t.followed == 0 { // There may be no ordinary run to measure yet.
+		t.expected = r.took + max(0, t.cfg.DockerDuration-r.spec.Duration())
 	}
 	if err == nil {
 		err = t.enterRun(ctx, &r)
