@@ -28,6 +28,7 @@ func (n *night) aim(ctx context.Context, until time.Time) error {
 	running, cancel := n.withDeadline(ctx, n.searchEnd())
 	defer cancel()
 	waiting := turns(slices.Clone(all))
+	unfinished := map[*planner.Run]bool{} // The pool drops the runs that have not started by the deadline.
 	pool := campaign.PoolFor(n.simulated(), n.cfg.Workers)
 	pool.Drain, pool.Window = true, pool.Workers()+1
 	pool.Run(running, func() campaign.Job {
@@ -42,19 +43,31 @@ func (n *night) aim(ctx context.Context, until time.Time) error {
 		if !ok {
 			return nil
 		}
+		unfinished[&run] = true
 		return func(running context.Context) campaign.Delivery {
 			r := n.executePlanned(running, run, experiment.Options{})
 			r.scope = Scope{Setting: run.Spec.Setting, Faults: aimedRuns}
 			return func() bool {
 				n.enter(ctx, stage, &r)
+				if !r.Stopped {
+					delete(unfinished, &run)
+				}
 				n.progress("aimed runs: %s, %s", run.Spec.Setting, run.Entry.Name)
 				return !r.Stopped
 			}
 		}
 	})
+	for run := range unfinished {
+		n.omitRun(*run)
+	}
 	n.aimedLate = n.left(overtime) == 0
 	planner.OmitAimed("for lack of time", all...)
 	return nil
+}
+
+// omitRun names an aimed run that was planned, and did not start or end in time.
+func (n *night) omitRun(run planner.Run) {
+	n.ledger.Omit("an aimed run (%s) of %s, for lack of time", run.Entry.Name, campaign.ScopeOf(&run.Spec))
 }
 
 // turns is a queue of the planners that have aimed runs left.

@@ -191,7 +191,7 @@ func (t *realTimeRuns) firstOfKind(ctx context.Context, s experiment.Spec, aimed
 func (t *realTimeRuns) nextAimed(ctx context.Context, of *turns) (planner.Run, bool) {
 	run, ok := of.next(ctx)
 	if ok && run.Spec.Duration()+t.expected > t.left(t.searchEnd()) {
-		t.ledger.Omit("an aimed run (%s) %s, for lack of time", run.Entry.Name, experiment.Where(t.realTime()))
+		t.omitRun(run)
 		return run, false
 	}
 	return run, ok
