@@ -302,7 +302,12 @@ func (in *injector) proveJoined(ctx, running context.Context, nodes []int) (evid
 			if served == "" && in.roster.hasServed(n) {
 				served = "serves clients"
 			}
-			if held, err = in.replicas.held(ctx, n); held == "" && err == nil {
+			err = nil
+			awaitsOnlyClients := held != "" && served == ""
+			if !awaitsOnlyClients || in.activity.stuckFor(in.now()) <= 0 {
+				held, err = in.replicas.held(ctx, n)
+			}
+			if held == "" && err == nil {
 				err = errors.New("it holds no record, and others have some of its keys")
 			}
 			if served == "" {
