@@ -64,12 +64,13 @@ func Claims() []Claim { return ClaimsWhere(func(Definition) bool { return true }
 
 // ClaimsWhere returns the [Claims] whose definition satisfies keep.
 func ClaimsWhere(keep func(Definition) bool) []Claim {
-	return registered(func(d Definition) bool { return !d.bracketed && keep(d) })
+	return registered(func(d *Definition) bool { return !d.bracketed && keep(*d) })
 }
 
-func registered(keep func(Definition) bool) []Claim {
+func registered(keep func(*Definition) bool) []Claim {
 	var all []Claim
-	for _, d := range registry {
+	for i := range registry {
+		d := &registry[i] // a definition is large, and planners list claims often
 		if d.Claim != Tested && keep(d) {
 			all = append(all, d.Claim)
 		}
@@ -102,7 +103,7 @@ func ClaimsAbout(model string) []Claim {
 
 // SortClaims returns the claims in table order, without duplicates.
 func SortClaims(cs []Claim) []Claim {
-	return registered(func(d Definition) bool { return slices.Contains(cs, d.Claim) })
+	return registered(func(d *Definition) bool { return slices.Contains(cs, d.Claim) })
 }
 
 // About reports whether the claim applies to a model.
