@@ -39,12 +39,15 @@ func (c *Config) request(cl *cell) planner.Request {
 }
 
 // aimedJobs returns the aimed runs of a row. Runs of servers are costly, so there only the widest mixes request any.
+// With state machines, narrower mixes do too. In the first round they omit a scenario with faults of its own if a wider
+// mix has aimed it at the same claims.
 func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job) {
 	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return cl.mix == rollbackMix })
 	if !w.Aim || len(cells) == 0 {
 		return nil
 	}
 	slices.SortStableFunc(cells, func(a, b *cell) int { return len(a.kinds) - len(b.kinds) })
+	entries := w.entries(cells)
 	first := w.request(cells[0])
 	can := first.Probe(ctx, w.m.Ledger)
 	cheap := experiment.WorldNamed(w.Base.World).StateMachines
@@ -53,9 +56,11 @@ func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job)
 		faults string
 	}
 	planned := map[identity]bool{}
-	for i, cl := range cells {
+	attacked := attacks{}
+	for i, cl := range slices.Backward(cells) {
 		includes := func(wider *cell) bool { return !wider.exploratory && wider.includes(cl.kinds) }
-		if !cheap && slices.ContainsFunc(cells[i+1:], includes) {
+		covered := slices.ContainsFunc(cells[i+1:], includes)
+		if covered && !cheap {
 			continue
 		}
 		request := w.request(cl)
@@ -65,8 +70,13 @@ func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job)
 				if narrow := narrowest(cells[:i], &run.Spec); narrow != nil && len(narrow.kinds) < len(cl.kinds) {
 					home = narrow
 				}
-				run.Spec.Claims = w.openClaims(home, &run.Spec)
-				if !planned[id] && slices.ContainsFunc(run.Spec.Claims, run.Entry.Exposes) {
+				run.Spec.Claims = home.openClaims(entries[home], &run.Spec)
+				if planned[id] || !slices.ContainsFunc(run.Spec.Claims, run.Entry.Exposes) {
+					continue
+				}
+				isNew := attacked.add(&run)
+				optional := covered && round == 0 && len(run.Entry.Rows) > 0
+				if isNew || !optional {
 					planned[id] = true
 					jobs = append(jobs, w.extraJob(r, home, run))
 				}
@@ -74,6 +84,27 @@ func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job)
 		}
 	}
 	return jobs
+}
+
+// An attack is a claim at which a scenario was aimed in one round.
+type attack struct {
+	seed     uint64 // identifies the scenario and the round
+	claim    checkers.Claim
+	promised bool
+}
+
+type attacks map[attack]bool
+
+// add enters the attacks of an aimed run, and reports whether any is new.
+func (a attacks) add(run *planner.Run) bool {
+	before := len(a)
+	promised := planner.Promises(&run.Spec)
+	for _, claim := range run.Spec.Claims {
+		if run.Entry.Exposes(claim) {
+			a[attack{run.Spec.Seed, claim, promised(claim)}] = true
+		}
+	}
+	return len(a) > before
 }
 
 // kindsOf returns the distinct kinds of fault of a run.
@@ -105,17 +136,29 @@ func narrowest(cells []*cell, s *experiment.Spec) (found *cell) {
 	return found
 }
 
+// entries returns what the runs of some cells have shown about each claim so far.
+func (c *Config) entries(cells []*cell) map[*cell]map[checkers.Claim]results.Cell {
+	all := map[*cell]map[checkers.Claim]results.Cell{}
+	for _, cl := range cells {
+		all[cl] = map[checkers.Claim]results.Cell{}
+		for _, claim := range c.judged(&cl.row) {
+			all[cl][claim], _ = c.entry(cl, claim) // fill reports the error
+		}
+	}
+	return all
+}
+
 // openClaims returns the claims of an aimed run that it can still show something about in a cell. A silent canary must
 // stay silent, and a run may not break a promise of the cell that does not apply to the run.
-func (c *Config) openClaims(cl *cell, s *experiment.Spec) []checkers.Claim {
+func (cl *cell) openClaims(entries map[checkers.Claim]results.Cell, s *experiment.Spec) []checkers.Claim {
 	promised := planner.Promises(s)
 	return slices.DeleteFunc(slices.Clone(s.Claims), func(claim checkers.Claim) bool {
-		e, err := c.entry(cl, claim)
+		e := entries[claim]
 		inCell, inRun := e.Expected == results.Holds, promised(claim) && !cl.exploratory
 		if inCell != inRun {
 			return inCell
 		}
-		return err != nil || e.Broken > 0 || e.State() == results.Silent
+		return e.Broken > 0 || e.State() == results.Silent
 	})
 }
 

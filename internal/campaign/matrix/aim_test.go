@@ -70,3 +70,17 @@ func TestNoResurrectionGetsDeletes(t *testing.T) {
 		require.Equal(t, want, m.Rows[0].Cells[0].Observed(), setting)
 	}
 }
+
+func TestFirstRoundAimsAScenarioAtAClaimOnce(t *testing.T) {
+	c := aimedAt("abd", checkers.Linearizable, "partition,pause")
+	c.Mixes = append(c.Mixes, MixOf("pause"))
+	c.Nodes, c.Runs = []int{3}, 1
+	m, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	runs := map[string]int{}
+	for series, count := range m.Ledger.Counts {
+		runs[series.Name] = count.Runs
+	}
+	require.Equal(t, 1, runs["lagging-replica"])
+	require.Equal(t, 2, runs["slow-messages"], "a load without faults of its own runs under each mix")
+}
