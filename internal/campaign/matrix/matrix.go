@@ -137,9 +137,10 @@ type cell struct {
 	runs  []judged                   // by seed; empty if the faults do not apply to the setting
 	first map[checkers.Claim]witness // the first run that broke a claim
 
-	kinds []string // of its faults
-	added int      // extra runs that were planned
-	extra []*extraRun
+	planner *planner.Planner // nil if it has no runs
+	kinds   []string         // of its faults
+	added   int              // extra runs that were planned
+	extra   []*extraRun
 
 	// exploratory means that nobody asked for the mix and no promise covers it, so the verdict ignores the cell.
 	exploratory bool
@@ -235,6 +236,7 @@ func (c *Config) newCell(r row, m Mix) *cell {
 	cl.kinds = kindsOf(&s)
 	if !s.Unfit() && !c.omits(r, m) {
 		cl.runs = make([]judged, c.Runs)
+		cl.planner = c.newPlanner(cl)
 	}
 	if c.addedDiskLoss(m) {
 		cl.exploratory = c.explores(m, r)

@@ -15,12 +15,15 @@ import (
 
 func (r *row) scope() ledger.Scope { return ledger.Scope{World: r.spec.World, Setting: r.label} }
 
-// promises returns the spec of a cell, in which only the promised claims count.
-func (c *Config) promises(cl *cell) experiment.Spec {
-	s := c.spec(cl.row, cl.mix, 0)
-	s.Claims = append(c.stated(&cl.row.spec), checkers.NoCrash)
-	s.Promised = true
-	return s
+// newPlanner returns the planner of a cell's promises. Its ledger has the obligations of that cell alone.
+func (c *Config) newPlanner(cl *cell) *planner.Planner {
+	r := c.request(cl)
+	r.Spec.Claims = append(c.stated(&cl.row.spec), checkers.NoCrash)
+	r.Spec.Promised = true
+	if !c.named(cl.row, cl.mix) || nemesis.IsAll(cl.mix.Nemesis) {
+		r.DefaultFaults = "all"
+	}
+	return planner.New(new(ledger.Ledger), r)
 }
 
 // plan enters the obligations of a matrix, and returns the cells of each row, parallel to the columns. It
@@ -29,10 +32,8 @@ func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*ce
 	for own := range slices.Chunk(cells, mixes) {
 		given := slices.DeleteFunc(slices.Clone(own), func(cl *cell) bool { return c.addedDiskLoss(cl.mix) })
 		c.omitFaults(m.Ledger, given)
-		c.require(m.Ledger, tried(own))
-		var l ledger.Ledger
-		c.require(&l, tried(given))
-		added := c.narrowCells(tried(given), c.wanted(&l, tried(given)))
+		m.Ledger.Merge(obligationsOf(own))
+		added := c.narrowCells(tried(given), wanted(tried(given)))
 		for _, cl := range added {
 			if !slices.Contains(m.Columns, cl.mix.Name) {
 				m.Columns = append(m.Columns, cl.mix.Name)
@@ -53,26 +54,25 @@ func (c *Config) plan(m *results.Matrix, cells []*cell, mixes int) (rows [][]*ce
 	return rows
 }
 
-func (c *Config) require(l *ledger.Ledger, cells []*cell) {
-	for _, cl := range cells {
-		if cl.exploratory {
-			continue
+// obligationsOf returns a ledger with the obligations of the cells on which the verdict depends.
+func obligationsOf(cells []*cell) *ledger.Ledger {
+	var l ledger.Ledger
+	for _, cl := range tried(cells) {
+		if !cl.exploratory {
+			l.Merge(cl.planner.Ledger)
 		}
-		need := ledger.Default
-		if c.named(cl.row, cl.mix) && !nemesis.IsAll(cl.mix.Nemesis) {
-			need = ledger.Required
-		}
-		planner.Require(l, cl.row.scope(), c.promises(cl), need)
 	}
+	return &l
 }
 
 // wanted returns the obligations of a row that need further cells. One that only a default asks for does
 // so if the setting lists its claim, and no cell with a fault promises that. The ledger names the others.
-func (c *Config) wanted(l *ledger.Ledger, cells []*cell) []ledger.Obligation {
+func wanted(cells []*cell) []ledger.Obligation {
+	l := obligationsOf(cells)
 	unserved := l.Unmet()
 	var listed []checkers.Claim
 	for _, cl := range cells {
-		unserved = planner.Unserved(c.promises(cl), unserved)
+		unserved = planner.Unserved(cl.planner.Spec, unserved)
 		deployed, _ := cl.row.spec.Deployed() // the row was validated
 		listed = deployed.Claimed
 	}
@@ -91,7 +91,7 @@ func (c *Config) wanted(l *ledger.Ledger, cells []*cell) []ledger.Obligation {
 // narrowCells returns cells that serve the obligations with some of the faults of a row's cells.
 func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added []*cell) {
 	for _, cl := range cells {
-		for _, s := range planner.Cover(c.promises(cl), unserved) {
+		for _, s := range planner.Cover(cl.planner.Spec, unserved) {
 			added = append(added, c.newCell(cl.row, MixOf(s.Nemesis)))
 			unserved = planner.Unserved(s, unserved)
 		}
@@ -99,9 +99,9 @@ func (c *Config) narrowCells(cells []*cell, unserved []ledger.Obligation) (added
 	return added
 }
 
-// supplements returns ordinary runs with fewer faults, for the obligations that a row's cells have left unmet; see
-// [Config.ExtendMixes].
-func (w *sweep) supplements(r *rowRuns) (jobs []campaign.Job) {
+// supplement returns an ordinary run with fewer faults, for an obligation that no mix of a row serves and no aimed run
+// has met; see [Config.ExtendMixes].
+func (w *sweep) supplement(r *rowRuns) []campaign.Job {
 	if !w.ExtendMixes || !experiment.Simulated(w.Base.World) {
 		return nil
 	}
@@ -110,20 +110,18 @@ func (w *sweep) supplements(r *rowRuns) (jobs []campaign.Job) {
 	})
 	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return w.addedDiskLoss(cl.mix) })
 	for _, cl := range cells {
-		unserved = planner.Unserved(w.promises(cl), unserved)
+		unserved = planner.Unserved(cl.planner.Spec, unserved)
 	}
 	for _, cl := range cells {
-		for _, s := range planner.Cover(w.promises(cl), unserved) {
-			unserved = planner.Unserved(s, unserved)
-			promised := planner.Promises(&s)
-			s.Claims = slices.DeleteFunc(slices.Clone(s.Claims), func(c checkers.Claim) bool { return !promised(c) })
-			for range w.addedRuns() {
-				jobs = append(jobs, w.extraJob(r, cl, planner.Run{Spec: s, Flags: "--nemesis " + s.Nemesis}))
-				s.Seed++
-			}
+		if run, ok := cl.planner.Retry(unserved); ok {
+			promised := planner.Promises(&run.Spec)
+			unpromised := func(c checkers.Claim) bool { return !promised(c) }
+			run.Spec.Claims = slices.DeleteFunc(slices.Clone(run.Spec.Claims), unpromised)
+			run.Flags = "--nemesis " + run.Spec.Nemesis
+			return []campaign.Job{w.extraJob(r, cl, run)}
 		}
 	}
-	return jobs
+	return nil
 }
 
 // omitFaults enters the faults that the cells of a row leave out.

@@ -20,8 +20,8 @@ import (
 )
 
 // sweep is the source of a matrix's runs. It goes through the rows in order, so that each can be
-// shown as soon as possible. A row has four steps: the runs of its cells, further runs while a
-// canary is in doubt, aimed runs and cost runs, and its saved counterexamples.
+// shown as soon as possible. A row has five steps: the runs of its cells, further runs while a
+// canary is in doubt, aimed runs and cost runs, runs for unmet obligations, and its saved counterexamples.
 type sweep struct {
 	*Config
 	m    *results.Matrix
@@ -247,10 +247,13 @@ func (w *sweep) advance(ctx context.Context, r *rowRuns) {
 	var prices []campaign.Job
 	if jobs == nil && !r.extended {
 		r.extended = true
-		jobs = append(w.supplements(r), w.aimedJobs(ctx, r)...)
+		jobs = w.aimedJobs(ctx, r)
 		for i := range r.prices {
 			prices = append(prices, w.priceJob(r, &r.prices[i]))
 		}
+	}
+	if r.waiting == 0 {
+		jobs = w.supplement(r)
 	}
 	w.followUps = slices.Concat(w.followUps, jobs, prices)
 	w.progress.Of += len(jobs)
