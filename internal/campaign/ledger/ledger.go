@@ -117,6 +117,11 @@ func (l *Ledger) Add(r Run) {
 	}
 }
 
+// AddIgnored counts a run that is neither evidence nor a failure, in an extra series.
+func (l *Ledger) AddIgnored(scope Scope, name string) {
+	l.Counts.add(Series{Scope: scope, Name: name, Extra: true}, Count{Tally: tally.Tally{Runs: 1}})
+}
+
 // Gap records that a requested part of the campaign is missing, which keeps it from holding.
 func (l *Ledger) Gap(format string, args ...any) {
 	l.Gaps = union(l.Gaps, fmt.Sprintf(format, args...))

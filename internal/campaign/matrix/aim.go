@@ -172,11 +172,7 @@ func (w *sweep) extraJob(r *rowRuns, cl *cell, planned planner.Run) campaign.Job
 			return nil
 		}
 		return w.counted(func() {
-			w.progress.Runs++
-			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
-			if !cl.exploratory {
-				w.m.Ledger.Add(run.verdict)
-			}
+			w.enter(cl, &run)
 			w.addExtra(ctx, cl, i, &extraRun{run, planned.Spec, planned.Flags}, out)
 			r.waiting--
 			w.advance(ctx, r)

@@ -29,8 +29,11 @@ func durableByDecree(t *testing.T) Config {
 func TestDefaultDiskLossBreaksNoPromise(t *testing.T) {
 	c := durableByDecree(t)
 	c.ExtendMixes, c.Aim, c.Runs = true, true, 1
+	runs := 0
+	c.Progress = func(p Progress) { runs = p.Runs }
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
+	require.Equal(t, runs, m.Ledger.Total().Runs, "the ledger counts the runs that the verdict ignores")
 	require.Equal(t, []string{"none", "partition+replace"}, m.Columns)
 	require.Positive(t, m.Rows[0].Cells[1].Broken)
 	require.Equal(t, results.NotSeen, m.Rows[1].Cells[1].State())

@@ -30,6 +30,8 @@ func (w *sweep) priceJob(r *rowRuns, p *priceRun) campaign.Job {
 		return w.counted(func() {
 			if counts && run.verdict.Status() != tally.Failed { // enterCosts reports a failed measurement
 				w.m.Ledger.Add(run.verdict)
+			} else if !run.verdict.Stopped {
+				w.m.Ledger.AddIgnored(run.verdict.Series.Scope, "ignored costs")
 			}
 			if run.verdict.Status() == tally.Broken {
 				w.showBrokenPrice(ctx, narrowest(cells, &s), &extraRun{run, s, "the load that measures costs"}, out)

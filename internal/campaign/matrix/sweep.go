@@ -134,6 +134,17 @@ func (w *sweep) counted(deliver func()) campaign.Delivery {
 	}
 }
 
+// enter counts an ordinary or extra run of a cell.
+func (w *sweep) enter(cl *cell, run *judged) {
+	w.progress.Runs++
+	w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
+	if cl.exploratory {
+		w.m.Ledger.AddIgnored(cl.row.scope(), cl.mix.Name)
+	} else {
+		w.m.Ledger.Add(run.verdict)
+	}
+}
+
 func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 	r.waiting++
 	return func(ctx context.Context) campaign.Delivery {
@@ -143,8 +154,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 			return nil
 		}
 		return w.counted(func() {
-			w.progress.Runs++
-			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
+			w.enter(cl, &run)
 			if out != nil {
 				t := out.Record()
 				r.setting, r.leader = t.Setting, leadership.Sum(r.leader, leadership.Of(out.Run.Account))
@@ -153,11 +163,8 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 				}
 			}
 			cl.runs[i] = run
-			if !cl.exploratory {
-				if w.Observe != nil {
-					w.Observe(s, out, run.err)
-				}
-				w.m.Ledger.Add(run.verdict)
+			if w.Observe != nil && !cl.exploratory {
+				w.Observe(s, out, run.err)
 			}
 			w.noteViolations(ctx, cl, witness{i, &run, s, out})
 			if w.err != nil {

@@ -88,7 +88,9 @@ func (n *night) count(stage *Stage, r *executed) *Failure {
 		r.Series.Name = r.scope.label() + " (" + stage.Name + ")"
 	}
 	n.counted++
-	if !r.excused() {
+	if r.excused() {
+		n.ledger.AddIgnored(r.Series.Scope, "undecided repetitions")
+	} else {
 		n.ledger.Add(r.Run)
 	}
 	if r.out != nil {
