@@ -19,6 +19,9 @@ import (
 
 // Each row gets the planner's aimed runs after its ordinary ones, whether or not its claims are promised. An aimed run
 // belongs to the cell with the fewest kinds of fault that include its own.
+//
+// The widest mixes request runs first. Runs of servers are costly, so there the others request none. With state
+// machines, the narrower mixes follow. Their first round has only what the earlier runs have left open.
 
 // extraRun is an aimed run, a supplement or a cost run that a cell shows.
 type extraRun struct {
@@ -38,46 +41,67 @@ func (c *Config) request(cl *cell) planner.Request {
 	return r
 }
 
-// aimedJobs returns the aimed runs of a row. Runs of servers are costly, so there only the widest mixes request any.
-// With state machines, narrower mixes do too. In the first round they omit a scenario with faults of its own if a wider
-// mix has aimed it at the same claims.
-func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job) {
+// rowAims plans the aimed runs of a row.
+type rowAims struct {
+	cells   []*cell // by their number of fault kinds, ascending
+	can     planner.Abilities
+	planned map[aimedRun]bool
+	narrow  []*cell // those that wait for the results of the others
+}
+
+// aimedRun identifies a run. Its seed stands for the scenario and the round.
+type aimedRun struct {
+	seed   uint64
+	faults string
+}
+
+// aimWide returns the first aimed runs of a row.
+func (w *sweep) aimWide(ctx context.Context, r *rowRuns) []campaign.Job {
 	cells := slices.DeleteFunc(tried(r.cells), func(cl *cell) bool { return cl.mix == rollbackMix })
 	if !w.Aim || len(cells) == 0 {
 		return nil
 	}
 	slices.SortStableFunc(cells, func(a, b *cell) int { return len(a.kinds) - len(b.kinds) })
-	entries := w.entries(cells)
 	first := w.request(cells[0])
-	can := first.Probe(ctx, w.m.Ledger)
-	cheap := experiment.WorldNamed(w.Base.World).StateMachines
-	type identity struct {
-		seed   uint64
-		faults string
-	}
-	planned := map[identity]bool{}
-	attacked := attacks{}
-	for i, cl := range slices.Backward(cells) {
+	r.aims = rowAims{cells: cells, can: first.Probe(ctx, w.m.Ledger), planned: map[aimedRun]bool{}}
+	var wide []*cell
+	for i, cl := range cells {
 		includes := func(wider *cell) bool { return !wider.exploratory && wider.includes(cl.kinds) }
-		covered := slices.ContainsFunc(cells[i+1:], includes)
-		if covered && !cheap {
-			continue
+		switch {
+		case !slices.ContainsFunc(cells[i+1:], includes):
+			wide = append(wide, cl)
+		case !experiment.WorldNamed(w.Base.World).StateMachines:
+		case len(cl.kinds) == 0: // faults may hide a violation that needs none
+			wide = append(wide, cl)
+		default:
+			r.aims.narrow = append(r.aims.narrow, cl)
 		}
+	}
+	return w.aimedJobs(r, wide)
+}
+
+// aimedJobs returns the aimed runs that some cells of a row request.
+func (w *sweep) aimedJobs(r *rowRuns, cells []*cell) (jobs []campaign.Job) {
+	a := &r.aims
+	entries := w.entries(a.cells)
+	for _, cl := range cells {
 		request := w.request(cl)
 		for round := range planner.RoundsFor(w.Base.World, w.Runs) {
-			for _, run := range request.Aim(round, can) {
-				id, home := identity{run.Spec.Seed, run.Spec.Nemesis}, cl
-				if narrow := narrowest(cells[:i], &run.Spec); narrow != nil && len(narrow.kinds) < len(cl.kinds) {
+			request.Brief = round == 0 && slices.Contains(a.narrow, cl)
+			for _, run := range request.Aim(round, a.can) {
+				id, home := aimedRun{run.Spec.Seed, run.Spec.Nemesis}, cl
+				if narrow := narrowest(a.cells, &run.Spec); narrow != nil && len(narrow.kinds) < len(cl.kinds) {
 					home = narrow
 				}
-				run.Spec.Claims = home.openClaims(entries[home], &run.Spec)
-				if planned[id] || !slices.ContainsFunc(run.Spec.Claims, run.Entry.Exposes) {
+				if w.addedDiskLoss(cl.mix) && slices.Contains(a.narrow, home) { // it loses no data
 					continue
 				}
-				isNew := attacked.add(&run)
-				optional := covered && round == 0 && len(run.Entry.Rows) > 0
-				if isNew || !optional {
-					planned[id] = true
+				run.Spec.Claims = home.openClaims(entries[home], &run.Spec)
+				needsRun := func(c checkers.Claim) bool {
+					return run.Entry.Exposes(c) && !(request.Brief && a.withstood(c, &run))
+				}
+				if !a.planned[id] && slices.ContainsFunc(run.Spec.Claims, needsRun) {
+					a.planned[id] = true
 					jobs = append(jobs, w.extraJob(r, home, run))
 				}
 			}
@@ -86,25 +110,25 @@ func (w *sweep) aimedJobs(ctx context.Context, r *rowRuns) (jobs []campaign.Job)
 	return jobs
 }
 
-// An attack is a claim at which a scenario was aimed in one round.
-type attack struct {
-	seed     uint64 // identifies the scenario and the round
-	claim    checkers.Claim
-	promised bool
-}
-
-type attacks map[attack]bool
-
-// add enters the attacks of an aimed run, and reports whether any is new.
-func (a attacks) add(run *planner.Run) bool {
-	before := len(a)
-	promised := planner.Promises(&run.Spec)
-	for _, claim := range run.Spec.Claims {
-		if run.Entry.Exposes(claim) {
-			a[attack{run.Spec.Seed, claim, promised(claim)}] = true
+// withstood reports whether a claim held in an earlier run of a scenario and round, and none of those runs broke it.
+// If the scenario has no faults of its own, the earlier run must have had those of the next one.
+func (a *rowAims) withstood(claim checkers.Claim, next *planner.Run) (held bool) {
+	for _, cl := range a.cells {
+		for _, earlier := range cl.extra {
+			if earlier.spec.Seed != next.Spec.Seed {
+				continue
+			}
+			if earlier.breaks(claim) {
+				return false
+			}
+			missing := func(kind string) bool { return !slices.Contains(earlier.proved, kind) }
+			similar := len(next.Entry.Rows) > 0 || !slices.ContainsFunc(kindsOf(&next.Spec), missing)
+			if similar && earlier.result(claim).Verdict == checkers.Held {
+				held = true
+			}
 		}
 	}
-	return len(a) > before
+	return held
 }
 
 // kindsOf returns the distinct kinds of fault of a run.

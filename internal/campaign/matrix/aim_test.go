@@ -2,11 +2,13 @@ package matrix
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -71,16 +73,24 @@ func TestNoResurrectionGetsDeletes(t *testing.T) {
 	}
 }
 
-func TestFirstRoundAimsAScenarioAtAClaimOnce(t *testing.T) {
-	c := aimedAt("abd", checkers.Linearizable, "partition,pause")
-	c.Mixes = append(c.Mixes, MixOf("pause"))
-	c.Nodes, c.Runs = []int{3}, 1
-	m, err := Run(t.Context(), c)
-	require.NoError(t, err)
-	runs := map[string]int{}
-	for series, count := range m.Ledger.Counts {
-		runs[series.Name] = count.Runs
+func TestNarrowMixesRepeatOnlyScenariosThatBrokeAClaim(t *testing.T) {
+	for verdict, runs := range map[checkers.Verdict]int{checkers.Held: 1, checkers.Broken: 2} {
+		c := aimedAt("abd", checkers.Linearizable, "partition,pause")
+		c.Mixes = append(c.Mixes, MixOf("pause"))
+		c.Nodes, c.Runs = []int{3}, 1
+		c.execute = func(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+			out, err := experiment.Execute(ctx, s, o)
+			for i := range out.Results {
+				if r := &out.Results[i]; r.Claim == checkers.Linearizable && strings.HasPrefix(s.Nemesis, "partition:") {
+					r.Verdict = verdict
+				}
+			}
+			return out, err
+		}
+		m, err := Run(t.Context(), c)
+		require.NoError(t, err)
+		scope := ledger.Scope{World: experiment.Sim, Setting: m.Settings[0]}
+		series := ledger.Series{Scope: scope, Name: "lagging-replica", Extra: true}
+		require.Equal(t, runs, m.Ledger.Counts[series].Runs, verdict)
 	}
-	require.Equal(t, 1, runs["lagging-replica"])
-	require.Equal(t, 2, runs["slow-messages"], "a load without faults of its own runs under each mix")
 }

@@ -43,6 +43,7 @@ type sweep struct {
 type rowRuns struct {
 	cells    []*cell
 	prices   []priceRun
+	aims     rowAims
 	setting  string
 	leader   *harness.Leadership // the sum over its runs
 	waiting  int                 // runs of cells that were queued and not delivered
@@ -254,10 +255,14 @@ func (w *sweep) advance(ctx context.Context, r *rowRuns) {
 	var prices []campaign.Job
 	if jobs == nil && !r.extended {
 		r.extended = true
-		jobs = w.aimedJobs(ctx, r)
+		jobs = w.aimWide(ctx, r)
 		for i := range r.prices {
 			prices = append(prices, w.priceJob(r, &r.prices[i]))
 		}
+	}
+	if r.waiting == 0 && r.aims.narrow != nil {
+		jobs = w.aimedJobs(r, r.aims.narrow)
+		r.aims.narrow = nil
 	}
 	if r.waiting == 0 {
 		jobs = w.supplement(r)
