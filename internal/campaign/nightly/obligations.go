@@ -44,18 +44,20 @@ func (n *night) require(s experiment.Spec) *planner.Planner {
 
 // nextNeeded plans a run for an undecided cell, or else for one of some obligations in a world.
 func (n *night) nextNeeded(stage *Stage, world string, unmet []ledger.Obligation) (experiment.Spec, bool) {
-	if undecided := stage.undecidedSpecs(); len(undecided) > 0 {
+	if undecided := n.undecidedSpecs(stage); len(undecided) > 0 {
 		return n.reseeded(undecided[0]), true
 	}
 	return n.serve(world, unmet)
 }
 
-// undecidedSpecs returns a spec of each cell that is unknown but could still hold with enoughRuns, because one
+// undecidedSpecs returns a spec of each series that is unknown but could still hold with enoughRuns, because one
 // undecided run in two says little.
-func (st *Stage) undecidedSpecs() (specs []experiment.Spec) {
-	for _, c := range st.Cells {
-		if c.status() == tally.Unknown && tally.Tolerated(c.Undecided, enoughRuns) {
-			specs = append(specs, st.specs[c.Scope])
+func (n *night) undecidedSpecs(stage *Stage) (specs []experiment.Spec) {
+	for _, series := range n.ledger.Counts.Keys() {
+		s, inStage := stage.specs[series]
+		count := n.ledger.Counts[series]
+		if inStage && count.Status() == tally.Unknown && tally.Tolerated(count.Undecided, enoughRuns) {
+			specs = append(specs, s)
 		}
 	}
 	return specs

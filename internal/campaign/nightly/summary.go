@@ -64,7 +64,7 @@ type Stage struct {
 	// Passes counts the decided runs in real time that broke no promise, because they are not saved.
 	Passes []Passes `json:"passes,omitempty"`
 
-	specs map[Scope]experiment.Spec // an undecided run of each cell that has one
+	specs map[ledger.Series]experiment.Spec // an undecided run of each cell that has one
 }
 
 // refersTo reports whether a run directory is the example of a failure or of undecided runs.

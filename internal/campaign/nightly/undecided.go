@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -23,9 +24,9 @@ type Undecided struct {
 // addUndecided counts an undecided run, and records its causes.
 func (st *Stage) addUndecided(c *Cell, r *executed) {
 	if st.specs == nil {
-		st.specs = map[Scope]experiment.Spec{}
+		st.specs = map[ledger.Series]experiment.Spec{}
 	}
-	st.specs[r.scope] = r.spec
+	st.specs[r.Series] = r.spec
 	c.Undecided++
 	add := func(cause, reason string) {
 		st.addCause(Undecided{Cell: c.Name, Cause: cause, Runs: 1, Reason: reason, Command: r.command(), Path: r.path()})
