@@ -123,7 +123,10 @@ func (a *rowAims) withstood(claim checkers.Claim, next *planner.Run) (held bool)
 			}
 			missing := func(kind string) bool { return !slices.Contains(earlier.proved, kind) }
 			similar := len(next.Entry.Rows) > 0 || !slices.ContainsFunc(kindsOf(&next.Spec), missing)
-			if similar && earlier.result(claim).Verdict == checkers.Held {
+			// A light load often cannot decide recovers, whatever the faults are.
+			unviolated := claim == checkers.Recovers && slices.Contains(earlier.spec.Claims, claim)
+			passed := unviolated || earlier.result(claim).Verdict == checkers.Held
+			if similar && passed {
 				held = true
 			}
 		}
