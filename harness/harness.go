@@ -164,9 +164,10 @@ type Test struct {
 	// The load thins out during a long wait. A Recovery of up to 10 s ends after a second if the system serves,
 	// and the final reads do not wait for nodes that have crashed.
 	Brief bool
-	// PaceStuckChanges thins out the load while a step of a membership change takes longer than all planned phases
-	// together. The change keeps its time limits.
-	PaceStuckChanges bool
+	// PaceStuck thins out the load while a step of a membership change takes longer than all planned phases
+	// together. The change keeps its time limits. Once a brief run has outlasted its planned phases, clients also
+	// pause after each failed operation.
+	PaceStuck bool
 	// Large makes a few writes approach the system's size limit.
 	Large LargeValues
 	// Modes lists the values of each client mode that is drawn per operation; see [OpOptions].

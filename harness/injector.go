@@ -36,7 +36,7 @@ type faultActivity struct {
 	stuckFrom  atomic.Int64 // when the current step of a membership change counts as stuck; 0: there is no such step
 }
 
-// stuckFor returns how long a membership change has been stuck; see [Test.PaceStuckChanges].
+// stuckFor returns how long a membership change has been stuck; see [Test.PaceStuck].
 func (a *faultActivity) stuckFor(now int64) time.Duration {
 	from := a.stuckFrom.Load()
 	if from == 0 {
@@ -270,7 +270,7 @@ func (in *injector) verify(ctx context.Context, f Fault, prove verification) (ev
 // stepOf performs a step of a fault within its time limit. A step of a membership change, or of a procedure, may have
 // to start a node.
 func (in *injector) stepOf(ctx context.Context, f Fault, step func(context.Context) error) error {
-	if _, reconfigures := f.(Reconfiguration); reconfigures && in.test.PaceStuckChanges {
+	if _, reconfigures := f.(Reconfiguration); reconfigures && in.test.PaceStuck {
 		in.activity.stuckFrom.Store(in.now() + int64(in.test.length())) // changes happen one at a time
 		defer in.activity.stuckFrom.Store(0)
 	}

@@ -233,13 +233,24 @@ func (l *load) completed(c *Completion) error {
 	}
 	s := &l.clients.slots[c.Worker]
 	l.large.completed(s)
-	stuck := min(l.activity.stuckFor(s.op.Return)/paceRatio, slowestPace)
-	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return), stuck); pause > 0 {
+	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return), l.stuckPace(&s.op)); pause > 0 {
 		l.rest(c.Worker, s.op.Return+int64(pause))
 	} else {
 		l.idle.Add(c.Worker)
 	}
 	return l.update(c.Worker)
+}
+
+// stuckPace returns how long a worker pauses after an operation; see [Test.PaceStuck].
+func (l *load) stuckPace(op *history.Op) time.Duration {
+	pause := min(l.activity.stuckFor(op.Return)/paceRatio, slowestPace)
+	if !l.test.PaceStuck || !l.test.Brief || op.Served() {
+		return pause
+	}
+	overrun := time.Duration(op.Return) - l.test.length()
+	// The evidence against recovers is a call that fails within a tenth of RecoverWithin after that bound.
+	longest := l.test.RecoverWithin / 30
+	return max(pause, min(overrun/10, longest))
 }
 
 // update passes a worker's completion to the generator.

@@ -143,9 +143,9 @@ type Plan struct {
 	// run is of an earlier version, which did not wait for either.
 	RecoverWithin time.Duration `json:"recover_within_ns,omitempty"`
 	StartTimeout  time.Duration `json:"start_timeout_ns,omitempty"`
-	// PaceStuckChanges is set in test.json if the run changes the membership, except by earlier versions; see
+	// PaceStuck is set in test.json if the run is brief or changes the membership, except by earlier versions; see
 	// harness.Test. A specification need not set it.
-	PaceStuckChanges bool `json:"pace_stuck_changes,omitempty"`
+	PaceStuck bool `json:"pace_stuck,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.

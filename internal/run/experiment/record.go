@@ -61,8 +61,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
-	faults, _ := s.FaultList() // an invalid list fails the run
-	s.unpaced = !t.PaceStuckChanges && slices.ContainsFunc(faults, nemesis.Spec.Reconfigures)
+	s.unpaced = !t.PaceStuck && s.needsPacing()
 	s.failovers = newFailoverLog()
 	if t.World != Program {
 		s.clientChecks = new(clientLog)

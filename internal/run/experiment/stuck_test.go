@@ -22,10 +22,10 @@ func TestStuckMembershipChangeThinsTheLoad(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, paced.Hash, outcomeOf(t, stored).Hash)
 
-	record.PaceStuckChanges = false
+	record.PaceStuck = false
 	earlier, err := experiment.FromRecord(record, []*subject.Subject{s.Subject})
 	require.NoError(t, err)
 	unpaced := outcomeOf(t, earlier)
-	require.False(t, unpaced.Record().PaceStuckChanges)
+	require.False(t, unpaced.Record().PaceStuck)
 	require.Less(t, 4*len(paced.Run.History.Ops), len(unpaced.Run.History.Ops), "only an earlier plan keeps its full load")
 }

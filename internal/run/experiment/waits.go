@@ -72,8 +72,7 @@ func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
 	if s.Settle == AutoSettle {
 		filled.Settle = filled.autoSettle()
 	}
-	faults, _ := s.FaultList() // a spec with an invalid list cannot run
-	filled.PaceStuckChanges = !s.unpaced && slices.ContainsFunc(faults, nemesis.Spec.Reconfigures)
+	filled.PaceStuck = !s.unpaced && s.needsPacing()
 	return filled
 }
 
@@ -101,7 +100,7 @@ func (r *Run) setWaits(t *harness.Test) {
 	}
 	s := &r.spec
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
-	t.PaceStuckChanges = s.PaceStuckChanges
+	t.PaceStuck = s.PaceStuck
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 	}
@@ -125,4 +124,10 @@ func (r *Run) decisiveClaims(o *Options) []checkers.Claim {
 	}
 	claims := append(r.Claims(), checkers.NoCrash)
 	return slices.DeleteFunc(claims, func(c checkers.Claim) bool { return !promised(c) })
+}
+
+// needsPacing reports whether harness.Test.PaceStuck can affect the run.
+func (s *Spec) needsPacing() bool {
+	faults, _ := s.FaultList() // a spec with an invalid list cannot run
+	return s.Brief || slices.ContainsFunc(faults, nemesis.Spec.Reconfigures)
 }
