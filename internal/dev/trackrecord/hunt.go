@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +36,9 @@ type Hunt struct {
 	// Log patterns must each match one line of a node, and Report patterns the failure report.
 	Log    patterns `yaml:"log"`
 	Report patterns `yaml:"report"`
+	// Except patterns rule out the runs in which another bug of the release has the same symptom. They are matched
+	// against the workload, the options and the faults of a run, in this order and separated by spaces.
+	Except patterns `yaml:"except"`
 	// Unreachable is why no default hunt can find the bug. It then counts as missed, without a hunt.
 	Unreachable string `yaml:"unreachable"`
 }
@@ -48,6 +52,10 @@ func (h *Hunt) validate() error {
 
 // shows reports whether a run is a find.
 func (h *Hunt) shows(e *hunt.Entry) bool {
+	plan := e.Test.Workload + " " + e.Test.With + " " + e.Test.Plan.Nemesis
+	if slices.ContainsFunc(h.Except, func(pattern string) bool { return regexp.MustCompile(pattern).MatchString(plan) }) {
+		return false
+	}
 	_, lacks := h.Report.quote("report", oneLine(e.Report))
 	return lacks == nil && slices.ContainsFunc(h.Claims, func(c checkers.Claim) bool { return slices.Contains(e.Broken, c) }) &&
 		!slices.ContainsFunc(h.Log, func(pattern string) bool { return !slices.Contains(e.Logged, pattern) })

@@ -19,3 +19,5 @@ hunt:
   claims: [invariants]
   log: finished defragmenting directory
   report: 'same-revisions: .* one change has two revisions'
+  # etcd-18667 and etcd-snapshot-rename make the revisions differ too.
+  except: ['^txn.*txn-reads=(repeated|per-operation).*action:compact', 'power:reorder']

@@ -17,5 +17,5 @@ reason: >-
 hunt:
   setting: linearizable
   claims: [recovers, progresses]
-  log: stepping down
+  # The leader need not log that it steps down: a later term or a pause can depose it too.
   report: leadership transfer in progress

@@ -18,6 +18,4 @@ reason: >-
   v2.15.3 may stop the replica instead, which leaves the claim unknown.
 tags: [disk]
 hunt:
-  setting: sync-always
-  claims: [converges, no-lost-write]
-  report: 'bit flips? in "/data/jetstream/app/streams/\w+/msgs/\d+\.blk"'
+  unreachable: The subject excepts damaged files from its promises, so a hunt does not check the claim under them.
