@@ -37,7 +37,7 @@ const defaultHuntOut = runsDir + "/hunt"
 func (k *findings) flags(f *pflag.FlagSet) {
 	f.StringVar(&k.out, "out", defaultHuntOut, "parent of the hunt's directory")
 	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
-	f.StringVar(&k.corpus, "corpus", "", "directory of runs that earlier releases saved to guide hunts (default: OUT/corpus)")
+	f.StringVar(&k.corpus, "corpus", "", "has no effect; earlier releases read runs from this directory")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
 	k.shrinkFlag = f.Lookup("shrink-time")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
@@ -49,8 +49,6 @@ func (k *findings) check() error {
 }
 
 func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, campaign.CasesDir)) }
-
-func (k *findings) corpusDir() string { return cmp.Or(k.corpus, filepath.Join(k.out, "corpus")) }
 
 // tell ends the command. It prints the report even if saving fails.
 func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
@@ -81,12 +79,6 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	again := hunt.RepeatArgs(r)
 	page := hunt.Page{Dir: dir.Path(), Command: k.repeated(again)}
 	hints := []hint{{"Report", dir.Path() + " (open index.html)"}}
-	if r.Shard.Of == 1 { // all shards have to start from the same corpus
-		var file string
-		if file, err = r.SaveCorpus(k.corpusDir()); file != "" && err == nil {
-			hints = append(hints, hint{"Corpus", file + " (guides the next hunt)"})
-		}
-	}
 	for _, f := range r.Total().Failures {
 		if f.Path != "" && f.Claim == "" {
 			hints = append(hints, hint{"Failed run", f.Path})

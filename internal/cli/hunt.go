@@ -108,7 +108,6 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	say := newTeller(c.Context(), os.Stderr, h.quiet || h.asJSON)
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
-	h.Corpus = h.corpusDir()
 	if !experiment.Simulated(h.Base.World) { // each run is announced
 		h.Out, h.Run.Logf = filepath.Join(h.out, "runs"), say.line
 		if say.screen == nil {

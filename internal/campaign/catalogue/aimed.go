@@ -32,20 +32,29 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 	return e.parseRows(nemesis.Parse)
 }
 
-var aimed = sync.OnceValue(func() (all []*Entry) {
-	text, err := files.ReadFile("scenarios/aimed.yaml")
-	if err == nil {
-		err = yaml.Unmarshal(text, &all)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("the aimed scenarios: %v", err))
-	}
-	return all
-})
+var aimed, hunted = load("scenarios/aimed.yaml"), load("scenarios/hunts.yaml")
+
+func load(file string) func() []*Entry {
+	return sync.OnceValue(func() (all []*Entry) {
+		text, err := files.ReadFile(file)
+		if err == nil {
+			err = yaml.Unmarshal(text, &all)
+		}
+		if err != nil {
+			panic(fmt.Sprintf("%s: %v", file, err))
+		}
+		return all
+	})
+}
 
 // Aimed returns the entries of a world, the most productive first. The caller must not change them.
-func Aimed(world string) []*Entry {
-	return slices.DeleteFunc(slices.Clone(aimed()), func(e *Entry) bool {
+func Aimed(world string) []*Entry { return inWorld(aimed(), world) }
+
+// Hunted is like Aimed, for the further scenarios of hunts.
+func Hunted(world string) []*Entry { return inWorld(hunted(), world) }
+
+func inWorld(all []*Entry, world string) []*Entry {
+	return slices.DeleteFunc(slices.Clone(all), func(e *Entry) bool {
 		return e.Worlds != nil && !slices.Contains(e.Worlds, world)
 	})
 }

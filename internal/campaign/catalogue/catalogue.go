@@ -1,6 +1,6 @@
 // Package catalogue holds what assay knows about breaking stores, as data in the folder scenarios.
 //
-// Every campaign gets the entries of aimed.yaml through package planner. The other files have the scenarios that
+// Every campaign gets the entries of aimed.yaml through package planner. hunts.yaml has the scenarios that
 // only hunts have time for. docs/reference/scenarios.md describes the format.
 package catalogue
 
@@ -18,20 +18,13 @@ import (
 //go:embed scenarios/*.yaml
 var files embed.FS
 
-// HuntFile returns the text of the scenarios that hunts have in a world.
-func HuntFile(w experiment.World) ([]byte, error) {
-	if !w.Simulated {
-		return files.ReadFile("scenarios/real.yaml")
-	}
-	return files.ReadFile("scenarios/" + w.Name + ".yaml")
-}
-
 // Scenario combines faults and a load that expose one class of bug. Random runs would draw such a
 // combination once in several hundred runs.
 type Scenario struct {
 	Name       string
 	Doc        string
 	Faults     []words
+	Tracks     []words // instead of Faults
 	Load       map[string]words
 	Needs      words
 	Shape      Shape
@@ -42,7 +35,8 @@ type Scenario struct {
 	Survivable bool
 	Optional   bool
 
-	Rows [][]nemesis.Spec // Faults, parsed; the zero Spec is none
+	Rows     [][]nemesis.Spec // Faults, parsed; the zero Spec is none
+	Patterns [][]Pattern      // Tracks, parsed
 }
 
 // The largest values of Weight and Repeat.
@@ -99,14 +93,21 @@ func Repeat(s *experiment.Spec, list []nemesis.Spec, times int) []nemesis.Spec {
 	}
 	all, period := slices.Clone(list), s.During
 	s.SetDuration(s.Duration() * time.Duration(times))
+	timed := slices.DeleteFunc(slices.Clone(list), func(f nemesis.Spec) bool { return f.When.To <= WholePhase })
 	for i := 1; i < times; i++ {
-		for _, e := range list {
-			if e.When.To > WholePhase {
-				e.When.From += time.Duration(i) * period
-				e.When.To += time.Duration(i) * period
-				all = append(all, e)
-			}
-		}
+		all = append(all, Delay(timed, time.Duration(i)*period)...)
 	}
 	return all
+}
+
+// Delay returns a copy of a list in which fixed times are later.
+func Delay(list []nemesis.Spec, by time.Duration) []nemesis.Spec {
+	later := slices.Clone(list)
+	for i := range later {
+		if when := &later[i].When; when.To > WholePhase {
+			when.From += by
+			when.To += by
+		}
+	}
+	return later
 }

@@ -103,6 +103,7 @@ func (s *Scenario) decode(n *yaml.Node, further map[string]field) error {
 		"name":       {&s.Name, "one word"},
 		"doc":        {&s.Doc, "a text"},
 		"faults":     {(*oneOrMore[words])(&s.Faults), "rows of faults; quote a value that has braces"},
+		"tracks":     {(*oneOrMore[words])(&s.Tracks), "rows of patterns; quote one that has braces or several faults"},
 		"load":       {&s.Load, "a mapping that gives each flag once, with a value or a list of values"},
 		"needs":      {&s.Needs, "a list of flags"},
 		"shape":      {&s.Shape, "one word"},
@@ -187,9 +188,11 @@ func Parse(text []byte, parse FaultParser) (all []Scenario, err error) {
 // parseFields validates a decoded scenario, and sets its rows.
 func (s *Scenario) parseFields(parse FaultParser) error {
 	switch {
-	case len(s.Faults) == 0 || slices.ContainsFunc(s.Faults, func(row words) bool { return len(row) == 0 }):
+	case len(s.Tracks) > 0 && len(s.Faults) > 0:
+		return errors.New("it has both faults and tracks: use one of them")
+	case len(s.Faults)+len(s.Tracks) == 0 || slices.ContainsFunc(s.Faults, func(row words) bool { return len(row) == 0 }):
 		return errors.New("faults needs at least one row, and each row at least one entry")
-	case slices.Contains(s.Faults[0], NoFault):
+	case len(s.Faults) > 0 && slices.Contains(s.Faults[0], NoFault):
 		return errors.New("the first row of faults cannot have the entry none")
 	case s.Weight < 0 || s.Weight > MaxWeight:
 		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, MaxWeight)
@@ -208,13 +211,17 @@ func (s *Scenario) parseFields(parse FaultParser) error {
 
 func (s *Scenario) parseRows(parse FaultParser) error {
 	s.Rows = make([][]nemesis.Spec, len(s.Faults))
+	var earlier []string
 	for i, row := range s.Faults {
 		for _, text := range row {
-			entry, err := s.parseEntry(i, text, parse)
+			entry, err := s.parseEntry(earlier, text, parse)
 			if err != nil {
 				return err
 			}
 			s.Rows[i] = append(s.Rows[i], entry)
+		}
+		if first := slices.IndexFunc(row, func(text string) bool { return text != NoFault }); first >= 0 {
+			earlier = append(earlier, row[first])
 		}
 	}
 	for _, flag := range s.Needs {
@@ -222,24 +229,19 @@ func (s *Scenario) parseRows(parse FaultParser) error {
 			return fmt.Errorf("it needs %q, for which its load has no values", flag)
 		}
 	}
-	return nil
+	return s.parseTracks(parse)
 }
 
-// parseEntry parses one fault of a row. The zero Spec is none.
-func (s *Scenario) parseEntry(row int, text string, parse FaultParser) (nemesis.Spec, error) {
+// parseEntry parses one fault, which may refer to some earlier entries. The zero Spec is none.
+func (s *Scenario) parseEntry(earlier []string, text string, parse FaultParser) (nemesis.Spec, error) {
 	if text == NoFault {
 		return nemesis.Spec{}, nil
 	}
 	plain, whole := strings.CutSuffix(strings.Replace(text, anyClass, AllFiles, 1), throughout)
-	var earlier []string // an entry may refer to those of earlier rows
-	for _, r := range s.Faults[:row] {
-		if i := slices.IndexFunc(r, func(e string) bool { return e != NoFault }); i >= 0 {
-			earlier = append(earlier, strings.TrimSuffix(strings.Replace(r[i], anyClass, AllFiles, 1), throughout))
-		}
-	}
 	list, err := parse(plain)
 	if err != nil && earlier != nil {
-		if list, err = parse(strings.Join(append(earlier, plain), ",")); err == nil {
+		context := strings.NewReplacer(anyClass, AllFiles, throughout, "").Replace(strings.Join(earlier, ","))
+		if list, err = parse(context + "," + plain); err == nil {
 			list = list[min(len(earlier), len(list)):]
 		}
 	}

@@ -19,7 +19,7 @@ const (
 	ofCode = "code:"
 )
 
-// Limits that keep a log with arbitrary text from flooding the corpus.
+// Limits that keep a log with arbitrary text from flooding the report.
 const (
 	templateWords  = 24
 	mostTemplates  = 1000 // per run

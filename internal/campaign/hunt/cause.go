@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 // This file groups failures by their probable cause, as a hint for the reader. Failures belong together if their
@@ -21,13 +22,42 @@ const (
 	longestSignature, shownSignature = 100, 3
 )
 
+// contrast separates the behaviours of a block's passing runs from those of its failures.
+type contrast struct {
+	blocks   blockNames
+	passed   int             // runs
+	passing  map[string]bool // their behaviours
+	suspects map[ledger.Key]map[string]bool
+}
+
+func newContrast() *contrast {
+	return &contrast{passing: map[string]bool{}, suspects: map[ledger.Key]map[string]bool{}}
+}
+
+// add counts the new behaviours of a run, and records them if it has passed.
+func (c *contrast) add(o *observation) {
+	behaviours := slices.Concat(o.behaviours, c.blocks.executed(o.cover))
+	for _, name := range behaviours {
+		if !c.passing[name] {
+			o.fresh++
+		}
+	}
+	if o.failure != nil || o.idle != "" {
+		return
+	}
+	c.passed++
+	for _, name := range behaviours {
+		c.passing[name] = true
+	}
+}
+
 // suspect records which of a failing run's behaviours all runs with its failure have shown.
-func (c *corpus) suspect(o *observation) {
+func (c *contrast) suspect(o *observation) {
 	key := o.failure.Key()
 	earlier, seen := c.suspects[key]
 	common := map[string]bool{}
 	for _, name := range slices.Concat(o.behaviours, c.blocks.executed(o.cover)) {
-		if c.byName[name] == nil && (!seen || earlier[name]) {
+		if !c.passing[name] && (!seen || earlier[name]) {
 			common[name] = true
 		}
 	}
@@ -35,7 +65,7 @@ func (c *corpus) suspect(o *observation) {
 }
 
 // sign gives the failures of a finished block their signatures.
-func (c *corpus) sign(failures []Failure) {
+func (c *contrast) sign(failures []Failure) {
 	if c.passed < fewestPassing {
 		return
 	}
@@ -44,7 +74,7 @@ func (c *corpus) sign(failures []Failure) {
 		var lines, functions []string
 		for name := range c.suspects[f.Key()] {
 			switch {
-			case c.byName[name] != nil:
+			case c.passing[name]:
 			case strings.HasPrefix(name, ofLog):
 				lines = append(lines, name)
 			case strings.HasPrefix(name, ofCode):

@@ -33,8 +33,7 @@ type Config struct {
 	Found func(*Failure)
 	// Log, if not nil, is called for each run, in order and never concurrently.
 	Log func(Entry)
-	// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
-	// derives some of its runs from them. "": none.
+	// Corpus has no effect. Earlier releases derived some runs from those that were saved in this directory.
 	Corpus string
 	// Out is where runs in real time are saved while they happen. Those that hold are removed. "": nowhere.
 	Out string
@@ -131,7 +130,7 @@ func (s *Search) drawn(number int) bool {
 // The streams of a run's random numbers.
 const (
 	ofRuns = 0x68756e74<<8 + iota
-	ofParents
+	_      // no longer used; the others keep their numbers
 	ofOptions
 	ofWorkloads
 	ofTurns

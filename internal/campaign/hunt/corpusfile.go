@@ -3,7 +3,6 @@ package hunt
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,13 +13,12 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results"
 )
 
-// This file reads the corpus that a hunt of servers left in an earlier release. Later hunts derive runs from it, but
-// add none.
+// This file reads the corpus that a hunt of servers left in an earlier release. It stays with its report, and
+// guides no run.
 
 // savedCorpus is the content of a corpus file.
 type savedCorpus struct {
@@ -43,15 +41,6 @@ type savedRun struct {
 	} `json:"landmarks,omitempty"`
 }
 
-// restore adds saved runs. They become parents without being executed again.
-func (c *corpus) restore(runs []savedRun) {
-	for _, r := range runs {
-		o := &observation{number: -1, test: r.Test}
-		o.listed, _ = r.Test.FaultList() // parseCorpus has checked it
-		c.saved = append(c.saved, o)
-	}
-}
-
 // runs returns the runs of all blocks.
 func (s *savedCorpus) runs() (all []savedRun) {
 	for _, first := range slices.Sorted(maps.Keys(s.Blocks)) {
@@ -70,7 +59,7 @@ func readCorpus(path string) (savedCorpus, error) {
 	}
 	s, err := parseCorpus(path, text)
 	if err != nil && !errors.Is(err, formats.ErrLater) {
-		err = fmt.Errorf("the corpus cannot be read: %w (delete the file to start a new corpus)", err)
+		err = fmt.Errorf("the corpus cannot be read: %w (the report opens without that file)", err)
 	}
 	return s, err
 }
@@ -110,52 +99,13 @@ func (q *Question) corpusName() string {
 	return fmt.Sprintf("%s-%.4x.json", q.Setting, sha256.Sum256([]byte(q.Subject+"\n"+strings.Join(flags, "\n"))))
 }
 
-// keepsCorpus reports whether the hunt reads a corpus.
-func (q *Question) keepsCorpus() bool { return q.ofServers() && !q.Unguided && q.Scenarios == "" }
-
-// loadCorpus reads the corpus of earlier hunts.
-func (h *hunter) loadCorpus() error {
-	if h.Corpus == "" || !h.report.keepsCorpus() {
-		return nil
-	}
-	saved, err := readCorpus(filepath.Join(h.Corpus, h.report.corpusName()))
-	if err != nil {
-		return err
-	}
-	all := saved.runs()
-	if h.saved = slices.DeleteFunc(slices.Clone(all), func(r savedRun) bool { return !h.canRun(&r.Test) }); len(h.saved) < len(all) {
-		h.report.Notes = append(h.report.Notes,
-			textfmt.Counted(len(all)-len(h.saved), "run of the corpus is", "runs of the corpus are")+
-				" not valid for this subject, and not used.")
-	}
-	if len(h.saved) == 0 {
-		return nil
-	}
-	text, err := json.Marshal(h.saved)
-	h.report.Inherited = &Inherited{len(h.saved), fmt.Sprintf("%.4x", sha256.Sum256(text))}
-	return err
-}
-
-// canRun reports whether a saved run is valid. The subject may have changed since it was saved.
-func (h *hunter) canRun(t *results.Test) bool {
-	w := h.swarmOf(t)
-	if w == nil {
-		return false
-	}
-	s, err := w.restore(&observation{test: *t})
-	if err == nil {
-		_, err = s.Resolve()
-	}
-	return err == nil
-}
-
 // Inherited identifies the corpus that a hunt took over from earlier hunts.
 type Inherited struct {
 	Runs   int    `json:"runs"`
 	Digest string `json:"digest"`
 }
 
-// SaveCorpus writes the corpus of a loaded report into a directory, for [Config.Corpus], and returns the file.
+// SaveCorpus writes the corpus of a loaded report into a directory, and returns the file.
 // Only reports of earlier releases have a corpus: for others it writes nothing, and returns "".
 func (r *Report) SaveCorpus(dir string) (string, error) {
 	runs := r.corpus.runs()

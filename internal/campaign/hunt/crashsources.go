@@ -55,8 +55,7 @@ func (h *hunter) crashSources(block int) (all []crashpoints.Source) {
 
 // registerRank is 1 for a workload of registers, whose data can be checked on every state.
 func (w *swarm) registerRank() int {
-	set, _ := w.base.Subject.Setting(w.base.Setting) // the swarm has resolved it
-	if load, _ := w.base.Subject.Workload(w.base.Workload, set); load.Tunable {
+	if w.workload().Tunable {
 		return 1
 	}
 	return 0
@@ -108,7 +107,7 @@ func (w *swarm) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits boo
 
 // lowestOptions returns each option whose values are numbers, durations or sizes, at its lowest value.
 func (w *swarm) lowestOptions() (list optionlist.List) {
-	for _, entries := range w.acceptedOptions() {
+	for _, entries := range w.options {
 		lowest := slices.MinFunc(entries, byMagnitude)
 		if !math.IsNaN(magnitude(lowest)) {
 			list = append(list, lowest)

@@ -18,6 +18,14 @@ import (
 // mostSlowdown bounds the factor by which a scenario is stretched, because idle servers cost CPU time too.
 const mostSlowdown = 16
 
+// extent returns how much a scenario is stretched and how often it is repeated. Times that the user gave stay.
+func (w *swarm) extent(s *experiment.Spec, f *fittedScenario) (slowdown, repetitions int) {
+	if !w.lengthens || w.faults.timed() {
+		return 1, 1
+	}
+	return w.slowdown(s, f.Failover), f.Repeat
+}
+
 // slowdown returns the whole factor by which the measured failover exceeds the one that a scenario assumes.
 func (w *swarm) slowdown(s *experiment.Spec, assumed time.Duration) int {
 	if assumed == 0 || s.Nodes == 1 {
@@ -32,15 +40,20 @@ func stretch(s *experiment.Spec, list []nemesis.Spec, factor int, thinLoad bool)
 	if factor <= 1 {
 		return
 	}
-	by := time.Duration(factor)
-	s.SetDuration(s.Duration() * by)
-	for i := range list {
-		if when := &list[i].When; when.To != catalogue.WholePhase {
-			when.From, when.To, when.Every = when.From*by, when.To*by, when.Every*by
-		}
-	}
+	s.SetDuration(s.Duration() * time.Duration(factor))
+	stretchFaults(list, factor)
 	if thinLoad {
 		s.Rate, s.Burst = s.Rate/float64(factor), min(s.Burst*factor, experiment.MaxBurst)
+	}
+}
+
+func stretchFaults(list []nemesis.Spec, factor int) {
+	for i := range list {
+		if when := &list[i].When; when.To != catalogue.WholePhase {
+			when.From *= time.Duration(factor)
+			when.To *= time.Duration(factor)
+			when.Every *= time.Duration(factor)
+		}
 	}
 }
 

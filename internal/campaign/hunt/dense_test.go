@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -69,8 +68,8 @@ func TestEachActionHasItsOwnTimeline(t *testing.T) {
 	}
 }
 
-func TestExtremesOfOptions(t *testing.T) {
-	var options [][]optionlist.Entry
+func TestOptionsReachTheirExtremesTogether(t *testing.T) {
+	var w swarm
 	for _, text := range []string{"n=100,n=9,n=50", "t=1s,t=20ms,t=300ms", "size=1MiB,size=4KiB,size=8KiB"} {
 		var entries []optionlist.Entry
 		for one := range strings.SplitSeq(text, ",") {
@@ -78,16 +77,20 @@ func TestExtremesOfOptions(t *testing.T) {
 			require.NoError(t, err)
 			entries = append(entries, list...)
 		}
-		options = append(options, entries)
+		w.options = append(w.options, entries)
 	}
-	rng, drawn := rand.New(rand.NewPCG(1, 1)), map[string]int{}
-	for range 200 {
-		for _, e := range extremes(rng, options) {
-			drawn[e.Value]++
-		}
+	var c combination
+	var s experiment.Spec
+	w.addOptions(&c, &s)
+	var drawn []string
+	for number := range 24 {
+		c.inTurn(turn{number: number})
+		drawn = append(drawn, s.With)
 	}
-	require.Equal(t, []string{"100", "1MiB", "1s", "20ms", "4KiB", "9"}, slices.Sorted(maps.Keys(drawn)))
-	require.Greater(t, drawn["9"], drawn["100"])
+	require.Subset(t, drawn[:8], []string{"n=9,t=20ms,size=4KiB", ""})
+	for _, e := range slices.Concat(w.options...) {
+		require.Contains(t, strings.Join(drawn, ","), e.Name+"="+e.Value)
+	}
 }
 
 func TestFailoverEndsWithTheFirstWriteThatFollowsTheFault(t *testing.T) {

@@ -111,8 +111,11 @@ func (r *Report) methodText(t *Tally) (sentences []string) {
 	}
 	if t.Strikes+t.Mutants > 0 && r.ofServers() {
 		say("Guided by rare code and log lines: %s.", textfmt.Plural(t.Mutants+t.Strikes, "run"))
-	} else if t.Strikes+t.Mutants > 0 {
+	} else if t.Mutants > 0 {
 		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"),
+			textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
+	} else if t.Strikes > 0 {
+		say("Guided: %s; %s close to a violation.",
 			textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
 	return append(sentences, t.measuredText()...)

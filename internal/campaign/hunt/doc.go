@@ -4,10 +4,10 @@
 //   - A ledger decides the verdict. Its obligations are
 //     the claims under each fault (duties.go). Unmet ones take the place of guided runs (backlog.go).
 //   - Run i takes its random choices from the hunt's seed plus i.
-//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go). Their runs are
-//     dense (dense.go), and fitted to measurements of the system (survey.go).
-//   - A run of state machines is either drawn at random (draw.go), or derived from an earlier run that was
-//     close to a violation or showed rare behaviour (corpus.go, target.go, mutate.go).
+//   - Scenarios take turns in a hunt of servers (sequence.go, plan.go). Their runs cover the pairs of their choices
+//     (combination.go), may be composed from tracks (tracks.go), and are fitted to the system (dense.go, survey.go).
+//   - A run of state machines is either drawn at random (draw.go), or targets a moment at which an earlier run was
+//     close to a violation (exposures.go, target.go).
 //     Only drawn runs count for bounds (verdict.go).
 //   - The behaviours of servers include their log lines and their code (behaviour.go). They group the
 //     failures (cause.go).
@@ -29,21 +29,20 @@
 //
 // After the first 32 runs of a block, every third is guided. A targeted fault repeats a run in which fewer than
 // half of a key's replicas had received, or synced, a value that a client saw. It stops those replicas at that
-// moment, and reads the key. A mutant changes the faults or the load of such a run, or of one with rare behaviour.
-// Only targeted faults have been measured to speed up a hunt.
+// moment, and reads the key. Mutating earlier runs, also those with rare behaviour, found bugs no sooner; see
+// docs/reference/benchmarks.md.
 //
 // # Programs
 //
 // Operations cost CPU time and idle virtual time costs little, so most runs have a low rate with bursts around the
-// faults. After one run of each scenario, the scenarios take turns and every eighth run is random. Random runs are
-// sparse, for the bugs that a dense run would hide, and take every kind of fault in turn. Only scenarios damage
-// files. Options are mostly at their extremes, and a quarter of the runs use preemption. Unless a workload is
-// named, there is one for each client interface; the additional ones check only promises. Package crashpoints gets
-// about a fifth of the time.
+// faults. The required scenarios alternate with the others at first. Then all take turns by their weights, and every
+// twelfth run is random. Random runs are sparse, for the bugs that a dense run would hide, and take every kind of fault
+// in turn. Only scenarios damage files. Unless a workload is named, there is one for each client interface; the
+// additional ones check only promises. Package crashpoints gets about a fifth of the time.
 //
-// Runs stop at a certain violation and have bounded waits (stop.go). With KeepGoing they stop only at a crash, so
-// that a frequent symptom cannot hide later ones, and a scenario that mostly repeats a known symptom loses three
-// quarters of its turns. A group of symptoms is only a hint, because two bugs in the same rare code can share one.
+// Runs stop at a certain violation and have bounded waits (stop.go). One that outlasts its plan slows down the clients
+// whose calls fail. With KeepGoing runs stop only at a crash, so that a frequent symptom cannot hide later ones. A group
+// of symptoms is only a hint, because two bugs in the same rare code can share one.
 //
 // # Real time
 //

@@ -19,8 +19,8 @@ func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 // attempts bounds the draws for one run.
 const attempts = 200
 
-// next returns a valid run that follows the lead. If a targeted run is invalid, next clears the lead's exposure
-// and tries mutants. If those are invalid too, it clears the parent and draws an independent run.
+// next returns a valid run that follows the lead. If a targeted run is invalid, next clears the lead's parent and
+// exposure, and draws an independent run.
 func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
 	if l.aimed != nil {
 		s = l.aimed.Spec.WithWaits()
@@ -31,9 +31,6 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 	var obstacle error
 	errorCounts := map[string]int{}
 	for attempt := range attempts {
-		if attempt == attempts/2 {
-			l.parent = nil
-		}
 		if attempt%10 == 9 { // the faults whose turn it is do not fit
 			l.first, l.due = nemesis.Spec{}, l.due[:max(0, len(l.due)-1)]
 		}
@@ -41,13 +38,12 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		case l.parent == nil && len(l.due) > 0:
 			s, err = w.random(rng, seed, w.faults.entries(rng, l.due)), nil
 		case l.parent == nil:
-			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
-		case l.exposure != nil:
-			s, err = w.target(*l)
+			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first), l.turn)
+			l.turn = nil // further attempts are random
 		default:
-			s, err = w.mutate(rng, seed, l.parent)
+			s, err = w.target(*l)
 		}
-		if err == nil && w.freezes && s.Schedule == nil { // targeted runs and most mutants already have a schedule
+		if err == nil && w.freezes && s.Schedule == nil { // targeted runs already have a schedule
 			err = w.freezeFaults(&s, s.Claims...)
 		}
 		var run *experiment.Run
@@ -68,7 +64,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		if errorCounts[err.Error()]++; obstacle == nil || errorCounts[err.Error()] > errorCounts[obstacle.Error()] {
 			obstacle = err
 		}
-		l.exposure = nil
+		l.parent, l.exposure = nil, nil
 	}
 	return s, fmt.Errorf("no valid run can be generated: %w", obstacle)
 }
@@ -86,7 +82,7 @@ func (w *swarm) pickScenario(rng *rand.Rand) *fittedScenario {
 }
 
 // draw returns a run of the given scenario. Without one it chooses a scenario or none, and returns that too.
-func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment.Spec, *fittedScenario, error) {
+func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario, t *turn) (experiment.Spec, *fittedScenario, error) {
 	if f == nil {
 		f = w.pickScenario(rng)
 	}
@@ -95,7 +91,7 @@ func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment
 	}
 	s := w.base
 	s.Seed = seed
-	err := w.drawScenario(rng, &s, f)
+	err := w.drawScenario(rng, &s, f, t)
 	return s, f, err
 }
 
@@ -115,16 +111,50 @@ func (w *swarm) faultList(faults []nemesis.Spec) string {
 	return nemesis.List(faults)
 }
 
-// drawScenario gives a run the faults and the load of a scenario.
-func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenario) error {
+// drawScenario gives a run the faults and the load of a scenario. Without a turn, it chooses them at random.
+func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenario, t *turn) error {
+	var c combination
 	var list []nemesis.Spec
+	var patterns []catalogue.Pattern
 	for _, row := range f.faults {
-		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
-			list = append(list, entry)
-		}
+		addChoice(&c, row, func(entry nemesis.Spec) { list = append(list, entry) })
 	}
-	vary(rng, s, f.load...)
-	list = w.strategy.schedule(w, rng, s, f, list)
+	for _, track := range f.tracks {
+		addChoice(&c, track, func(p catalogue.Pattern) { patterns = append(patterns, p) })
+	}
+	w.addLoad(&c, s, f)
+	if t == nil {
+		c.atRandom(rng)
+		t = &turn{overall: rng.Int()}
+	} else {
+		c.inTurn(*t)
+	}
+	if f.tracks == nil {
+		list = slices.DeleteFunc(list, func(entry nemesis.Spec) bool { return entry.Kind == "" })
+		slowdown, repetitions := w.extent(s, f)
+		stretch(s, list, slowdown, !w.fixedRate)
+		list = catalogue.Repeat(s, list, repetitions)
+		s.Nemesis = nemesis.List(w.complete(rng, s, list, t.overall))
+	} else {
+		composer := *w
+		composer.survivable = w.survivable && !f.own
+		list = composer.compose(rng, s, f, patterns, t.overall)
+		s.Nemesis = composer.faultList(list)
+	}
+	switch {
+	case len(list) == 0:
+		return errors.New("none of its patterns can be scheduled")
+	case f.Frozen && !w.freezes:
+		return w.freezeScenario(s)
+	}
+	return nil
+}
+
+// complete replaces what a scenario leaves open in its faults: actions, files and the end of the fault phase.
+func (w *swarm) complete(rng *rand.Rand, s *experiment.Spec, list []nemesis.Spec, turn int) []nemesis.Spec {
+	if w.costly {
+		list = w.faults.nameActions(rng, list)
+	}
 	for i := range list {
 		e := &list[i]
 		if e.When == (nemesis.Timing{To: catalogue.WholePhase}) {
@@ -132,13 +162,15 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 		}
 		if e.Has(catalogue.AllFiles) {
 			if classes := w.survey.fileClasses(); classes != nil {
-				e.Options = strings.Replace(e.Options, catalogue.AllFiles, "files="+pick(rng, classes), 1)
+				e.Options = strings.Replace(e.Options, catalogue.AllFiles, "files="+classes[turn%len(classes)], 1)
 			}
 		}
 	}
-	if s.Nemesis = nemesis.List(list); !f.Frozen || w.freezes {
-		return nil
-	}
+	return list
+}
+
+// freezeScenario keeps the faults of a run in place for long enough to decide progresses.
+func (w *swarm) freezeScenario(s *experiment.Spec) error {
 	if w.impliesProgress() {
 		if x, err := s.Expect(checkers.Recovers); err != nil || !x.Holds {
 			return cmp.Or(err, errors.New("recovers is not promised under its faults"))

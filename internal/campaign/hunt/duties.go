@@ -83,7 +83,7 @@ func (h *hunter) faultsToCover(w *swarm) (faults []nemesis.Spec) {
 	}
 	for _, name := range h.report.opening() {
 		if w.unfit[name] == nil {
-			faults = append(faults, w.scenarioNamed(name).faults[0]...)
+			faults = append(faults, w.scenarioNamed(name).mainFaults()...)
 		}
 	}
 	return faults

@@ -14,7 +14,7 @@ type Origin string
 const (
 	FromScenario Origin = "scenario"
 	FromRandom   Origin = "random"
-	FromMutation Origin = "mutant"
+	FromMutation Origin = "mutant" // only in earlier releases
 	// FromTargeting repeats its parent up to some moment, and injects a fault there.
 	// Only hunts in the sim world have such runs.
 	FromTargeting Origin = "targeted"
@@ -54,10 +54,8 @@ func (o *observation) entry() Entry {
 		}
 	}
 	switch from := o.from; {
-	case from.parent != nil && from.exposure != nil:
+	case from.exposure != nil:
 		e.Origin, e.Parent = FromTargeting, &from.parent.number
-	case from.parent != nil:
-		e.Origin, e.Parent = FromMutation, &from.parent.number
 	case from.aimed != nil:
 		e.Origin, e.Scenario = FromScenario, from.aimed.Entry.Name
 	case from.drew != nil:

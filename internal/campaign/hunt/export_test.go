@@ -11,7 +11,7 @@ import (
 )
 
 // Plans returns runs that a hunt with the given pairs of flags and values can make: n drawn runs, each
-// followed by a mutant and by that mutant with targeted faults.
+// followed by the same run with targeted faults.
 func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 	h := asked(t, flags...)
 	next := func(l lead) experiment.Spec {
@@ -20,19 +20,15 @@ func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 		return s
 	}
 	for range n {
-		mutant := next(lead{parent: leadTo(next(lead{}), 0).parent})
-		next(leadTo(mutant, mutant.During-100*time.Millisecond))
+		drawn := next(lead{})
+		next(leadTo(drawn, drawn.During-100*time.Millisecond))
 	}
 	return plans
 }
 
-// ServerPlans returns the runs of a hunt of programs, each followed by a mutant.
-func ServerPlans(t *testing.T) (plans []experiment.Spec) {
-	h, drawn := serverHunt(t, func(*Config) {})
-	for _, s := range drawn {
-		plans = append(plans, s)
-		plans = append(plans, h.planned(t, len(plans), lead{parent: leadTo(s, 0).parent}))
-	}
+// ServerPlans returns the runs of a hunt of programs.
+func ServerPlans(t *testing.T) []experiment.Spec {
+	_, plans := serverHunt(t, func(*Config) {})
 	return plans
 }
 

@@ -81,7 +81,7 @@ func (p *pool) names() (all []string) {
 }
 
 // add puts a fault in the group of its kind. All membership changes share one group: otherwise most runs would
-// have one, and such schedules allow few mutations.
+// have one.
 func (p *pool) add(f nemesis.Spec) {
 	for i, group := range p.groups {
 		if group[0].Kind == f.Kind || group[0].Reconfigures() && f.Reconfigures() {
@@ -167,20 +167,6 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 		f, _ = f.Every(period)
 	}
 	return f
-}
-
-// toggle returns the list with one entry removed, added or replaced.
-func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
-	if p.named || p.groups == nil {
-		return p.draw(rng)
-	}
-	list = slices.Clone(list)
-	if len(list) > 1+rng.IntN(3) {
-		i := rng.IntN(len(list))
-		return slices.Delete(list, i, i+1)
-	}
-	f := p.entry(rng, pick(rng, p.groups))
-	return append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f)
 }
 
 // allows reports whether every fault of a list is within the kinds, sizes and times that the user requested.

@@ -44,7 +44,6 @@ type hunter struct {
 	rotation      []string
 	duties        duties
 	aimed         func() []planner.Run
-	saved         []savedRun // the corpus of earlier hunts
 	report        *Report
 	announced     int // failures of the report
 	keptUndecided int // run directories
@@ -57,7 +56,7 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 	}
 	h.planner = h.swarm.strategy.newPlanner(h)
 	h.planAimed(ctx)
-	return h, h.loadCorpus()
+	return h, nil
 }
 
 func (h *hunter) hunt(ctx context.Context) (*Report, error) {
@@ -114,6 +113,7 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 		}
 	}
 	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
+	h.report.Notes = h.scenarioNotes(scenarios)
 	h.duties = h.newDuties()
 	h.report.demands = h.demands()
 	for _, sentence := range dropped {
@@ -215,7 +215,7 @@ func (h *hunter) count(number int, o *observation) {
 	if h.Log != nil {
 		h.Log(o.entry())
 	}
-	o.from.parent, o.failureReport = nil, "" // the corpus may keep the run
+	o.from.parent, o.failureReport = nil, "" // a lead may keep the run
 	if h.Progress != nil {
 		h.Progress(h.report)
 	}
@@ -246,6 +246,12 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 	o.from = from
 	if from.aimed != nil {
 		from.aimed.MarkAimed(&o.run)
+	}
+	if f := from.drew; f != nil && f.tracks != nil {
+		o.firstVerified = len(o.injected) > 0
+		if !f.own && !f.named { // so many faults may leave a correct system too little time to serve
+			o.run.Series.Name, o.run.Series.Extra = f.Name, true
+		}
 	}
 	h.excuseSingleNode(o)
 	return o

@@ -244,15 +244,3 @@ func TestRunThatFailsIsNoVerdict(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(log), "no licence")
 }
-
-func TestRareBehavioursAreMutated(t *testing.T) {
-	c, rare := newCorpus(), &observation{behaviours: []string{"mark:common", "mark:rare"}}
-	c.add(rare)
-	for range 50 {
-		c.add(&observation{behaviours: []string{"mark:common"}})
-	}
-	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"})
-	for i := range 10 {
-		require.Same(t, rare, c.choose(new(Config).rng(i, ofParents)).parent)
-	}
-}

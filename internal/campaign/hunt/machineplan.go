@@ -29,7 +29,7 @@ func (p *machinePlanner) guide(number int) lead {
 	if from, ok := p.serve(number); ok {
 		return from
 	}
-	return b.corpus.choose(p.h.rng(number, ofParents))
+	return b.targets.next()
 }
 
 // choose returns the swarm of a run, and completes its lead.

@@ -50,53 +50,58 @@ func variationLists(base *experiment.Spec) (lists []optionlist.List) {
 	return lists
 }
 
-// optionLists returns combinations of the subject's variations and options. Most of them have all
-// options at an extreme, because rare paths often need several small limits at once.
-func (w *swarm) optionLists() (lists []optionlist.List) {
-	variations, options := variationLists(&w.base), w.acceptedOptions()
-	if options == nil {
-		return variations
+// optionLists returns combinations of the subject's variations and options.
+func (w *swarm) optionLists() (lists []string) {
+	if w.options == nil {
+		return texts(w.variations...)
 	}
+	var c combination
+	var s experiment.Spec
+	w.addOptions(&c, &s)
 	rng := rand.New(rand.NewPCG(w.base.Seed, ofOptions))
-	for i := range combinations {
-		var list optionlist.List
-		if variations != nil {
-			list = slices.Clone(pick(rng, variations))
-		}
-		if i%4 > 0 {
-			lists = append(lists, append(list, extremes(rng, options)...))
-			continue
-		}
-		share := pick(rng, []float64{0, 0.5, 1})
-		for _, entries := range options {
-			if rng.Float64() < share {
-				list = append(list, pick(rng, entries))
-			}
-		}
-		lists = append(lists, list)
+	for range combinations {
+		c.atRandom(rng)
+		lists = append(lists, s.With)
 	}
 	return lists
 }
 
-// extremes returns each option at its lowest value, its highest value or its default, which is often higher still.
-// In two lists of five nearly all are at their lowest. An option with one value, or whose values have no order, gets
-// any of them or its default.
-func extremes(rng *rand.Rand, options [][]optionlist.Entry) (list optionlist.List) {
-	lowest := pick(rng, []float64{0.9, 0.9, 0.25, 0.25, 0.25})
-	for _, entries := range options {
-		ordered := !slices.ContainsFunc(entries, func(e optionlist.Entry) bool { return math.IsNaN(magnitude(e)) })
-		switch {
-		case !ordered || len(entries) == 1:
-			if i := rng.IntN(len(entries) + 1); i < len(entries) {
-				list = append(list, entries[i])
-			}
-		case rng.Float64() < lowest:
-			list = append(list, slices.MinFunc(entries, byMagnitude))
-		case rng.IntN(2) == 0:
-			list = append(list, slices.MaxFunc(entries, byMagnitude))
-		}
+// A bias is how a run sets the options. Limits are those whose values have an order.
+type bias int
+
+const (
+	unbiased   bias = iota // each has its own value, or its default
+	lowLimits              // all are at their lowest, because rare paths often need several small limits at once
+	highLimits             // none is at its lowest, so that much work is pending when a fault occurs
+	defaults               // no option is set, as in most installations
+)
+
+// addOptions adds the choices of a run's variations and options.
+func (w *swarm) addOptions(c *combination, s *experiment.Spec) {
+	var list optionlist.List
+	var limits bias
+	biases := []bias{unbiased, unbiased, lowLimits, lowLimits, lowLimits, highLimits, highLimits, defaults}
+	addChoice(c, biases, func(b bias) { limits, list = b, nil })
+	if w.variations != nil {
+		addChoice(c, w.variations, func(l optionlist.List) { list = slices.Clone(l) })
 	}
-	return list
+	for _, entries := range w.options {
+		unordered := func(e optionlist.Entry) bool { return math.IsNaN(magnitude(e)) }
+		ordered := len(entries) > 1 && !slices.ContainsFunc(entries, unordered)
+		lowest, byDefault := slices.MinFunc(entries, byMagnitude), optionlist.Entry{}
+		addChoice(c, append(slices.Clone(entries), byDefault), func(e optionlist.Entry) {
+			switch {
+			case ordered && limits == lowLimits:
+				e = lowest
+			case limits == defaults, ordered && limits == highLimits && e == lowest:
+				e = byDefault
+			}
+			if e != byDefault {
+				list = append(list, e)
+			}
+			s.With = list.String()
+		})
+	}
 }
 
 func byMagnitude(a, b optionlist.Entry) int { return cmp.Compare(magnitude(a), magnitude(b)) }

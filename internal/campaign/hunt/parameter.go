@@ -67,7 +67,7 @@ var parameters = []parameter{
 	{"deletes", deleteShares(0, 0, 0, 0.05, 0.2), deleteShares(0, 0, 0.2), deleteShares(0, 0, 0.2)},
 	{"speculate", among("false false true"), among("false false true"), nil},
 	{"move-every", among("0 0 0 1 10"), among("0 0 0 1 10"), nil},
-	{optionsFlag, optionTexts, optionTexts, optionTexts},
+	{optionsFlag, (*swarm).optionLists, (*swarm).optionLists, (*swarm).optionLists},
 	// A frozen run of servers lasts minutes, so only scenarios have one.
 	{"freeze", among("false false false true"), nil, nil},
 	{"tail-delay", among("0 0 0 0 50ms"), among("0 0 0 0 50ms"), nil},
@@ -123,8 +123,6 @@ func sizes(more ...int) candidates {
 }
 
 func realClients(w *swarm) []string { return texts(w.base.Clients, w.base.Clients, 2*w.base.Clients) }
-
-func optionTexts(w *swarm) []string { return texts(w.optionLists()...) }
 
 func machineRates(w *swarm) []string {
 	rate := w.base.Rate

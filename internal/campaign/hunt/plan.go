@@ -1,11 +1,12 @@
 package hunt
 
 import (
+	"cmp"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -66,39 +67,48 @@ func occurrences[T comparable](cycle []T, value T, n int) (count int) {
 	return count
 }
 
-// planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run
-// of a scenario has the next workload and the next of its first faults. Neighbouring scenarios start
-// with different ones.
+// planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run of a scenario
+// has the next workload, and the next combination for that workload. Neighbouring scenarios start with different
+// workloads.
 func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
-	able := h.able(name)
-	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
-	w := able[turn%uint64(len(able))]
+	able, index := h.able(name), slices.Index(h.report.opening(), name)
+	start := int((h.Base.Seed + uint64(index)) % uint64(len(able)))
+	able = slices.Concat(able[start:], able[:start])
+	w := able[earlier%len(able)]
 	from.scenario = w.scenarioNamed(name)
-	if first := from.scenario.faults[0]; w.costly { // too few runs to leave the first fault to chance
-		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
-			turn += uint64(earlier / max(len(able), len(first)))
-		}
-		// A fault on one class of files may meet no call, and the hunt needs a run that counts.
-		sure := slices.DeleteFunc(slices.Clone(first), func(f nemesis.Spec) bool { return f.Has(catalogue.AllFiles) })
-		from.first = first[turn%uint64(len(first))]
-		if (earlier == 0 || from.retry != "") && len(sure) > 0 && from.first.Has(catalogue.AllFiles) {
-			from.first = sure[turn%uint64(len(sure))]
-		}
+	seed := rand.NewPCG(h.Base.Seed, uint64(index*len(able)+slices.Index(able, w))).Uint64()
+	from.turn = &turn{seed, occurrences(able, w, earlier), earlier}
+	// A fault on one class of files may meet no call, and the hunt needs a run that counts.
+	needed := w.costly && (earlier == 0 || from.retry != "")
+	if first := from.scenario.firstFault(0); needed && !first.Has(catalogue.AllFiles) {
+		from.first = first
 	}
 	return w
 }
 
-// rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.
-// Those with weight 1 come last, since the opening has just run them.
+// rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced. Earlier
+// scenarios begin earlier, except that those of the opening have just had a run.
 func (h *hunter) rotate(scenarios []scenario) (names []string) {
-	for step := range catalogue.MaxWeight {
-		for _, s := range scenarios {
-			weight := max(1, s.Weight)
-			due := (step+1)*weight/catalogue.MaxWeight > step*weight/catalogue.MaxWeight
-			if due && len(h.able(s.Name)) > 0 {
-				names = append(names, s.Name)
-			}
+	type place struct {
+		name string
+		at   float64
+	}
+	var places []place
+	for i, s := range scenarios {
+		if len(h.able(s.Name)) == 0 {
+			continue
 		}
+		weight, phase := max(1, s.Weight), float64(i)/float64(len(scenarios))
+		if slices.Contains(h.opening, s.Name) {
+			phase = 0.75
+		}
+		for run := range weight {
+			places = append(places, place{s.Name, (float64(run) + phase) / float64(weight)})
+		}
+	}
+	slices.SortStableFunc(places, func(a, b place) int { return cmp.Compare(a.at, b.at) })
+	for _, p := range places {
+		names = append(names, p.name)
 	}
 	return names
 }

@@ -39,7 +39,8 @@ type simulated struct {
 
 // A block is what its runs have shown so far.
 type block struct {
-	corpus  *corpus
+	seen    *contrast
+	targets targets
 	backlog *backlog
 }
 
@@ -53,8 +54,7 @@ func (p *simulated) blockOf(number int) *block {
 	}
 	index := number / p.h.Block
 	if p.blocks[index] == nil {
-		p.blocks[index] = &block{corpus: newCorpus(), backlog: newBacklog(p.h.duties)}
-		p.blocks[index].corpus.restore(p.h.saved)
+		p.blocks[index] = &block{seen: newContrast(), backlog: newBacklog(p.h.duties)}
 	}
 	return p.blocks[index]
 }
@@ -95,7 +95,8 @@ func (p *simulated) execute(
 
 func (p *simulated) learn(o *observation) {
 	b := p.blockOf(o.number)
-	b.corpus.add(o)
+	b.seen.add(o)
+	b.targets.add(o)
 	b.backlog.add(o)
 	if last := (o.number+1)%p.h.Block == 0; last {
 		delete(p.blocks, o.number/p.h.Block)

@@ -27,8 +27,7 @@ func (p *programPlanner) plan(number int) attempt {
 	return p.inTime(p.crashes.before(number, try))
 }
 
-// guide returns what a run takes from earlier ones. Mutants of the hunt's own runs found no bug sooner than
-// scenarios did.
+// guide returns what a run takes from earlier ones.
 func (p *programPlanner) guide(number int) lead {
 	if p.h.report.drawn(number) {
 		return lead{}
@@ -37,10 +36,8 @@ func (p *programPlanner) guide(number int) lead {
 	if name := b.backlog.retry(p.h.report.required()); name != "" {
 		return lead{retry: name}
 	}
-	if from, ok := p.serve(number); ok || b.corpus.saved == nil {
-		return from
-	}
-	return b.corpus.choose(p.h.rng(number, ofParents))
+	from, _ := p.serve(number)
+	return from
 }
 
 // choose returns the swarm of a run, and completes its lead.
@@ -105,7 +102,7 @@ func (p *programPlanner) learn(o *observation) {
 		p.counting = b
 	}
 	if o.failure != nil {
-		p.counting.corpus.suspect(o)
+		p.counting.seen.suspect(o)
 	}
 	p.simulated.learn(o)
 }
@@ -113,6 +110,6 @@ func (p *programPlanner) learn(o *observation) {
 // finish gives the failures of the report's last block their signatures.
 func (p *programPlanner) finish() {
 	if blocks := p.h.report.Blocks; p.counting != nil {
-		p.counting.corpus.sign(blocks[len(blocks)-1].Failures)
+		p.counting.seen.sign(blocks[len(blocks)-1].Failures)
 	}
 }

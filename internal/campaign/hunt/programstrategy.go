@@ -2,10 +2,8 @@ package hunt
 
 import (
 	"context"
-	"math/rand/v2"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -37,14 +35,4 @@ func (programStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
 	p := pool{targets: simulatedTargets, period: serverPeriod}
 	p.addAll(possible, func(f nemesis.Spec) bool { return f.Traits().Any(harness.NotHunted) && !w.suitsServers(f) })
 	return p
-}
-
-func (programStrategy) schedule(
-	w *swarm, rng *rand.Rand, s *experiment.Spec, f *fittedScenario, list []nemesis.Spec,
-) []nemesis.Spec {
-	if w.lengthens && !w.faults.timed() {
-		stretch(s, list, w.slowdown(s, f.Failover), !w.fixedRate)
-		list = catalogue.Repeat(s, list, f.Repeat)
-	}
-	return w.faults.nameActions(rng, list)
 }

@@ -31,7 +31,7 @@ type Question struct {
 	// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
 	Opening []Scenario `json:"opening,omitempty"`
 	Pool    []string   `json:"pool,omitempty"`
-	// Inherited is nil unless the corpus of earlier hunts guides this one.
+	// Inherited is nil unless a corpus guided the hunt, which only earlier releases did.
 	Inherited *Inherited `json:"corpus,omitempty"`
 	// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
 	Quorums quorum.Sizes `json:"quorums,omitzero"`

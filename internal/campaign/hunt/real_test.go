@@ -149,7 +149,11 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 			aimed = append(aimed, from.aimed.Entry.Name)
 			continue
 		}
-		require.EqualValues(t, 100, s.Rate)
+		if from.drew == nil || from.drew.tracks == nil {
+			require.EqualValues(t, 100, s.Rate)
+		} else {
+			require.Contains(t, s.Nemesis, "survivable")
+		}
 		if from.drew != nil {
 			durations[from.drew.Name] = s.Duration()
 		} else {
@@ -158,6 +162,7 @@ func TestRealPlansFollowTheTimings(t *testing.T) {
 	}
 	require.Contains(t, aimed, "lagging-replica")
 	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-4, "all but maintenance and those of one node")
+	require.Equal(t, 64*time.Second, durations["combined"], "it assumes a quarter of that failover time")
 	require.Equal(t, 80*time.Second, durations["split-network"])
 	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")
 }

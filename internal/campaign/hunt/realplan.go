@@ -139,11 +139,11 @@ func (p *realPlanner) choose(number int) (*swarm, lead) {
 	if earlier == 0 { // the subject as it is configured
 		f.load = slices.DeleteFunc(slices.Clone(f.load), func(c choice) bool { return f.Load[c.flag] == nil })
 	}
-	first := f.faults[0][earlier%len(f.faults[0])]
+	first := f.firstFault(earlier)
 	if !first.NeedsLeader() { // a fault on the leader waits for the failover by itself
 		w = w.lasting(p.agenda.duration())
 	}
-	return w, lead{scenario: &f, first: first}
+	return w.withFailover(p.agenda.timings.Failover), lead{scenario: &f, first: first, turn: &turn{h.Base.Seed, earlier, earlier}}
 }
 
 // lasting returns a swarm whose runs last at least d, unless the user or a scenario sets their duration.
@@ -157,10 +157,17 @@ func (w *swarm) lasting(d time.Duration) *swarm {
 	return &longer
 }
 
+// withFailover returns a swarm whose scenarios are stretched for a measured failover time.
+func (w *swarm) withFailover(took time.Duration) *swarm {
+	measured := *w
+	measured.survey.failover = func() time.Duration { return took }
+	return &measured
+}
+
 // leaderlessOrder moves the required built-in scenarios that need no leader before the others.
 func leaderlessOrder(scenarios []scenario) []scenario {
 	rank := func(s scenario) int {
-		if s.own || !s.Optional && !s.Rows[0][0].NeedsLeader() {
+		if s.own || s.named || (!s.Optional && !s.Rows[0][0].NeedsLeader()) {
 			return 0
 		}
 		return 1

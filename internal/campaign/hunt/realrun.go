@@ -29,7 +29,7 @@ type realPlanner struct {
 	h       *hunter
 	agenda  agenda
 	backlog *backlog
-	seen    *corpus     // only counts the new behaviours of a run
+	seen    *contrast   // only counts the new behaviours of a run
 	timer   *time.Timer // nil: there is no deadline
 	probed  bool
 
@@ -40,7 +40,7 @@ type realPlanner struct {
 
 func newRealPlanner(h *hunter) *realPlanner {
 	return &realPlanner{
-		h: h, agenda: agenda{planned: map[string]int{}}, backlog: newBacklog(h.duties), seen: newCorpus(),
+		h: h, agenda: agenda{planned: map[string]int{}}, backlog: newBacklog(h.duties), seen: newContrast(),
 		executeRun: (*experiment.Run).Execute, abilities: (*experiment.Spec).Abilities,
 	}
 }

@@ -68,12 +68,12 @@ func (s *scenario) parseLoad() error {
 var builtinScenarios = sync.OnceValue(func() map[string][]scenario {
 	all := map[string][]scenario{}
 	for _, w := range experiment.AllWorlds() {
-		text, err := catalogue.HuntFile(w)
-		if err == nil {
-			all[w.Name], err = parseScenarios(text, !w.StateMachines, nemesis.Parse)
-		}
-		if err != nil {
-			panic(fmt.Sprintf("the scenarios of the %s world: %v", w.Name, err))
+		for _, entry := range catalogue.Hunted(w.Name) {
+			s := scenario{Scenario: entry.Scenario, opens: !w.StateMachines}
+			if err := s.parseLoad(); err != nil {
+				panic(fmt.Sprintf("the scenario %s: %v", s.Name, err))
+			}
+			all[w.Name] = append(all[w.Name], s)
 		}
 	}
 	return all

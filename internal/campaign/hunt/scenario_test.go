@@ -91,14 +91,17 @@ func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
 
 func TestInvalidScenarios(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                      "it has no scenario",
-		"a":                                     "expected a list of scenarios",
-		"- {name: a, fault: [[kill]]}":          `line 1: unknown key "fault"`,
-		"- {faults: [[kill]]}":                  "scenario 1",
-		"- {name: a}":                           "at least one row",
-		"- {name: a, faults: [[none]]}":         "first row",
-		"- {name: a, faults: [[kil]]}":          "kill",
-		`- {name: a, faults: [["kill,pause"]]}`: "not a single fault",
+		"":                                    "it has no scenario",
+		"a":                                   "expected a list of scenarios",
+		"- {name: a, fault: [[kill]]}":        `line 1: unknown key "fault"`,
+		"- {faults: [[kill]]}":                "scenario 1",
+		"- {name: a, tracks: [kill, none]}":   "track 2 has no fault",
+		"- {name: a, tracks: ['kill, none']}": "both none and a fault",
+		"- {name: a, tracks: kill, faults: kill}": "both faults and tracks",
+		"- {name: a}":                                                   "at least one row",
+		"- {name: a, faults: [[none]]}":                                 "first row",
+		"- {name: a, faults: [[kil]]}":                                  "kill",
+		`- {name: a, faults: [["kill,pause"]]}`:                         "not a single fault",
 		"- {name: a, faults: [[kill]], load: {key: [1]}}":               "keys",
 		"- {name: a, faults: [[kill]], load: {keys: [many]}}":           "many",
 		"- {name: a, faults: [[kill]], needs: [keys]}":                  "no values",
@@ -126,6 +129,7 @@ func TestScenarioSpellings(t *testing.T) {
 
 func FuzzScenarios(f *testing.F) {
 	f.Add([]byte(ownScenarios))
+	f.Add([]byte("- {name: a, tracks: [[partition, none], ['pause, kill:same@after=partition']]}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		all, err := parseScenarios(text, true, nemesis.Parse)
 		require.Equal(t, err == nil, len(all) > 0)

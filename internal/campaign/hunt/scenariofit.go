@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -18,7 +19,8 @@ var asInBase = []string{"duration", "rate", "faster", "freeze", "quiet-checks", 
 // A fittedScenario is a scenario, as far as the subject, the world and the user allow it.
 type fittedScenario struct {
 	*scenario
-	faults [][]nemesis.Spec // the zero Spec is none
+	faults [][]nemesis.Spec      // the zero Spec is none
+	tracks [][]catalogue.Pattern // instead of faults
 	load   []choice
 }
 
@@ -27,7 +29,25 @@ func (f *fittedScenario) startingWith(first nemesis.Spec) *fittedScenario {
 	if first == (nemesis.Spec{}) {
 		return f
 	}
-	return &fittedScenario{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
+	narrowed := *f
+	narrowed.faults = append([][]nemesis.Spec{{first}}, f.faults[1:]...)
+	return &narrowed
+}
+
+// firstFault returns the entry of the first row for a turn, or the zero Spec if the scenario has tracks.
+func (f *fittedScenario) firstFault(turn int) nemesis.Spec {
+	if f.tracks != nil {
+		return nemesis.Spec{}
+	}
+	return f.faults[0][turn%len(f.faults[0])]
+}
+
+// mainFaults returns the faults that the scenario is about: those of its first row, or of all tracks.
+func (f *fittedScenario) mainFaults() []nemesis.Spec {
+	if f.tracks != nil {
+		return distinct(slices.Concat(slices.Concat(f.tracks...)...))
+	}
+	return f.faults[0]
 }
 
 // scenarioNamed returns a scenario that applies.
@@ -39,6 +59,10 @@ func (w *swarm) scenarioNamed(name string) *fittedScenario {
 func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	f.scenario = s
 	if err := s.Shape.Check(w.calm.Nodes); err != nil && !s.named {
+		return f, err
+	}
+	f.tracks, err = w.fitTracks(s)
+	if err != nil {
 		return f, err
 	}
 	omitsFiles := w.faults.notDurable != nil && !s.own && !s.named
@@ -77,7 +101,7 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 		f.load = append(f.load, c)
 	}
 	switch survives := w.deployed.Survives; {
-	case f.faults[0] == nil:
+	case f.mainFaults() == nil:
 		return f, errors.New("its first fault is not available")
 	case len(lacks) > 0:
 		return f, fmt.Errorf("it cannot set --%s", lacks[0])

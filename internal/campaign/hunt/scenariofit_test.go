@@ -71,7 +71,7 @@ func TestScenarioKeepsToWhatWasAskedFor(t *testing.T) {
 	w := swarmOf(t, "abd", asked, "keys")
 	_, ok := w.faults.offers(nemesis.Spec{Kind: "disk", Variant: "slow"}, true)
 	require.False(t, ok)
-	require.Len(t, w.scenarios, 4)
+	require.Len(t, w.scenarios, 6, "five scenarios, of which combined has the weight 2")
 	for _, s := range drawnFrom(t, w, 600) {
 		require.Subset(t, strings.Split(asked, ","), strings.Split(s.Nemesis, ","))
 		require.Equal(t, w.base.Keys, s.Keys)

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,7 +47,7 @@ func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
 	return runs
 }
 
-func TestSavedCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
+func TestSavedCorpusIsMerged(t *testing.T) {
 	testsize.Long(t)
 	corpusDir := t.TempDir()
 	var shards []*Report
@@ -66,33 +65,16 @@ func TestSavedCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	file, err := merged(t, shards...).SaveCorpus(corpusDir)
 	require.NoError(t, err)
 
-	next, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Seed, c.Corpus = 1, 99, corpusDir })
-	require.Equal(t, 2, next.report.Inherited.Runs)
-	c := newCorpus()
-	c.restore(next.saved)
-	rng := next.rng(0, ofParents)
-	l := c.choose(rng)
-	require.Contains(t, c.saved, l.parent)
-	_, err = next.plan(40, &l).next(rng, 40, &l)
+	saved, err := readCorpus(file)
 	require.NoError(t, err)
-	require.NotNil(t, l.parent, "the run was drawn at random")
-
-	other, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Pinned, c.Corpus = 1, []string{"nodes"}, corpusDir })
-	require.Nil(t, other.report.Inherited, "its guided runs would have another number of nodes")
-
-	shards[1].Inherited = next.report.Inherited
+	require.Len(t, saved.runs(), 2)
+	shards[1].Inherited = &Inherited{Runs: 2}
 	_, err = Merge(shards...)
 	require.ErrorContains(t, err, "different corpora")
 
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, append([]byte("\ufeff"), bytes.ReplaceAll(text, []byte(`"during_ns": `), []byte(`"during_ns": -`))...), 0o644))
-	require.NoError(t, next.loadCorpus())
-	require.Empty(t, next.saved)
-	require.Equal(t, []string{"2 runs of the corpus are not valid for this subject, and not used."}, next.report.Notes)
-
 	require.NoError(t, os.WriteFile(file, []byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3},"behaviours":{"log:a":0}}]}}`), 0o644))
-	require.ErrorContains(t, next.loadCorpus(), filepath.Base(file))
+	_, err = readCorpus(file)
+	require.ErrorContains(t, err, filepath.Base(file))
 }
 
 // releasedCorpus has the field landmarks, which only earlier releases write.
@@ -113,9 +95,9 @@ func FuzzCorpus(f *testing.F) {
 			require.ErrorContains(t, err, "corpus.json")
 			return
 		}
-		c := newCorpus()
-		c.restore(saved.runs())
-		require.Len(t, c.saved, len(saved.runs()))
+		for _, r := range saved.runs() {
+			require.NoError(t, r.check())
+		}
 	})
 }
 

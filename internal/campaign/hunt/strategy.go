@@ -2,9 +2,7 @@ package hunt
 
 import (
 	"context"
-	"math/rand/v2"
 
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -24,8 +22,6 @@ type strategy interface {
 	order(*swarm, []scenario) []scenario
 	// substitutes reports whether an entry of the pool can stand for a fault of a scenario.
 	substitutes(entry, wanted nemesis.Spec) bool
-	// schedule fits the faults of a scenario to a run, which it may lengthen.
-	schedule(*swarm, *rand.Rand, *experiment.Spec, *fittedScenario, []nemesis.Spec) []nemesis.Spec
 }
 
 func strategyOf(world string) strategy {
@@ -44,15 +40,6 @@ type plainScenarios struct{}
 func (plainScenarios) order(_ *swarm, all []scenario) []scenario { return all }
 
 func (plainScenarios) substitutes(_, _ nemesis.Spec) bool { return true }
-
-func (plainScenarios) schedule(
-	w *swarm, _ *rand.Rand, s *experiment.Spec, f *fittedScenario, list []nemesis.Spec,
-) []nemesis.Spec {
-	if w.lengthens && !w.faults.timed() {
-		return catalogue.Repeat(s, list, f.Repeat)
-	}
-	return list
-}
 
 // simulatedTargets are those of random faults in a simulator.
 var simulatedTargets = []string{"", "", "majority", "all"}

@@ -1,12 +1,14 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -93,18 +95,39 @@ func (w *swarm) surveyFiles(ctx context.Context, o experiment.Options) []string 
 	if _, err := experiment.Execute(ctx, s, o); err != nil {
 		return nil
 	}
-	classes := map[string]bool{}
+	sizes := map[string]int64{}
 	for _, n := range end.Nodes {
 		for _, f := range n.Written {
-			if class := classOf(f.Path); f.Type == 0 && f.Size > 0 && !f.Provided && class != "" {
-				classes[class] = true
+			if f.Type == 0 && f.Size > 0 && !f.Provided {
+				sizes[f.Path] = max(sizes[f.Path], int64(f.Size))
 			}
 		}
 	}
-	return slices.Sorted(maps.Keys(classes))
+	return classesInTurn(sizes)
 }
 
-var plainInList = regexp.MustCompile(`^[\w.*+-]+$`)
+// leastData is the size below which a file is taken to hold only a few settings or counters.
+const leastData = 128
+
+// classesInTurn returns the classes of some files in the order in which runs take them. Numbered files with data, which
+// are logs and snapshots, come first and have two turns. The others follow by size.
+func classesInTurn(files map[string]int64) []string {
+	sizes := map[string]int64{}
+	for file, size := range files {
+		if class := classOf(file); class != "" {
+			sizes[class] = max(sizes[class], size)
+		}
+	}
+	all := slices.SortedFunc(maps.Keys(sizes), func(a, b string) int {
+		return cmp.Or(cmp.Compare(sizes[b], sizes[a]), cmp.Compare(a, b))
+	})
+	logs := slices.DeleteFunc(slices.Clone(all), func(class string) bool {
+		return !strings.Contains(class, "*") || sizes[class] < leastData
+	})
+	return append(logs, all...)
+}
+
+var plainInList = regexp.MustCompile(`^[\w.*+/-]+$`)
 
 // classOf returns a pattern for the files that are named like one, apart from their numbers. It
 // returns "" if a fault list cannot contain the pattern.
@@ -112,6 +135,14 @@ func classOf(file string) string {
 	class := fileclass.Of(path.Base(file), "*")
 	if !plainInList.MatchString(class) {
 		return ""
+	}
+	// One server may keep several logs, with equal names in different directories.
+	dirs := strings.Split(fileclass.Of(path.Dir(file), "*"), "/")
+	if !strings.Contains(class, "*") || len(dirs) <= 3 {
+		return class
+	}
+	if qualified := path.Join(dirs[len(dirs)-2], dirs[len(dirs)-1], class); plainInList.MatchString(qualified) {
+		return qualified
 	}
 	return class
 }

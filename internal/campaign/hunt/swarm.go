@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
@@ -23,6 +24,8 @@ type swarm struct {
 	base       experiment.Spec
 	calm       experiment.Spec // the base without faults
 	free       []choice
+	variations []optionlist.List
+	options    [][]optionlist.Entry // the valid values of each
 	strategy   strategy
 	costly     bool // runs take much CPU time, and so does the survey
 	survivable bool // random runs stay within what the setting survives
@@ -94,6 +97,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 	if base.R != 0 || base.W != 0 { // their meaning depends on the number of replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
 	}
+	w.variations, w.options = variationLists(&w.base), w.acceptedOptions()
 	w.free = w.choices(pinned)
 	w.rereads = base.Reread == "" && w.accepts(func(s *experiment.Spec) {
 		s.Reread = workloads.Reread{To: time.Millisecond}.String()
@@ -167,4 +171,10 @@ func (w *swarm) fit(s *experiment.Spec) (*experiment.Run, error) {
 		s.Schedule = run.Schedule()
 	}
 	return run, err
+}
+
+func (w *swarm) workload() workloads.Workload {
+	set, _ := w.base.Subject.Setting(w.base.Setting) // the swarm has resolved both
+	load, _ := w.base.Subject.Workload(w.base.Workload, set)
+	return load
 }

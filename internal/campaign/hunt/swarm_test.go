@@ -41,7 +41,7 @@ func leadTo(s experiment.Spec, at time.Duration) lead {
 	return lead{parent: &observation{test: Record(s), listed: listed}, exposure: &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}, Key: "r7"}, 7}}
 }
 
-// everySort returns drawn runs, each followed by a mutant of it and by a strike at it.
+// everySort returns drawn runs, each followed by a strike at it.
 func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
 	next := func(l lead) experiment.Spec {
 		s, err := h.swarm.next(h.rng(len(runs), ofRuns), uint64(len(runs)), &l)
@@ -51,7 +51,6 @@ func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
 	}
 	for range 60 {
 		l := leadTo(next(lead{}), time.Second)
-		require.EqualValues(t, len(runs), next(lead{parent: l.parent}).Seed, "a mutant has not the seed of its number")
 		next(l)
 	}
 	return runs
@@ -128,14 +127,7 @@ func TestFaultsStandStillForProgressAlone(t *testing.T) {
 	require.False(t, asked(t, "claims", "progresses,linearizable").swarm.freezes, "the other claim would see survivable faults only")
 	h := asked(t, "claims", "progresses", "freeze", "true", "nemesis", "kill,pause")
 	require.True(t, h.swarm.freezes)
-	moved, focused := false, false
-	for runs := range slices.Chunk(everySort(t, h), 3) {
-		drawn, mutant := runs[0], runs[1]
-		last := mutant.Schedule[len(mutant.Schedule)-1]
-		moved = moved || last.At > mutant.During/2 // no frozen draw begins so late
-		focused = focused || drawn.Nodes == 7 && drawn.Keys == 1
-	}
-	require.True(t, moved, "mutants have their schedules drawn anew")
+	focused := slices.ContainsFunc(everySort(t, h), func(s experiment.Spec) bool { return s.Nodes == 7 && s.Keys == 1 })
 	require.True(t, focused, "no run has nodes race for one key")
 }
 

@@ -24,7 +24,7 @@ type Tally struct {
 	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 	// Uncounted is why the others did not, the most frequent cause first.
 	Uncounted []Uncounted `json:"uncounted,omitempty"`
-	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
+	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs of earlier releases.
 	Exposed int `json:"exposed,omitempty"`
 	Strikes int `json:"strikes,omitempty"`
 	Mutants int `json:"mutants,omitempty"`
@@ -95,11 +95,8 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	for _, f := range o.injected {
 		t.Injected[f] = t.Tested
 	}
-	switch {
-	case o.from.exposure != nil:
+	if o.from.exposure != nil {
 		t.Strikes = 1
-	case o.from.parent != nil:
-		t.Mutants = 1
 	}
 	if o.exposures != nil && t.Strikes == 0 {
 		t.Exposed = 1

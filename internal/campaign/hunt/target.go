@@ -11,7 +11,9 @@ import (
 
 // target returns the parent with faults at the exposure. It keeps the seed, so that the exposure recurs.
 func (w *swarm) target(l lead) (experiment.Spec, error) {
-	s, err := w.restore(l.parent)
+	s := w.base
+	s.Plan = l.parent.test.Plan
+	earlier, err := nemesis.Decode(l.parent.test.Schedule)
 	if err != nil {
 		return s, err
 	}
@@ -19,7 +21,7 @@ func (w *swarm) target(l lead) (experiment.Spec, error) {
 	if !w.lengthens {
 		strike.For = min(strike.For, s.During-strike.Begin())
 	}
-	schedule, added := strike.Into(s.Schedule)
+	schedule, added := strike.Into(earlier)
 	if schedule == nil || strike.For < s.OpTimeout {
 		return s, errors.New("no fault can target that moment")
 	}

@@ -60,28 +60,26 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 }
 
 func TestExposuresComeFirstAndNotForEver(t *testing.T) {
-	c, rng := newCorpus(), new(Config).rng(0, ofParents)
-	plain := &observation{behaviours: []string{"mark:rare"}}
+	var c targets
 	exposed := func(name string) *observation {
 		return &observation{exposures: []exposure{{Exposure: harness.Exposure{Name: name, Holders: []int{0}}}}}
 	}
-	c.add(plain)
 	for range mostFollowed {
 		c.add(exposed("copies:common"))
 	}
-	first := c.choose(rng)
+	first := c.next()
 	require.NotNil(t, first.exposure)
 	struck := exposed("copies:of a strike")
 	struck.from = first
 	c.add(struck)
 	rare := exposed("copies:rare")
 	c.add(rare)
-	require.Equal(t, lead{parent: rare, exposure: &rare.exposures[0]}, c.choose(rng), "a new name has to wait for a common one")
+	require.Equal(t, lead{parent: rare, exposure: &rare.exposures[0]}, c.next(), "a new name has to wait for a common one")
 	for range mostFollowed - 2 {
-		require.NotSame(t, plain, c.choose(rng).parent)
+		require.NotNil(t, c.next().exposure)
 	}
 	require.Len(t, c.trails, 2, "a strike is struck at again")
-	require.Equal(t, lead{parent: plain}, c.choose(rng), "exposures take all runs")
+	require.Equal(t, lead{}, c.next(), "exposures take all runs")
 }
 
 func TestStrikesKeepToWhatWasAskedFor(t *testing.T) {

@@ -113,16 +113,22 @@
     - [disk:slow:all:30ms@throughout]
   load: {duration: 6s, rate: 150, keys: 4, clients: 24, reads: 0.8}
 
-- name: abandoned-writes
+- &abandoned-writes
+  name: abandoned-writes
   doc: Writes fail after they have reached one replica. The others return, and clients read while that replica is slow.
   exposes: [linearizable]
   shape: cluster
+  worlds: [sim, docker, local]
   optional: true
   faults:
     - [kill:n1:n2@0.2s-1.2s, partition:one:n0@0.2s-1.2s, power:n1:n2@0.2s-1.2s]
     - [link:delay:n0:100ms@throughout]
   load: {duration: 4s, rate: 200, keys: 6, clients: 24, reads: 0.92}
   repeat: 2
+
+- <<: *abandoned-writes
+  worlds: [program] # which has fewer rounds
+  repeat: 5
 
 - name: late-replies
   doc: Replies arrive after requests were sent again, and after their senders have restarted.

@@ -6,8 +6,7 @@
 //
 //   - For a bug in the store, a claim and a setting. "assay hunt --setting S --claims C --promised"
 //     must break that claim first. The hunt gets extra flags only for faults that damage disks, and
-//     for the program world if the bug is outside the protocol core. Hunts miss one bug, which
-//     has a guard instead; see earlyMismatch.
+//     for the program world if the bug is outside the protocol core.
 //   - For a bug in assay, a guard: one test that must fail with a given message. Guards run with
 //     ASSAY_TEST_SIZE=full.
 //

@@ -2,10 +2,6 @@ package planted
 
 import "github.com/assay-chaos/assay/checkers"
 
-// earlyMismatch stands in for a hunt, because 3,000 runs do not find its bug. A client can observe that bug only if
-// its compare-and-set expects a value that was not yet chosen, and the accept that follows the early reply is lost.
-var earlyMismatch = guard{pkg: "store/replica", test: "TestStories", says: `+n0 cas k "zero" "mine": not done`}
-
 var caspaxos = []bug{
 	{"a promise is told before it is durable", paxos, in(acceptorGo,
 		"answer.Record = rec\n\tr.sendDurable(seq,", "answer.Record = rec\nr.sendDurable(0*seq,")},
@@ -33,7 +29,7 @@ var caspaxos = []bug{
 		"if i == last || !listed.has(s.Node) {", "if i == last || i == 0 {")},
 	{"a mismatch is told of a value that was not chosen", paxos, in(caspaxosGo,
 		"!x.changed && x.voters.majority(x.holders) {", "!x.changed {")},
-	{"a mismatch is reported while an earlier attempt can still be chosen", earlyMismatch, in(caspaxosGo,
+	{"a mismatch is reported while an earlier attempt can still be chosen", paxos, in(caspaxosGo,
 		"!x.changed && x.voters.majority(x.holders) {", "x.voters.majority(x.holders) {")},
 	{"a change that timed out is told as not made", paxos, in(caspaxosGo,
 		"err.Definite = !x.changed", "err.Definite = true")},

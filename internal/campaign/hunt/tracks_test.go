@@ -1,0 +1,54 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+func TestTracksMeetAndAreLeftOut(t *testing.T) {
+	_, runs := serverHunt(t, func(c *Config) {
+		c.Base.Subject.Settings[0].System, c.Base.Workload = operated{}, "register"
+		c.Scenarios, c.Seeds = "combined", 48
+	})
+	tracks := [][]string{{"action"}, {"partition", "link"}, {"kill", "power", "pause"}, {"disk"}, {"clock"}}
+	has := func(s experiment.Spec, kinds []string) bool {
+		return slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return slices.Contains(kinds, e.Fault.Kind()) })
+	}
+	for i, a := range tracks {
+		for _, b := range tracks[:i] {
+			seen := map[[2]bool]bool{}
+			for _, s := range runs {
+				seen[[2]bool{has(s, a), has(s, b)}] = true
+			}
+			require.True(t, seen[[2]bool{true, true}], "%v never meets %v", a, b)
+			require.True(t, seen[[2]bool{true, false}] && seen[[2]bool{false, true}], "%v and %v are not independent", a, b)
+		}
+	}
+}
+
+func TestPatternThatClashesIsLeftOutAndReported(t *testing.T) {
+	h := hunterOf(t, withScenarios(t, `- {name: a, tracks: ["kill:n0@0s-300ms, kill:n1@0s-300ms", pause:n0@0s-300ms]}`, 10))
+	require.Equal(t, "kill:n0@0s-300ms,kill:n1@0s-300ms", h.planned(t, 0, lead{}).Nemesis)
+	require.Len(t, h.report.Notes, 1)
+	require.Contains(t, h.report.Notes[0], "the scenario a has pause")
+}
+
+func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
+	for fields, want := range map[string]string{
+		"faults: [kill], load: {reads: 0.1}":         "The scenario a leaves out the workload txn-append",
+		"faults: [partition@500ms, link:loss@0s-8s]": "of the periodic partition faults are scheduled",
+		"faults: [kill@2s]":                          "",
+	} {
+		file := withScenarios(t, "- {name: a, "+fields+"}", 1).ScenarioFile
+		h, _ := serverHunt(t, func(c *Config) { c.ScenarioFile, c.Scenarios, c.Seeds = file, "a", 1 })
+		notes := strings.Join(h.report.Notes, " ")
+		require.Contains(t, notes, want)
+		require.Equal(t, want != "", strings.Contains(notes, "scenario a"), notes)
+	}
+}
