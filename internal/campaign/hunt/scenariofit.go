@@ -115,6 +115,11 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	// A survey takes whole runs, and is not needed to try the scenario.
 	trial := *w
 	trial.survey = noSurvey
+	if s.own {
+		if err := trial.checkPatterns(f); err != nil {
+			return f, err
+		}
+	}
 	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{scenario: &f})
 	return f, errors.Unwrap(err)
 }

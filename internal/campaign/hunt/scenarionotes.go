@@ -6,9 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // This file reports where a hunt does less than the user's scenarios and faults seem to ask for.
@@ -29,19 +28,20 @@ func (h *hunter) scenarioNotes(scenarios []scenario) (notes []string) {
 			}
 		}
 		w := h.able(s.Name)[0]
-		f := w.scenarioNamed(s.Name)
-		runs := w.sample(lead{scenario: f})
+		runs := w.sample(lead{scenario: w.scenarioNamed(s.Name)})
 		notes = append(notes, droppedFaults("the scenario "+s.Name, runs)...)
-		if absent := absentKinds(s.Patterns, runs); absent != nil && s.own {
-			notes = append(notes, fmt.Sprintf("None of %d sampled runs of the scenario %s has %s: "+
-				"check that those patterns are available, and fit beside the others.", len(runs), s.Name, textfmt.List(absent)))
+		for _, p := range slices.Concat(s.Patterns...) {
+			if _, ok := w.offerPattern(p, true); !ok && s.own {
+				notes = append(notes, fmt.Sprintf("The scenario %s leaves out %s, which is not available in this hunt.",
+					s.Name, nemesis.List(p)))
+			}
 		}
 	}
 	if w := h.swarm; w.faults.timed() && h.Scenarios == "" {
 		all := lead{due: slices.Concat(w.faults.groups...)}
 		notes = append(notes, droppedFaults("a run with all listed faults", w.sample(all))...)
 	}
-	return notes
+	return slices.Compact(notes)
 }
 
 // sample plans some runs, without executing any for a survey.
@@ -84,18 +84,4 @@ func droppedFaults(where string, runs []experiment.Spec) (notes []string) {
 		}
 	}
 	return notes
-}
-
-// absentKinds returns the kinds of fault that some tracks have, and no run has.
-func absentKinds(tracks [][]catalogue.Pattern, runs []experiment.Spec) []string {
-	absent := map[string]bool{}
-	for _, f := range slices.Concat(slices.Concat(tracks...)...) {
-		absent[f.Kind] = true
-	}
-	for _, s := range runs {
-		for _, e := range s.Schedule {
-			delete(absent, e.Fault.Kind())
-		}
-	}
-	return slices.Sorted(maps.Keys(absent))
 }

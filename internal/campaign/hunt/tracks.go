@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -45,6 +46,46 @@ func (w *swarm) offerPattern(wanted catalogue.Pattern, anyFault bool) (p catalog
 		p = append(p, entry)
 	}
 	return p, true
+}
+
+// checkPatterns returns an error if a pattern fits into none of some runs that choose it.
+func (w *swarm) checkPatterns(f fittedScenario) error {
+	for i, track := range f.tracks {
+		for _, p := range track {
+			chosen := f
+			chosen.tracks = append(slices.Clone(f.tracks[:i]), []catalogue.Pattern{p})
+			if p != nil && !w.canInclude(&chosen, p) {
+				return fmt.Errorf("%s fits into no run: check its nodes and times, "+
+					"and that its faults do not clash with each other or with all earlier patterns", nemesis.List(p))
+			}
+		}
+	}
+	return nil
+}
+
+// canInclude reports whether one of the first runs of a scenario has all faults of a pattern.
+func (w *swarm) canInclude(f *fittedScenario, p catalogue.Pattern) bool {
+	for number := range sampledRuns {
+		seed := uint64(number)
+		s, _, _ := w.draw(rand.New(rand.NewPCG(seed, 0)), seed, f, &turn{number: number}) // the list shows what fits
+		list, _ := s.FaultList()
+		included := map[string]bool{}
+		for _, entry := range list {
+			included[outline(entry)] = true
+		}
+		if !slices.ContainsFunc(p, func(entry nemesis.Spec) bool { return !included[outline(entry)] }) {
+			return true
+		}
+	}
+	return false
+}
+
+// outline returns the parts of an entry that are the same in a pattern and in a run.
+func outline(f nemesis.Spec) string {
+	if f.Kind == harness.ActionKind {
+		f.Variant = ""
+	}
+	return fmt.Sprint(nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}, f.When.From)
 }
 
 // compose returns the faults of a run that has chosen a pattern on each track, and lengthens the run for its

@@ -32,18 +32,32 @@ func TestTracksMeetAndAreLeftOut(t *testing.T) {
 	}
 }
 
-func TestPatternThatClashesIsLeftOutAndReported(t *testing.T) {
-	h := hunterOf(t, withScenarios(t, `- {name: a, tracks: ["kill:n0@0s-300ms, kill:n1@0s-300ms", pause:n0@0s-300ms]}`, 10))
-	require.Equal(t, "kill:n0@0s-300ms,kill:n1@0s-300ms", h.planned(t, 0, lead{}).Nemesis)
-	require.Len(t, h.report.Notes, 1)
-	require.Contains(t, h.report.Notes[0], "the scenario a has pause")
+func TestPatternThatClashesIsLeftOut(t *testing.T) {
+	const kills = "kill:n0@0s-300ms,kill:n1@0s-300ms"
+	c := withScenarios(t, `- {name: a, tracks: [["`+kills+`", none], pause:n0@0s-300ms]}`, 10)
+	h := hunterOf(t, c)
+	require.ElementsMatch(t, []string{kills, "pause:n0@0s-300ms"},
+		[]string{h.planned(t, 0, lead{}).Nemesis, h.planned(t, 1, lead{}).Nemesis})
+}
+
+func TestPatternThatNeverFitsIsAnError(t *testing.T) {
+	for tracks, want := range map[string]string{
+		"[kill:n0, kill:n3]":                  "kill:n3",
+		"pause, [kill@20s-30s, none]":         "kill@20s-30s",
+		"kill:n0@0s-300ms, pause:n0@0s-300ms": "pause:n0@0s-300ms",
+	} {
+		_, err := newHunter(t.Context(), withScenarios(t, "- {name: a, tracks: ["+tracks+"]}", 10))
+		require.ErrorContains(t, err, want+" fits into no run")
+	}
 }
 
 func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 	for fields, want := range map[string]string{
-		"faults: [kill], load: {reads: 0.1}":         "The scenario a leaves out the workload txn-append",
-		"faults: [partition@500ms, link:loss@0s-8s]": "of the periodic partition faults are scheduled",
-		"faults: [kill@2s]":                          "",
+		"faults: [kill], load: {reads: 0.1}":                          "The scenario a leaves out the workload txn-append",
+		"faults: [partition@500ms, link:loss@0s-8s]":                  "of the periodic partition faults are scheduled",
+		"tracks: [[kill, action]]":                                    "The scenario a leaves out action",
+		"tracks: [link:delay:all:50ms@throughout, kill:leader@1s-2s]": "",
+		"faults: [kill@2s]":                                           "",
 	} {
 		file := withScenarios(t, "- {name: a, "+fields+"}", 1).ScenarioFile
 		h, _ := serverHunt(t, func(c *Config) { c.ScenarioFile, c.Scenarios, c.Seeds = file, "a", 1 })
