@@ -104,6 +104,6 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 func TestShortOmitsAimedRuns(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short")
 	require.True(t, passed, out)
-	require.Contains(t, out, "Not tested: some aimed runs of only in sim, because of -short.")
+	require.Regexp(t, `Not tested: \d+ aimed runs of only in sim, because of -short`, out)
 	require.Contains(t, out, "and 1 aimed run, with")
 }

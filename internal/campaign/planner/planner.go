@@ -128,6 +128,9 @@ func OmitAimed(reason string, planners ...*Planner) {
 		if p.rounds > 0 {
 			amount = "some"
 		}
+		if len(planners) == 1 && len(p.aimed) > 1 {
+			amount = textfmt.Count(len(p.aimed))
+		}
 	}
 	if settings != nil {
 		p := planners[0]

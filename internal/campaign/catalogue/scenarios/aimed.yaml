@@ -248,3 +248,17 @@
     - [replace:lost@0.6s-3s]
     - [partition:all@0s-1.2s]
   load: {duration: 8s}
+
+# A short record seldom spans two sectors, so one outage of all nodes tears a write on only one of them.
+- name: torn-replicas
+  doc: Each node in turn has a torn write. All then restart, so that no intact replica hides what another has lost.
+  exposes: *everything
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  faults:
+    - [power:torn:n0:20ms@0s-0.6s, power:padded:n0:20ms@0s-0.6s]
+    - [power:torn:n1:20ms@0.8s-1.4s, power:padded:n1:20ms@0.8s-1.4s]
+    - [power:torn:n2:20ms@1.6s-2.2s, power:padded:n2:20ms@1.6s-2.2s]
+    - [power:all:20ms@2.9s-3.1s]
+  load: {duration: 5s, rate: 100, keys: 20, reads: 0.2, write-once: 0.3}
