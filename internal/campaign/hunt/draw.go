@@ -82,7 +82,9 @@ func (w *swarm) pickScenario(rng *rand.Rand) *fittedScenario {
 }
 
 // draw returns a run of the given scenario. Without one it chooses a scenario or none, and returns that too.
-func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario, t *turn) (experiment.Spec, *fittedScenario, error) {
+func (w *swarm) draw(
+	rng *rand.Rand, seed uint64, f *fittedScenario, t *turn,
+) (experiment.Spec, *fittedScenario, error) {
 	if f == nil {
 		f = w.pickScenario(rng)
 	}

@@ -72,7 +72,7 @@ func occurrences[T comparable](cycle []T, value T, n int) (count int) {
 // workloads.
 func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	able, index := h.able(name), slices.Index(h.report.opening(), name)
-	start := int((h.Base.Seed + uint64(index)) % uint64(len(able)))
+	start := (h.rng(0, ofWorkloads).IntN(len(able)) + index) % len(able)
 	able = slices.Concat(able[start:], able[:start])
 	w := able[earlier%len(able)]
 	from.scenario = w.scenarioNamed(name)
@@ -93,14 +93,15 @@ func (h *hunter) rotate(scenarios []scenario) (names []string) {
 		name string
 		at   float64
 	}
+	const latestPhase = 0.7 // a hunt of the default length then reaches every scenario
 	var places []place
 	for i, s := range scenarios {
 		if len(h.able(s.Name)) == 0 {
 			continue
 		}
-		weight, phase := max(1, s.Weight), float64(i)/float64(len(scenarios))
+		weight, phase := max(1, s.Weight), latestPhase*float64(i)/float64(len(scenarios))
 		if slices.Contains(h.opening, s.Name) {
-			phase = 0.75
+			phase = latestPhase
 		}
 		for run := range weight {
 			places = append(places, place{s.Name, (float64(run) + phase) / float64(weight)})

@@ -143,7 +143,8 @@ func (p *realPlanner) choose(number int) (*swarm, lead) {
 	if !first.NeedsLeader() { // a fault on the leader waits for the failover by itself
 		w = w.lasting(p.agenda.duration())
 	}
-	return w.withFailover(p.agenda.timings.Failover), lead{scenario: &f, first: first, turn: &turn{h.Base.Seed, earlier, earlier}}
+	from := lead{scenario: &f, first: first, turn: &turn{h.Base.Seed, earlier, earlier}}
+	return w.withFailover(p.agenda.timings.Failover), from
 }
 
 // lasting returns a swarm whose runs last at least d, unless the user or a scenario sets their duration.

@@ -51,7 +51,8 @@ func storesFiles(system harness.System, nodes int) bool {
 // otherWorkload is one that a hunt of servers runs beside the default one.
 type otherWorkload struct {
 	name string
-	// distinct means that it has other claims than plain keys have. It gets twice as many runs.
+	// distinct means that it has other claims than plain keys have, at a similar cost. It gets twice as many runs.
+	// Transactions get twice the work without that.
 	distinct bool
 }
 
@@ -82,7 +83,7 @@ func (c *Config) otherWorkloads() (others []otherWorkload) {
 	for i, w := range s.Subject.Offers() {
 		if kind := interfaceOf(w); !slices.Contains(seen, kind) {
 			if seen = append(seen, kind); i > 0 {
-				others = append(others, otherWorkload{w.Name, kind != keys && kind != compareAndSet})
+				others = append(others, otherWorkload{w.Name, kind != keys && kind != compareAndSet && !w.NeedsTxn})
 			}
 		}
 	}

@@ -66,3 +66,17 @@ func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 		require.Equal(t, want != "", strings.Contains(notes, "scenario a"), notes)
 	}
 }
+
+func TestDefaultHuntOfServersReachesEveryScenario(t *testing.T) {
+	h, _ := serverHunt(t, func(c *Config) { c.Base.Subject.Settings[0].System, c.Seeds = operated{}, 1 })
+	var reached []string
+	for number := range Usual(h.Base.Subject, experiment.Program).Seeds {
+		var from lead
+		h.plan(number, &from)
+		if from.scenario != nil {
+			reached = append(reached, from.scenario.Name)
+		}
+	}
+	require.Subset(t, reached, h.report.opening())
+	require.Subset(t, reached[:2*len(h.report.required())], h.report.required())
+}

@@ -1,4 +1,5 @@
 # The scenarios of hunts, in the format of docs/reference/scenarios.md. worlds says where an entry runs.
+# In program, the weights follow the finds per CPU second on the published bugs, so cheap scenarios have more runs.
 
 - &combined
   name: combined
@@ -34,7 +35,7 @@
   repeat: 2
   failover: 2500ms
   optional: true
-  weight: 36
+  weight: 26
 
 - <<: *combined
   worlds: [sim]
@@ -51,7 +52,7 @@
   load: {nodes: 1, duration: 6s, rate: [60, 200], burst: 2, clients: [6, 12], tail-delay: 0}
   needs: [nodes]
   optional: true
-  weight: 22
+  weight: 18
 
 # Whole programs. Unless a scenario sets the duration, its fault phase lasts 10 s. One node costs a quarter of what
 # three do.
@@ -65,7 +66,7 @@
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
   repeat: 2
   needs: [nodes]
-  weight: 6
+  weight: 8
 
 - name: large-value
   doc: A single node accepts a value near the declared limit, and then restarts.
@@ -75,7 +76,7 @@
   load: {nodes: [1], duration: [8s], large-values: [1]}
   needs: [nodes, large-values]
   optional: true
-  weight: 3
+  weight: 7
 
 - name: busy-node
   doc: A cluster of one node is under high load, and operator actions run.
@@ -83,9 +84,9 @@
   faults:
     - [action@500ms, action@500ms, action@1s, action@500ms, action@500ms, action@500ms, link:delay@3s]
     - [none, none, pause:failpoint]
-  load: {nodes: [1], duration: [6s], rate: [250], burst: [0], clients: [12, 24]}
+  load: {nodes: [1], duration: [6s], rate: [250], burst: [0], clients: [12, 12, 24]}
   needs: [nodes]
-  weight: 8
+  weight: 14
 
 - name: stale-leader
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
@@ -98,7 +99,7 @@
   repeat: 3
   failover: 2500ms
   optional: true
-  weight: 5
+  weight: 7
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
@@ -110,20 +111,20 @@
   load: {nodes: [3], duration: [9s], clients: [24, 36], rate: [60], burst: [0]}
   repeat: 2
   failover: 2500ms
-  weight: 6
+  weight: 9
 
 - name: action-on-faulty-node
   doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
   worlds: [program]
   faults:
-    - [partition:one:n0@0s-3.5s, partition:one:n0@0s-3.5s, disk:hang:n0@0s-3.5s]
-    - [action@500ms, action@500ms, action:n0@1s]
-    - [pause:one@1s, pause:leader@2s]
-  load: {nodes: [3], duration: [8s], rate: [15], burst: [2], clients: [6, 12]}
+    - [partition:one:n0@0s-3.5s, partition:one:n0@0s-3.5s, partition:one:n0@0s-3.5s, disk:hang:n0@0s-3.5s]
+    - [action@500ms]
+    - [pause:leader@2s, pause:leader@2s, pause:one@1s]
+  load: {nodes: [3], duration: [8s], rate: [15], burst: [2], clients: [6, 12], preempt: [false]}
   repeat: 3
   failover: 2500ms
   optional: true
-  weight: 3
+  weight: 7
 
 - name: stalled-node
   doc: A fault of one node stays in place, and the others must serve.
@@ -143,7 +144,7 @@
   load: {nodes: [3], duration: [8s], rate: [20], burst: [2], reads: [0.1]}
   repeat: 3
   optional: true
-  weight: 3
+  weight: 5
 
 - name: forgetful-majority
   doc: A node that lost power forms a majority with one that has fallen behind.
@@ -172,7 +173,7 @@
     - [kill:stop:all@0s-1s]
   load: {nodes: [3], duration: [44s], rate: [2], burst: [40], keys: [16], preempt: [false]}
   survivable: true
-  weight: 5
+  weight: 6
 
 - name: isolated-leader
   doc: The leader is cut off again and again, each time during a burst of writes.
@@ -183,7 +184,7 @@
   load: {nodes: [3], duration: [5s], clients: [24, 60], rate: [16], burst: [10], reads: [0, 0.1], quiet-checks: [true]}
   repeat: 4
   failover: 1s
-  weight: 3
+  weight: 8
 
 - name: crash-after-action
   doc: Nodes crash during and just after operator actions, while one of them lags.
@@ -193,7 +194,7 @@
     - [kill:same@after=action, kill:rare@1s, kill:rare@1s, kill:rare@1s, power:rare@1s]
     - [none, link:delay:100ms:state=follower@throughout, link:delay:100ms:state=follower@throughout]
   load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1, 0]}
-  weight: 3
+  weight: 7
 
 - name: repeated-kills
   doc: Nodes are killed again and again.
