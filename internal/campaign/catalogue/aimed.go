@@ -17,6 +17,8 @@ type Entry struct {
 	Claims     []checkers.Claim
 	Worlds     []string
 	ExtraNodes bool
+	// Early means that a hunt starts with an optional entry, as it does with the required ones.
+	Early bool
 }
 
 // UnmarshalYAML implements [yaml.Unmarshaler].
@@ -24,6 +26,7 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 	err := e.decode(n, map[string]field{
 		"exposes":     {&e.Claims, "a list of claims"},
 		"worlds":      {&e.Worlds, "a list of worlds"},
+		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},
 	})
 	if err != nil {

@@ -37,7 +37,7 @@ type hunter struct {
 	planner search
 	swarm   *swarm   // of the default workload
 	swarms  []*swarm // of all workloads, each repeated according to its weight
-	// opening has the user's scenarios, which own counts, and then the other required ones.
+	// opening has the user's scenarios, which own counts, and then the required and the early ones.
 	opening []string
 	own     int
 	// rotation is the order in which the scenarios of servers take turns after the opening.
@@ -108,7 +108,7 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 		if s.own {
 			h.own++
 		}
-		if entry.Inapplicable == "" && (s.own || !s.Optional) {
+		if entry.Inapplicable == "" && (s.own || !s.Optional || s.early) {
 			h.opening = append(h.opening, s.Name)
 		}
 	}

@@ -80,7 +80,7 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	from.turn = &turn{seed, occurrences(able, w, earlier), earlier}
 	// A fault on one class of files may meet no call, and the hunt needs a run that counts.
 	needed := w.costly && (earlier == 0 || from.retry != "")
-	if first := from.scenario.firstFault(0); needed && !first.Has(catalogue.AllFiles) {
+	if first := from.scenario.firstFault(earlier); needed && !first.Has(catalogue.AllFiles) {
 		from.first = first
 	}
 	return w

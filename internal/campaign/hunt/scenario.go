@@ -22,6 +22,7 @@ type scenario struct {
 	// opens means that a hunt starts with the scenario, and is unknown unless one of its runs counts.
 	// Such a scenario may use faults that random runs do not.
 	opens bool
+	early bool // see catalogue.Entry
 	named bool // --scenarios lists it
 	own   bool // it is the user's, so no part of it is omitted silently
 
@@ -69,7 +70,7 @@ var builtinScenarios = sync.OnceValue(func() map[string][]scenario {
 	all := map[string][]scenario{}
 	for _, w := range experiment.AllWorlds() {
 		for _, entry := range catalogue.Hunted(w.Name) {
-			s := scenario{Scenario: entry.Scenario, opens: !w.StateMachines}
+			s := scenario{Scenario: entry.Scenario, opens: !w.StateMachines, early: entry.Early}
 			if err := s.parseLoad(); err != nil {
 				panic(fmt.Sprintf("the scenario %s: %v", s.Name, err))
 			}

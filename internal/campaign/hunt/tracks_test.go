@@ -78,5 +78,5 @@ func TestDefaultHuntOfServersReachesEveryScenario(t *testing.T) {
 		}
 	}
 	require.Subset(t, reached, h.report.opening())
-	require.Subset(t, reached[:2*len(h.report.required())], h.report.required())
+	require.Subset(t, reached[:2*len(h.opening)], h.report.required())
 }

@@ -66,6 +66,8 @@
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
   repeat: 2
   needs: [nodes]
+  optional: true # some engines have no write that can be torn
+  early: true
   weight: 8
 
 - name: large-value
