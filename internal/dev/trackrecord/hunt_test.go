@@ -12,11 +12,13 @@ import (
 
 func TestAFindNeedsItsClaimAndAllEvidence(t *testing.T) {
 	h := Hunt{Claims: []checkers.Claim{checkers.Converges, checkers.Recovers}, Log: patterns{"sent snapshot"}, Report: patterns{"replicas differ"}}
+	h.Except = patterns{"^txn.*power"}
 	for name, change := range map[string]func(*hunt.Entry){
-		"":               func(*hunt.Entry) {},
-		"another claim":  func(e *hunt.Entry) { e.Broken = []checkers.Claim{checkers.NoCrash} },
-		"no log line":    func(e *hunt.Entry) { e.Logged = nil },
-		"another report": func(e *hunt.Entry) { e.Report = "no recovery" },
+		"an excepted run": func(e *hunt.Entry) { e.Test.Workload, e.Test.Plan.Nemesis = "txn-append", "kill,power" },
+		"":                func(*hunt.Entry) {},
+		"another claim":   func(e *hunt.Entry) { e.Broken = []checkers.Claim{checkers.NoCrash} },
+		"no log line":     func(e *hunt.Entry) { e.Logged = nil },
+		"another report":  func(e *hunt.Entry) { e.Report = "no recovery" },
 	} {
 		e := hunt.Entry{Broken: []checkers.Claim{checkers.Recovers}, Logged: []string{"sent snapshot"}, Report: "the replicas\n   differ"}
 		change(&e)
