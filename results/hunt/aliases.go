@@ -92,8 +92,7 @@ func ThisBuild() Build { return hunt.ThisBuild() }
 //		Found func(*Failure)
 //		// Log, if not nil, is called for each run, in order and never concurrently.
 //		Log func(Entry)
-//		// Corpus is a directory in which earlier releases saved the rare runs of hunts of servers. This hunt
-//		// derives some of its runs from them. "": none.
+//		// Corpus has no effect. Earlier releases derived some runs from those that were saved in this directory.
 //		Corpus string
 //		// Out is where runs in real time are saved while they happen. Those that hold are removed. "": nowhere.
 //		Out string
@@ -237,7 +236,7 @@ type PackageCoverage = hunt.PackageCoverage
 //		// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
 //		Opening []Scenario `json:"opening,omitempty"`
 //		Pool    []string   `json:"pool,omitempty"`
-//		// Inherited is nil unless the corpus of earlier hunts guides this one.
+//		// Inherited is nil unless a corpus guided the hunt, which only earlier releases did.
 //		Inherited *Inherited `json:"corpus,omitempty"`
 //		// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
 //		Quorums quorum.Sizes `json:"quorums,omitzero"`
@@ -355,7 +354,7 @@ type Shard = hunt.Shard
 //		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 //		// Uncounted is why the others did not, the most frequent cause first.
 //		Uncounted []Uncounted `json:"uncounted,omitempty"`
-//		// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
+//		// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs of earlier releases.
 //		Exposed int `json:"exposed,omitempty"`
 //		Strikes int `json:"strikes,omitempty"`
 //		Mutants int `json:"mutants,omitempty"`

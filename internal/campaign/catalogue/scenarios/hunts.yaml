@@ -175,6 +175,8 @@
     - [kill:stop:all@0s-1s]
   load: {nodes: [3], duration: [44s], rate: [2], burst: [40], keys: [16], preempt: [false]}
   survivable: true
+  optional: true # a class of files may have no data to damage
+  early: true
   weight: 6
 
 - name: isolated-leader
