@@ -21,7 +21,8 @@ import (
 // belongs to the cell with the fewest kinds of fault that include its own.
 //
 // The widest mixes request runs first. Runs of servers are costly, so there the others request none. With state
-// machines, the narrower mixes follow. Their first round has only what the earlier runs have left open.
+// machines, the narrower mixes follow. Their first round has only what the earlier runs have left open, unless
+// those have broken a promise: the row must then show each fault that breaks it.
 
 // extraRun is an aimed run, a supplement or a cost run that a cell shows.
 type extraRun struct {
@@ -87,7 +88,7 @@ func (w *sweep) aimedJobs(r *rowRuns, cells []*cell) (jobs []campaign.Job) {
 	for _, cl := range cells {
 		request := w.request(cl)
 		for round := range planner.RoundsFor(w.Base.World, w.Runs) {
-			request.Brief = round == 0 && slices.Contains(a.narrow, cl)
+			request.Brief = round == 0 && slices.Contains(a.narrow, cl) && !hasBrokenPromise(entries)
 			for _, run := range request.Aim(round, a.can) {
 				id, home := aimedRun{run.Spec.Seed, run.Spec.Nemesis}, cl
 				if narrow := narrowest(a.cells, &run.Spec); narrow != nil && len(narrow.kinds) < len(cl.kinds) {
@@ -108,6 +109,17 @@ func (w *sweep) aimedJobs(r *rowRuns, cells []*cell) (jobs []campaign.Job) {
 		}
 	}
 	return jobs
+}
+
+func hasBrokenPromise(entries map[*cell]map[checkers.Claim]results.Cell) bool {
+	for _, claims := range entries {
+		for _, e := range claims {
+			if e.Expected == results.Holds && e.Broken > 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // withstood reports whether a claim held in an earlier run of a scenario and round, and none of those runs broke it.
