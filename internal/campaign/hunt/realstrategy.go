@@ -11,7 +11,7 @@ import (
 )
 
 // realStrategy draws the runs of real processes, of which a hunt has only a few.
-type realStrategy struct{ plainScenarios }
+type realStrategy struct{}
 
 func (realStrategy) newPlanner(h *hunter) search { return newRealPlanner(h) }
 
