@@ -125,7 +125,7 @@ func (h *hunter) swarmOf(t *results.Test) *swarm {
 	set, _ := of.Setting(h.Base.Setting) // the swarms have resolved it
 	its, _ := of.Workload(t.Workload, set)
 	for _, w := range h.swarms {
-		if ours, _ := of.Workload(w.base.Workload, set); ours.Name == its.Name {
+		if w.workload().Name == its.Name {
 			return w
 		}
 	}
