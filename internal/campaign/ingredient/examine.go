@@ -35,11 +35,17 @@ type Trial func(s experiment.Spec, n int) (failed *experiment.Spec, counts bool)
 // significance is low because a nightly run makes many comparisons, and each mistake announces a failure.
 const significance = 0.003
 
+// Known is a failure that may explain a run, or zero. Its ingredients get only a brief attempt.
+type Known struct {
+	Profile
+	// Accepted means that a second bug that is mistaken for this failure would go unreported. An ingredient that makes
+	// the run fail clearly more often then counts as needed.
+	Accepted bool
+}
+
 // Examine removes the ingredients of a failing run one at a time, with at most so many variations for each. It returns
 // the profile, and a failing run with only its ingredients.
-//
-// known is the profile of a failure that may explain the run, or zero. Its ingredients get only a brief attempt.
-func Examine(s experiment.Spec, known Profile, most int, try Trial) (p Profile, plainest experiment.Spec) {
+func Examine(s experiment.Spec, known Known, most int, try Trial) (p Profile, plainest experiment.Spec) {
 	s.Schedule, _ = s.Faults() // the run is valid
 	x := examination{base: s, most: most, try: try}
 	for _, name := range known.Needs {
@@ -50,12 +56,10 @@ func Examine(s experiment.Spec, known Profile, most int, try Trial) (p Profile, 
 		case !slices.Contains(Of(&x.base), name):
 		case known.Has(name), includedIn(p.Needs, name):
 			p.Maybe = append(p.Maybe, name)
+		case known.Accepted && x.amplifies(name), x.needs(name):
+			p.Needs = append(p.Needs, name)
 		default:
-			if x.needs(name) {
-				p.Needs = append(p.Needs, name)
-			} else {
-				p.Maybe = append(p.Maybe, name)
-			}
+			p.Maybe = append(p.Maybe, name)
 		}
 	}
 	left := Of(&x.base)
@@ -92,6 +96,32 @@ func (x *examination) unmask(name string) {
 			return
 		}
 	}
+}
+
+// amplifies reports whether the base fails over twice as often with an ingredient as without it.
+func (x *examination) amplifies(name string) bool {
+	plain, ok := without(x.base, name)
+	var with, lacking int
+	for n := 1; ok && n <= x.most; n++ {
+		failed, counts := x.try(plain, n)
+		if !counts {
+			return false
+		}
+		if failed != nil {
+			lacking++
+		}
+		if failed, _ := x.try(x.base, n); failed != nil {
+			with++
+		}
+		doubled := 2*lacking < with
+		if doubled && confidence.AsFew(lacking, n, with, n) < significance {
+			return true
+		}
+		if lacking >= with && n >= x.most/4 {
+			return false
+		}
+	}
+	return false
 }
 
 // needs reports whether the base fails clearly less often without an ingredient. A run that fails without it becomes

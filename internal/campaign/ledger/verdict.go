@@ -36,7 +36,7 @@ func (l *Ledger) Doubts() []string {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 	}
-	all = append(all, l.describe(l.Blocking())...)
+	all = append(all, l.describe(l.Blocking(), "decided")...)
 	met := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Decided() })
 	if len(all) == 0 && len(met) == 0 {
 		all = append(all, "no run decided a claim under the requested faults")
@@ -47,7 +47,15 @@ func (l *Ledger) Doubts() []string {
 // Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
 func (l *Ledger) Omissions() []string {
 	left := l.obligations(func(e Evidence) bool { return e.Need > 0 && !e.Decided() && !e.blocks() })
-	return slices.Concat(l.Omitted, l.describe(left), l.undecidedExtras(), l.unreachedExtras())
+	return slices.Concat(l.Omitted, l.describe(left, "decided"), l.undecidedExtras(), l.unreachedExtras())
+}
+
+// AlwaysBroken describes the obligations that were broken in every run that decided them, as sentences. anyHeld
+// reports whether some other obligation held.
+func (l *Ledger) AlwaysBroken() (sentences []string, anyHeld bool) {
+	broken := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Broken > 0 && e.Held == 0 })
+	held := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Held > 0 })
+	return l.describe(broken, "held"), len(held) > 0
 }
 
 // unreachedExtras returns a sentence for the expected series that had no run, if there are any.
@@ -99,8 +107,9 @@ func (l *Ledger) Remarks() (lines []string) {
 	return lines
 }
 
-// describe returns one sentence for the claims of a scope that lack evidence under the same faults.
-func (l *Ledger) describe(unmet []Obligation) (sentences []string) {
+// describe returns one sentence for the claims of a scope that lack evidence under the same faults. verb
+// is what no run did.
+func (l *Ledger) describe(unmet []Obligation, verb string) (sentences []string) {
 	type group struct {
 		scope  Scope
 		faults string
@@ -124,7 +133,7 @@ func (l *Ledger) describe(unmet []Obligation) (sentences []string) {
 		examples[g] = examples[g].earlier(example)
 	}
 	for _, g := range groups {
-		text := fmt.Sprintf("%s: no run decided %s under %s", g.scope, checkers.ListClaims(claims[g]), g.faults)
+		text := fmt.Sprintf("%s: no run %s %s under %s", g.scope, verb, checkers.ListClaims(claims[g]), g.faults)
 		if reason := examples[g].Reason; reason != "" {
 			text += " (" + reason + ")"
 		}

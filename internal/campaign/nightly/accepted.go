@@ -122,6 +122,14 @@ func (a *acceptance) obstacle(f *Failure, date string) string {
 	return ""
 }
 
+// acceptsByName reports whether a failure is a known one that an acceptance names.
+func (n *night) acceptsByName(g *group) bool {
+	if g.entry == nil || g.entry.Label == "" {
+		return false
+	}
+	return slices.ContainsFunc(n.accepted, func(a acceptance) bool { return a.Failure == g.entry.Label })
+}
+
 // accept marks the accepted failures, once all are known.
 func (n *night) accept() {
 	for _, a := range n.accepted {
@@ -158,6 +166,24 @@ func (n *night) accept() {
 			n.note(doubt, f.Name)
 		}
 	}
+	if _, anyHeld := n.ledger.AlwaysBroken(); !anyHeld && n.summary.onlyAccepted() {
+		n.ledger.Gap("the accepted failures broke every promise in every run, so nothing else was tested")
+	}
+}
+
+// onlyAccepted reports whether there are failures, and all are accepted.
+func (s *Summary) onlyAccepted() bool {
+	open := slices.ContainsFunc(s.Failures, func(f Failure) bool { return f.Accepted == "" })
+	return len(s.Failures) > 0 && !open
+}
+
+// masked describes where a further bug could not have shown, because an accepted failure broke every run.
+func (s *Summary) masked() []string {
+	if !s.onlyAccepted() {
+		return nil
+	}
+	sentences, _ := s.evidence().AlwaysBroken()
+	return sentences
 }
 
 // unaccepted returns the ledger without the violations that only accepted failures had.

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -177,7 +178,7 @@ func TestExaminationFindsWhatAFailureNeeds(t *testing.T) {
 		}
 		return nil, true
 	}
-	profile, plainest := ingredient.Examine(s, ingredient.Profile{}, 60, try)
+	profile, plainest := ingredient.Examine(s, ingredient.Known{}, 60, try)
 	require.Equal(t, []string{"restart"}, profile.Needs, "this store buffers its log in the process")
 	require.Equal(t, []string{"restart", "network"}, ingredient.Of(&plainest))
 }
@@ -238,7 +239,7 @@ func TestAKnownFailureDoesNotMaskAnother(t *testing.T) {
 		return nil, true
 	}
 	known := ingredient.Profile{Needs: []string{ingredient.Network}}
-	profile, plainest := ingredient.Examine(abd("partition,power"), known, 12, try)
+	profile, plainest := ingredient.Examine(abd("partition,power"), ingredient.Known{Profile: known}, 12, try)
 	require.False(t, known.Agrees(profile))
 	require.False(t, ingredient.CutsNetwork(&plainest))
 }
@@ -251,4 +252,61 @@ func TestAnAcceptedFailureMustHaveBeenExamined(t *testing.T) {
 	n.accept()
 	require.Regexp(t, "no time to check", n.ledger.Gaps)
 	require.Equal(t, "unknown", n.report().Word())
+}
+
+func TestAnAcceptedFailureDoesNotMaskAMoreFrequentOne(t *testing.T) {
+	s := abd("power")
+	s.Deletes = 0.1
+	// The known bug breaks every fourth run with a power loss. Another breaks all that also have deletes.
+	try := func(s experiment.Spec, n int) (*experiment.Spec, bool) {
+		power := slices.Contains(ingredient.Of(&s), ingredient.Power)
+		if power && (s.Deletes > 0 || n%4 == 0) {
+			return &s, true
+		}
+		return nil, true
+	}
+	known := ingredient.Known{Profile: ingredient.Profile{
+		Needs: []string{ingredient.Power},
+		Maybe: []string{ingredient.TornWrites, ingredient.Restart, ingredient.Network},
+	}}
+	profile, _ := ingredient.Examine(s, known, 12, try)
+	require.True(t, known.Agrees(profile))
+
+	known.Accepted = true
+	profile, _ = ingredient.Examine(s, known, 12, try)
+	require.Equal(t, []string{ingredient.Deletes}, profile.Needs)
+}
+
+func TestAnAcceptedRealTimeFailureExplainsNoFurtherIngredient(t *testing.T) {
+	inContainers := func(faults string) experiment.Spec {
+		s := abd(faults)
+		s.World = experiment.Docker
+		return s
+	}
+	list := listedFailure()
+	list[0].Label, list[0].Test = "known", hunt.Record(inContainers("partition"))
+	list[0].SeenWith = []string{ingredient.Network, ingredient.Restart}
+	n := knowing(t, list)
+	n.accepted = []acceptance{{Failure: "known"}}
+	record(n, inContainers("kill"), breaking(checkers.Linearizable))
+	require.Len(t, n.groups(), 1)
+	record(n, inContainers("power"), breaking(checkers.Linearizable))
+	require.Len(t, n.groups(), 2)
+}
+
+func TestRunsThatAnAcceptedFailureBrokeAreNoEvidence(t *testing.T) {
+	n := newNight(config(t))
+	under := func(fault string) ledger.Obligation {
+		return ledger.Obligation{Scope: ledger.Scope{World: "sim", Setting: "a"}, Claim: checkers.Linearizable, Fault: fault}
+	}
+	n.ledger.Credit(under("power"), ledger.Evidence{Need: ledger.Default, Broken: 9})
+	n.summary.Failures = []Failure{{Name: "known", Accepted: "ticket 7"}}
+	n.accept()
+	require.Regexp(t, "nothing else was tested", n.ledger.Gaps)
+
+	n.ledger.Gaps = nil
+	n.ledger.Credit(under("partition"), ledger.Evidence{Need: ledger.Default, Held: 1, Broken: 8})
+	n.accept()
+	require.Empty(t, n.ledger.Gaps)
+	require.Equal(t, []string{"a in sim: no run held linearizable under power"}, n.report().masked())
 }

@@ -50,6 +50,7 @@ func (s *Summary) findings() []findingGroup {
 		{"Known failures", "broken", known},
 		{unknownTitle, "unknown", append(report.Items(s.Doubts...), s.undecidedItems(false)...)},
 		{acceptedTitle, "", accepted},
+		{"Not tested, because accepted failures hide any other bug here", "unknown", report.Items(s.masked()...)},
 		{"No longer failing", "held", report.Items(s.Resolved...)},
 		{"Retired", "", report.Items(s.Retired...)},
 		{"Not reproduced, and still known", "unknown", report.Items(s.NotReproduced...)},

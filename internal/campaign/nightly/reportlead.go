@@ -162,8 +162,10 @@ func (s *Summary) testedLine() report.Paragraph {
 	if stages == nil {
 		return report.Paragraph{}
 	}
+	onlyAccepted := s.onlyAccepted()
 	for o, e := range s.evidence().Evidence {
-		if e.Need == 0 || !e.Decided() {
+		masked := onlyAccepted && e.Held == 0
+		if e.Need == 0 || !e.Decided() || masked {
 			continue
 		}
 		settings, claims = appendNew(settings, o.Setting), appendNew(claims, string(o.Claim))

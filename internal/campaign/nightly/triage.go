@@ -53,14 +53,14 @@ func (n *night) experiment(ctx context.Context, until time.Time) bool {
 	}
 	for _, g := range groups {
 		if lead := g.members[0]; !g.settled() && !lead.tried {
-			n.examine(ctx, lead, ingredient.Profile{})
+			n.examine(ctx, lead, ingredient.Known{})
 			return true
 		}
 	}
 	for _, g := range groups {
 		for _, s := range g.doubtful() {
 			if !s.tried {
-				n.examine(ctx, s, g.profile)
+				n.examine(ctx, s, ingredient.Known{Profile: g.profile, Accepted: n.acceptsByName(g)})
 				return true
 			}
 		}
@@ -90,7 +90,7 @@ func (n *night) vary(ctx context.Context, s experiment.Spec, nth int, symptom fa
 }
 
 // examine finds the ingredients that a sighting needs, and the symptoms that accompany it; see [ingredient.Examine].
-func (n *night) examine(ctx context.Context, s *sighting, known ingredient.Profile) {
+func (n *night) examine(ctx context.Context, s *sighting, known ingredient.Known) {
 	n.progress("examining: %s", s.example.Cell)
 	s.tried = true
 	counts := map[failure.Kind]int{}
