@@ -51,8 +51,6 @@ type Known struct {
 	Settings []string `json:"settings,omitempty"`
 	// Profile is nil until the failure has been examined, and always in real time.
 	Profile *ingredient.Profile `json:"ingredients,omitempty"`
-	// SeenWith are the ingredients of all runs in real time that were counted as this failure.
-	SeenWith []string `json:"seen_with,omitempty"`
 	// Frequency is its rate in the ordinary runs of the nightly run that examined it.
 	Frequency *rundir.Recurrence `json:"frequency,omitempty"`
 	// Quiet counts the nightly runs since Last in which its reproducer has passed.

@@ -84,7 +84,7 @@ type examination struct {
 // unmask removes what a known failure needs, if the run still fails then. That failure would otherwise keep every
 // variation failing, and hide a second one.
 func (x *examination) unmask(name string) {
-	plain, ok := without(x.base, name)
+	plain, ok := Without(x.base, name)
 	if name == Network { // The other faults that make nodes unreachable are the suspects.
 		plain = withSchedule(x.base, slices.DeleteFunc(slices.Clone(x.base.Schedule), onlyNetwork))
 		ok = CutsNetwork(&x.base) && plain.Validate() == nil
@@ -100,7 +100,7 @@ func (x *examination) unmask(name string) {
 
 // amplifies reports whether the base fails over twice as often with an ingredient as without it.
 func (x *examination) amplifies(name string) bool {
-	plain, ok := without(x.base, name)
+	plain, ok := Without(x.base, name)
 	var with, lacking int
 	for n := 1; ok && n <= x.most; n++ {
 		failed, counts := x.try(plain, n)
@@ -127,7 +127,7 @@ func (x *examination) amplifies(name string) bool {
 // needs reports whether the base fails clearly less often without an ingredient. A run that fails without it becomes
 // the base.
 func (x *examination) needs(name string) bool {
-	plain, ok := without(x.base, name)
+	plain, ok := Without(x.base, name)
 	for n := 0; ok && n < x.most; n++ {
 		failed, counts := x.try(plain, n)
 		if failed != nil {

@@ -84,8 +84,9 @@ func CutsNetwork(s *experiment.Spec) bool {
 
 func onlyNetwork(e harness.Episode) bool { return slices.Equal(ofFault(e.Fault), []string{Network}) }
 
-// without returns a valid run that lacks an ingredient, and has as much of the others as the subject supports.
-func without(s experiment.Spec, name string) (_ experiment.Spec, ok bool) {
+// Without returns a valid run that lacks an ingredient, and has as much of the others as the subject supports.
+func Without(s experiment.Spec, name string) (_ experiment.Spec, ok bool) {
+	s.Schedule, _ = s.Faults() // an invalid spec is not ok
 	switch name {
 	case Deletes:
 		s.Deletes = 0

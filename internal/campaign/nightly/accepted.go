@@ -25,8 +25,9 @@ const AcceptedFile = "assay-accepted.yaml"
 
 // An acceptance selects failures that do not fail the job: one by its name, or all that need some ingredients.
 type acceptance struct {
-	Failure string   `yaml:"failure"`
-	Needs   []string `yaml:"needs"`
+	Failure string `yaml:"failure"`
+	// Needs may also narrow a name. It is empty, but not nil, for a failure that is stated to need nothing.
+	Needs []string `yaml:"needs"`
 	// Claims are all that the failure may break.
 	Claims []checkers.Claim `yaml:"claims"`
 	Reason string           `yaml:"reason"`
@@ -73,8 +74,8 @@ func parseAccepted(text []byte) (all []acceptance, err error) {
 
 func (a *acceptance) check() error {
 	switch {
-	case (a.Failure == "") == (len(a.Needs) == 0):
-		return errors.New("give either failure, with a name from the report, or needs")
+	case a.Failure == "" && len(a.Needs) == 0:
+		return errors.New("give failure, with a name from the report, or needs")
 	case len(a.Claims) == 0:
 		return errors.New("claims is missing: list those that the failure may break")
 	case strings.TrimSpace(a.Reason) == "":
@@ -102,11 +103,21 @@ func (a *acceptance) selects(name string, g *group) bool {
 	if a.Failure != "" {
 		return a.Failure == name
 	}
-	return !slices.ContainsFunc(g.members, func(s *sighting) bool { return !s.profile.Has(a.Needs...) })
+	return a.absentNeed(g) == ""
+}
+
+// absentNeed returns a needed ingredient without which a failure has occurred, or "".
+func (a *acceptance) absentNeed(g *group) string {
+	for _, need := range a.Needs {
+		if slices.ContainsFunc(g.members, func(s *sighting) bool { return !s.profile.Has(need) }) {
+			return need
+		}
+	}
+	return ""
 }
 
 // obstacle returns why the acceptance of a failure does not apply on a date, or "".
-func (a *acceptance) obstacle(f *Failure, date string) string {
+func (a *acceptance) obstacle(f *Failure, g *group, date string) string {
 	further := slices.DeleteFunc(slices.Clone(f.Claims), func(c checkers.Claim) bool {
 		implied := minor(c) && slices.Contains(a.Claims, checkers.Linearizable) && f.Claims[0] == checkers.Linearizable
 		return implied || slices.Contains(a.Claims, c)
@@ -118,6 +129,11 @@ func (a *acceptance) obstacle(f *Failure, date string) string {
 		return "a run that cannot be carried out tests nothing"
 	case len(further) > 0:
 		return "its acceptance does not list " + checkers.ListClaims(further)
+	case a.Needs == nil && !g.members[0].repeatable() && !selfEvident(g.symptoms[0]):
+		return "in real time, only its ingredients distinguish it from another bug: add them to its acceptance, " +
+			"as in needs: [power], or write needs: [] if it occurs without faults"
+	case a.absentNeed(g) != "":
+		return "it also occurred without " + a.absentNeed(g) + ", so it may be another bug"
 	}
 	return ""
 }
@@ -140,7 +156,7 @@ func (n *night) accept() {
 				continue
 			}
 			used = true
-			if why := a.obstacle(f, n.cfg.Date); why != "" {
+			if why := a.obstacle(f, g, n.cfg.Date); why != "" {
 				f.Reason = "Not accepted, because " + why + ". " + f.Reason
 				continue
 			}
@@ -159,7 +175,7 @@ func (n *night) accept() {
 		lead := g.members[0]
 		unexamined := lead.repeatable() && !lead.examined && !g.settled() && !selfEvident(lead.symptom)
 		switch f := &n.summary.Failures[i]; {
-		case !unexamined && len(g.doubtful()) == 0:
+		case !unexamined && len(g.doubtful()) == 0 && len(n.missingControls(f, g)) == 0:
 		case f.Accepted != "":
 			n.ledger.Gap(doubt, f.Name)
 		default:
@@ -167,7 +183,7 @@ func (n *night) accept() {
 		}
 	}
 	if _, anyHeld := n.ledger.AlwaysBroken(); !anyHeld && n.summary.onlyAccepted() {
-		n.ledger.Gap("the accepted failures broke every promise in every run, so nothing else was tested")
+		n.ledger.Gap("no promise held in any run, so nothing but the accepted failures was tested")
 	}
 }
 

@@ -38,7 +38,7 @@ func (n *night) deadline() time.Time {
 func (n *night) searchEnd() time.Time {
 	_, world := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), n.realTime(), experiment.Sim))
 	share := min(world.Shrink, n.cfg.Budget/12)
-	reserve := share + 3*share*time.Duration(len(n.toShrink()))
+	reserve := share + 3*share*time.Duration(len(n.toShrink())) + n.controlTime()
 	for _, g := range n.current {
 		for _, s := range g.doubtful() {
 			reserve += min(share, s.took*time.Duration(mostVariations(s.spec.World)))

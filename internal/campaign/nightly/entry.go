@@ -58,11 +58,6 @@ func (e *entry) profile() ingredient.Profile {
 	return ingredient.Profile{Maybe: e.ingredients}
 }
 
-// seenWith reports whether the failure has occurred with each of some ingredients.
-func (e *entry) seenWith(names []string) bool {
-	return ingredient.Profile{Maybe: slices.Concat(e.ingredients, e.SeenWith)}.Has(names...)
-}
-
 // inherited reports whether an earlier release listed the failure, and it has not stopped since. An upgrade may
 // change the history of its reproducer.
 func (e *entry) inherited() bool { return e.open && e.Label == "" && !e.afterGreen }

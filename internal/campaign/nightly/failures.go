@@ -67,13 +67,11 @@ func (f *Failure) addKind(kind failure.Kind) {
 	}
 }
 
-func appendNew[T comparable](all []T, more ...T) []T {
-	for _, x := range more {
-		if !slices.Contains(all, x) {
-			all = append(slices.Clip(all), x)
-		}
+func appendNew[T comparable](all []T, x T) []T {
+	if slices.Contains(all, x) {
+		return all
 	}
-	return all
+	return append(slices.Clip(all), x)
 }
 
 // findFailure returns the failure that has a key, or nil.

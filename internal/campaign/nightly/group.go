@@ -105,9 +105,6 @@ func (n *night) explains(g *group, s *sighting) bool {
 
 // resembles reports whether a sighting has the symptoms and the ingredients of a failure, in whatever setting.
 func (n *night) resembles(g *group, s *sighting) bool {
-	if !s.repeatable() && n.acceptsByName(g) && !g.entry.seenWith(s.ingredients) {
-		return false // No experiment can show that the further ingredient is irrelevant.
-	}
 	return !g.surpassed && g.agrees(s) && (g.hasSymptom(s.symptom) || n.accompanies(g, s))
 }
 

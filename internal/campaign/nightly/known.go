@@ -124,7 +124,7 @@ func (n *night) listed(g *group, f *Failure) campaign.Known {
 	k.First, k.Last = cmp.Or(f.Since, n.cfg.Date), n.cfg.Date
 	if e := g.entry; e != nil {
 		k.First = e.First
-		k.Profile, k.Frequency, k.SeenWith = e.Profile, e.Frequency, e.SeenWith
+		k.Profile, k.Frequency = e.Profile, e.Frequency
 		if lead == e.repeated && !lead.shrunk { // A variation must not replace a smaller run.
 			k.Test = e.Test
 			k.Test.Failures, k.Test.Recurrence = f.Test.Failures, f.Test.Recurrence
@@ -135,11 +135,6 @@ func (n *night) listed(g *group, f *Failure) campaign.Known {
 		for _, c := range e.Cases() {
 			k.Test.Failures = appendNew(k.Test.Failures, c.Kind)
 			k.Claims = appendNew(k.Claims, c.Claim)
-		}
-	}
-	for _, s := range g.members {
-		if !s.repeatable() {
-			k.SeenWith = appendNew(k.SeenWith, s.ingredients...)
 		}
 	}
 	if !g.settled() && lead.examined && lead == g.example() {

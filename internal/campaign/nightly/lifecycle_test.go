@@ -207,7 +207,7 @@ func TestMistakesInAcceptedFailures(t *testing.T) {
 	for text, want := range map[string]string{
 		"failure: x":                                                    "expected a list",
 		"- {failure: x, expires: 2027-01-01}":                           "expires",
-		"- {claims: [converges], reason: r}":                            "give either",
+		"- {claims: [converges], reason: r}":                            "give failure",
 		"- {failure: x, reason: r}":                                     "claims is missing",
 		"- {failure: x, claims: [converges]}":                           "reason is missing",
 		"- {failure: x, claims: [converge], reason: r}":                 "unknown claim",
@@ -223,7 +223,7 @@ func FuzzAccepted(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		all, _ := parseAccepted([]byte(text))
 		for _, a := range all {
-			require.NotEmpty(t, a.obstacle(&Failure{}, ""), "a failed run is never accepted")
+			require.NotEmpty(t, a.obstacle(&Failure{}, nil, ""), "a failed run is never accepted")
 			require.NotEmpty(t, a.Reason)
 		}
 	})
@@ -277,21 +277,26 @@ func TestAnAcceptedFailureDoesNotMaskAMoreFrequentOne(t *testing.T) {
 	require.Equal(t, []string{ingredient.Deletes}, profile.Needs)
 }
 
-func TestAnAcceptedRealTimeFailureExplainsNoFurtherIngredient(t *testing.T) {
-	inContainers := func(faults string) experiment.Spec {
-		s := abd(faults)
+func TestAnAcceptedRealTimeFailureNeedsAControlRun(t *testing.T) {
+	accept := func(needs string, control checkers.Verdict) *Summary {
+		s := abd("power")
 		s.World = experiment.Docker
-		return s
+		n := newNight(config(t))
+		record(n, s, breaking(checkers.Linearizable))
+		n.ledger.Credit(ledger.Obligation{Claim: checkers.Recovers}, ledger.Evidence{Need: ledger.Default, Held: 1})
+		var err error
+		n.accepted, err = parseAccepted(fmt.Appendf(nil, "- {failure: %s, claims: [linearizable], reason: r, %s}",
+			n.summary.Failures[0].Name, needs))
+		require.NoError(t, err)
+		n.sightings[0].noteControl(ingredient.Power, control)
+		n.accept()
+		return n.report()
 	}
-	list := listedFailure()
-	list[0].Label, list[0].Test = "known", hunt.Record(inContainers("partition"))
-	list[0].SeenWith = []string{ingredient.Network, ingredient.Restart}
-	n := knowing(t, list)
-	n.accepted = []acceptance{{Failure: "known"}}
-	record(n, inContainers("kill"), breaking(checkers.Linearizable))
-	require.Len(t, n.groups(), 1)
-	record(n, inContainers("power"), breaking(checkers.Linearizable))
-	require.Len(t, n.groups(), 2)
+	require.Equal(t, "held", accept("needs: [power]", checkers.Held).Word())
+	require.Equal(t, "held", accept("needs: []", checkers.Broken).Word())
+	require.Equal(t, "unknown", accept("needs: [power]", checkers.Unknown).Word())
+	require.Contains(t, accept("needs: [power]", checkers.Broken).Failures[0].Reason, "also occurred without power")
+	require.Contains(t, accept("", checkers.Held).Failures[0].Reason, "add them to its acceptance")
 }
 
 func TestRunsThatAnAcceptedFailureBrokeAreNoEvidence(t *testing.T) {
@@ -302,7 +307,7 @@ func TestRunsThatAnAcceptedFailureBrokeAreNoEvidence(t *testing.T) {
 	n.ledger.Credit(under("power"), ledger.Evidence{Need: ledger.Default, Broken: 9})
 	n.summary.Failures = []Failure{{Name: "known", Accepted: "ticket 7"}}
 	n.accept()
-	require.Regexp(t, "nothing else was tested", n.ledger.Gaps)
+	require.Regexp(t, "no promise held", n.ledger.Gaps)
 
 	n.ledger.Gaps = nil
 	n.ledger.Credit(under("partition"), ledger.Evidence{Need: ledger.Default, Held: 1, Broken: 8})

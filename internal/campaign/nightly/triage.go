@@ -21,6 +21,7 @@ import (
 
 // triage examines the failures, and then shrinks and measures those that lack this.
 func (n *night) triage(ctx context.Context) {
+	n.runControls(ctx)
 	until := n.deadline().Add(-min(n.savingTime(), n.left(n.deadline())/4))
 	began := n.cfg.now()
 	for ctx.Err() == nil {
