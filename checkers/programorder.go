@@ -71,6 +71,12 @@ func (o JudgeOptions) withProgramOrder(check Checker) Checker {
 				res = found // only program order shows that there was something to check
 			}
 		}
+		small := len(in.History.Ops) <= enumeratedOps
+		checkOrder := func(order view.Retimed) Result { return check(retimed(order), b) }
+		// The evidence may need the order of several processes. A claim about the ending could hold by an invented one.
+		if d, _ := Define(res.Claim); small && res.Verdict == Unknown && passes(res) && !d.Ending {
+			return inSomeOrder(ties.Ties, res, checkOrder)
+		}
 		// Each relaxed history has the order of one process per tick, and a violation may need several. There is
 		// none if the claim holds in some order of all of them.
 		// A missed own write and a lost write rest on the order of the writing process alone, and the checker of
@@ -78,6 +84,9 @@ func (o JudgeOptions) withProgramOrder(check Checker) Checker {
 		lostAtEnd := res.Claim == NoLostWrites && hasEnding(in)
 		oneSuffices := res.Claim == ReadYourWrites || res.Claim == ConsistentLog || lostAtEnd
 		decided := res.Verdict != Held || oneSuffices || passes(tight) || o.followsFromLinearizability(res.Claim, in, b)
+		if !decided && small {
+			return inEveryOrder(ties.Ties, res, checkOrder)
+		}
 		r := rand.New(rand.NewPCG(1, 1))
 		for n := 0; !decided && n < shuffledOps; n += len(in.History.Ops) {
 			decided = passes(check(retimed(ties.Shuffled(r)), b))
@@ -90,6 +99,39 @@ func (o JudgeOptions) withProgramOrder(check Checker) Checker {
 		return res
 	}
 }
+
+// inSomeOrder returns the result of an order of the ties in which a claim holds, or else unknown.
+func inSomeOrder(ties *view.Ties, unknown Result, check func(view.Retimed) Result) Result {
+	for order := range ties.Orders() {
+		if found := check(order); found.Verdict == Held {
+			return linear.Restored(found, order)
+		}
+	}
+	return unknown
+}
+
+// inEveryOrder returns a violation if every order of the ties has one, because the execution had one of those orders.
+// It returns held if some order passes.
+func inEveryOrder(ties *view.Ties, held Result, check func(view.Retimed) Result) (res Result) {
+	var ops []int
+	for order := range ties.Orders() {
+		found := check(order)
+		if passes(found) {
+			return held
+		}
+		res = linear.Restored(found, order)
+		if res.Verdict != Broken {
+			return res
+		}
+		ops = view.Sorted(append(ops, res.Ops...)...)
+	}
+	res.Ops = ops
+	res.Reason = "every order of the operations with equal timestamps has a violation, such as " + res.Reason
+	return res
+}
+
+// enumeratedOps is the length up to which all orders of a history's ties are tried. There are at most 2,520.
+const enumeratedOps = 12
 
 // shuffledOps is the total size of the random orders that are tried for one history.
 const shuffledOps = 20_000

@@ -121,7 +121,16 @@ func (a *analysis) advance(t *tally, c *cursor, i int) {
 		switch {
 		case c.received[e.Event]:
 			t.checked++
-		case !c.Covers(e.Key) || a.superseded(t, c.stream, e, it.op):
+		case !c.Covers(e.Key):
+		case a.superseded(t, c.stream, e, it.op):
+			// A concurrent poll that ended earlier may still have had to deliver it.
+			delivered := func(later item) bool {
+				var doubts tally
+				return later.Event == e.Event && (!a.superseded(&doubts, c.stream, e, later.op) || doubts.open != nil)
+			}
+			if t.checked == 0 && slices.ContainsFunc(c.items[i:], delivered) {
+				t.checked++
+			}
 		case e.tentative:
 			t.exclude(placement{e.by, e.Revision}, it.op, code.MissedEvent, func() (string, []int) {
 				return fmt.Sprintf("%v skipped %v", c.stream, e.Event), c.polls(i, e.Revision)

@@ -5,11 +5,13 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
@@ -83,10 +85,27 @@ func (c comparison) add(in checkers.Input, compare bool) {
 			continue
 		}
 		excused := r.Verdict == checkers.Unknown && c.family.mayBeUnknown(r.Claim, in)
-		if compare && !excused && c.family.oracles[r.Claim](in) != (r.Verdict == checkers.Broken) {
+		if compare && !excused && !c.agrees(r, in) {
 			counts.record(fmt.Sprintf("wrongly %s", r.Verdict), in, r)
 		}
 	}
+}
+
+// agrees reports whether the oracle confirms a result. A violation may rest on every order of tied operations,
+// except those in which a read precedes the write of its value.
+func (c comparison) agrees(r checkers.Result, in checkers.Input) bool {
+	violates, broken := c.family.oracles[r.Claim], r.Verdict == checkers.Broken
+	if !broken || !strings.HasPrefix(r.Reason, "every order") {
+		return violates(in) == broken
+	}
+	for order := range view.TiesOf(in.History).Orders() {
+		in.History = order.History
+		phantom := c.family.oracles[checkers.NoPhantoms]
+		if !violates(in) && (phantom == nil || !phantom(in)) {
+			return false
+		}
+	}
+	return true
 }
 
 // A tally has the results of one claim in one family.

@@ -39,7 +39,7 @@ func (f *family) nothingToCheck(c checkers.Claim, in checkers.Input) bool {
 		return f.vacuous(c, in) && !violated(in)
 	case violated(in):
 		return false
-	case endingUnobserved(c, in):
+	case endingUnobserved(c, in), c == checkers.NoLostElements && mostMayBeRemoved(in):
 		return true
 	case c == checkers.NoLostWrites:
 		return !slices.ContainsFunc(otherEndings(in), violated)
@@ -55,6 +55,14 @@ func (f *family) nothingToCheck(c checkers.Claim, in checkers.Input) bool {
 		}
 	}
 	return true
+}
+
+// mostMayBeRemoved reports whether removals without a response could have taken most acknowledged elements of a
+// container. A drain then says too little about losses.
+func mostMayBeRemoved(in checkers.Input) bool {
+	removals := datatypeOps(in, history.Info, history.Dequeue, history.Pop)
+	inserts := datatypeOps(in, history.OK, history.Enqueue, history.Push)
+	return 2*len(removals) > len(inserts)
 }
 
 // endingUnobserved reports whether the claim needs a last look at an acknowledged update, and there was none.

@@ -40,6 +40,7 @@ type analysis struct {
 	proved            levelSet // hold under some order of versions, unless a pattern is yet to be found
 	visible           levelSet // pass the test of visibility.go
 	replayed          bool     // replay.go has had its turn
+	solved            int      // edges that the searches for requested levels have looked at
 
 	whole      *index   // with the ambiguous reads
 	ambiguous  bool     // it has some

@@ -97,6 +97,7 @@ func (s *attribution) try(chosen []*ambiguity) *analysis {
 	trial := analyze(x, s.names, s.numbers, s.limits)
 	trial.replayed = true
 	why := trial.decide(s.level)
+	s.work += trial.solved / edgesPerWork
 	if trial.refutes(s.level) {
 		return trial
 	}

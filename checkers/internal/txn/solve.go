@@ -68,6 +68,7 @@ func (a *analysis) solveClaim(l level) (why string) {
 			s.allowance = work * edgesPerWork
 		}
 		why = s.solve(target)
+		a.solved += s.work
 	}
 	return why
 }

@@ -203,6 +203,36 @@ func (t *Ties) Shuffled(r *rand.Rand) Retimed {
 	return t.retime(turns, func(c chain) bool { return c.sameKey })
 }
 
+// Orders yields what [Ties.Shuffled] can return, for every interleaving. Their number is exponential in the length of
+// the history.
+func (t *Ties) Orders() iter.Seq[Retimed] {
+	left := make([]int, len(t.chains)) // cuts by chain
+	for _, c := range t.cuts {
+		left[c]++
+	}
+	return func(yield func(Retimed) bool) { t.interleave(nil, slices.Clone(left), yield) }
+}
+
+// interleave yields the continuations of some turns, which take the ticks in order.
+func (t *Ties) interleave(turns []int32, left []int, yield func(Retimed) bool) bool {
+	next := slices.IndexFunc(left, func(cuts int) bool { return cuts > 0 })
+	if next < 0 {
+		return yield(t.retime(turns, func(c chain) bool { return c.sameKey }))
+	}
+	for c := range t.chains {
+		if left[c] == 0 || t.chains[c].tick != t.chains[next].tick {
+			continue
+		}
+		left[c]--
+		more := t.interleave(append(turns, int32(c)), left, yield)
+		left[c]++
+		if !more {
+			return false
+		}
+	}
+	return true
+}
+
 // Relaxed yields histories with at most one chain per tick. For every process one of them has all
 // of its chains.
 func (t *Ties) Relaxed() iter.Seq[Retimed] {
