@@ -22,6 +22,7 @@ type recovery struct {
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
 	answered   map[int]bool        // nodes that have served anything
+	hangs      map[int]*hang       // by node, since it last served
 	begin, end int64               // end grows when a node serves late
 	waiting    bool                // the phase is past its end, and a call is still unserved
 	unserved   bool                // the phase has ended although a call was unserved
@@ -40,6 +41,12 @@ type probe struct {
 	served      bool
 }
 
+// hang is the reads that have timed out at a node since it last served anything.
+type hang struct {
+	firstCall, lastCall int64
+	reads               int
+}
+
 // A brief run cuts its recovery phase to briefRecovery, and extends it as usual until the system serves. A phase
 // longer than timersRecovery stays, because it was planned for the system's timers to fire.
 const briefRecovery, timersRecovery = time.Second, 10 * time.Second
@@ -56,7 +63,7 @@ func (t *Test) shortestRecovery() time.Duration {
 func (v *recovery) open(begin int64) {
 	v.begin, v.end = begin, begin+int64(v.test.Recovery)
 	if v.test.RecoverWithin > 0 {
-		v.probes, v.answered = map[probeKey]*probe{}, map[int]bool{}
+		v.probes, v.answered, v.hangs = map[probeKey]*probe{}, map[int]bool{}, map[int]*hang{}
 	}
 }
 
@@ -94,6 +101,7 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 	if v.probes == nil || op.Call < v.begin {
 		return
 	}
+	v.noteHang(op)
 	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
 	case p == nil || p.served:
 	case op.Served():
@@ -108,6 +116,31 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 	default:
 		p.lastFailure = op.Return
 	}
+}
+
+// noteHang follows a node that has served after healing, and may then have stopped for good.
+func (v *recovery) noteHang(op *history.Op) {
+	node := int(op.Node)
+	timedOut := op.F.ReadOnly() && op.Return-op.Call >= int64(v.test.OpTimeout)
+	switch {
+	case op.Served():
+		delete(v.hangs, node)
+	case !timedOut || !v.answered[node]:
+	case v.hangs[node] == nil:
+		v.hangs[node] = &hang{firstCall: op.Call, lastCall: op.Call, reads: 1}
+	default:
+		v.hangs[node].lastCall = op.Call
+		v.hangs[node].reads++
+	}
+}
+
+// awaitsHang reports whether a node may have stopped for good, and its reads do not yet show that for the whole bound.
+func (v *recovery) awaitsHang(node int) bool {
+	h, within := v.hangs[node], int64(v.test.RecoverWithin)
+	if h == nil || h.reads < 2 {
+		return false
+	}
+	return h.lastCall-h.firstCall < within && v.now()-h.firstCall < 2*within
 }
 
 // recovered reports whether the recovery phase can end.
@@ -125,6 +158,7 @@ func (v *recovery) recovered(genDone bool) bool {
 	last := bound + int64(max(v.test.RecoverWithin/10, 2*v.test.OpTimeout))
 	untried := false
 	for _, node := range v.roster.serving() {
+		v.waiting = v.waiting || v.awaitsHang(node)
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
 			case slices.Contains(v.retired, node):

@@ -1,17 +1,18 @@
 package system
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// hangs reports whether a node has stopped serving for good, beyond what chance explains. Calls that hang are few,
-// so those of all kinds count together. They are compared only with similarly slow failures at the other nodes,
-// because neither a quick refusal nor the hang itself shows how often a working node fails to answer.
-func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
-	var unserved []*history.Op // since the node last served, latest first
-	quickest := history.Never
+// unserved returns the calls after healing that have failed at a node since it last served, the latest first.
+func (r recovery) unserved(node int) (ops []int) {
 	for i := range slices.Backward(r.h.Ops) {
 		o := &r.h.Ops[i]
 		if int(o.Node) != node || o.Call < max(r.start, r.calm) || o.Call > r.end || o.Return == history.Never {
@@ -20,6 +21,19 @@ func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 		if o.Served() {
 			break
 		}
+		ops = append(ops, i)
+	}
+	return ops
+}
+
+// hangs reports whether a node has stopped serving for good, beyond what chance explains. Calls that hang are few,
+// so those of all kinds count together. They are compared only with similarly slow failures at the other nodes,
+// because neither a quick refusal nor the hang itself shows how often a working node fails to answer.
+func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
+	var unserved []*history.Op
+	quickest := history.Never
+	for _, i := range r.unserved(node) {
+		o := &r.h.Ops[i]
 		unserved = append(unserved, o)
 		quickest = min(quickest, o.Return-o.Call)
 	}
@@ -43,4 +57,29 @@ func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 		chance *= float64(failed[o.F]+1) / float64(calls[o.F]+1) // few calls do not show that none fails
 	}
 	return chance <= byChance
+}
+
+// judgeRelapses breaks a result that holds if a node served after healing, and then answered nothing to the end of the
+// run, although it received reads for the length of the bound.
+func (r recovery) judgeRelapses(res verdict.Result) verdict.Result {
+	within := r.bound - max(r.start, r.calm)
+	for _, node := range r.nodes {
+		reads := slices.DeleteFunc(r.unserved(node), func(i int) bool { return !r.h.Ops[i].F.ReadOnly() })
+		if len(reads) < r.minTries {
+			continue
+		}
+		first, last := r.h.Ops[reads[len(reads)-1]].Call, r.h.Ops[reads[0]].Call
+		if last-first < within {
+			continue
+		}
+		res.Reason = fmt.Sprintf("node %d served after healing, and then nothing for %s, until the end of the run; "+
+			"%s failed", node, view.Span(last-first), textfmt.Plural(len(reads), "read"))
+		if overload := r.overloads.explain(first, last, within, false); overload != "" {
+			res.Verdict = verdict.Unknown
+			return overloaded(r.h, res, overload)
+		}
+		res.Verdict, res.Violations, res.Code, res.Ops = verdict.Broken, 1, code.NoRecovery, reads[:1]
+		break
+	}
+	return res
 }

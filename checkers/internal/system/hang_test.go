@@ -44,3 +44,20 @@ func TestAHangIsNotChance(t *testing.T) {
 		require.Equal(t, c.want, res.Verdict, "%s: %s", name, res.Reason)
 	}
 }
+
+func TestANodeThatHangsAfterItHasRecovered(t *testing.T) {
+	const second = int64(1e9)
+	for end, want := range map[int64]verdict.Verdict{9: verdict.Held, 14: verdict.Broken} {
+		r := recovery{h: &history.History{}, nodes: []int{0}, bound: 10 * second, end: end * second, minTries: 3}
+		r.kinds = []history.F{history.Read}
+		for i := range end {
+			o := history.Op{F: history.Read, Call: i * second, Return: (i + 1) * second, Outcome: history.Fail}
+			if i == 0 {
+				o.Outcome = history.OK
+			}
+			r.h.Ops = append(r.h.Ops, o)
+		}
+		res := r.judge(verdict.Result{Verdict: verdict.Unknown})
+		require.Equal(t, want, res.Verdict, res.Reason)
+	}
+}
