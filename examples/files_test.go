@@ -34,10 +34,13 @@ var knownResults = []struct {
 	{"exec/assay.yaml", "--nemesis power,pause", results.ExitHeld, []string{`linearizable +held`, `no-lost-write +held`}},
 	{"exec/assay.yaml", "--setting everysec --nemesis power", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"http/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`linearizable +held`}},
+	{"grpc/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`linearizable +held`}},
+	{"grpc/assay.yaml", "--setting serializable --nemesis partition", results.ExitBroken, []string{`linearizable +broken`}},
 	{"quorum/assay.yaml", "--nodes 5 --r one --w all --nemesis partition --duration 10s", results.ExitHeld,
 		[]string{`3/1/3`, `no-stale-read +held`, `converges +held`}},
 	{"swift/assay.yaml", "--nemesis power", results.ExitHeld,
 		[]string{`no-lost-write +held`, `converges +held`, `recovers +held`}},
+	{"weaviate/assay.yaml", "--nemesis partition", results.ExitHeld, []string{`no-stale-read +held`, `recovers +held`}},
 	{"upgrade/assay.yaml", "--nemesis upgrade,partition", results.ExitHeld, []string{`3 upgrade`, `"etcdserver":"3\.6`, `"etcdserver":"3\.7`, `linearizable +held`}},
 
 	{"postgres/assay.yaml", "--workload txn-append --nemesis partition,power", results.ExitHeld, []string{`strict-serializable +held`}},

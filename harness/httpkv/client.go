@@ -97,12 +97,15 @@ func (a API) Do(ctx context.Context, addr string, r Request, field string) (stri
 type client struct {
 	api       API // complete
 	addr      string
-	transport *http.Transport
+	transport http.RoundTripper
 	*versioned.Session
 }
 
 func newClient(a API, addr string) *client {
 	c := &client{api: a, addr: addr, transport: httponce.NewTransport()}
+	if a.Transport != nil {
+		c.transport = a.Transport(addr)
+	}
 	c.Session = versioned.NewSession(c)
 	return c
 }
@@ -158,7 +161,7 @@ func (c *client) Replace(ctx context.Context, key, value, token string) error {
 	if err != nil {
 		return err
 	}
-	return a.err()
+	return c.acknowledged(a)
 }
 
 func (c *client) Remove(ctx context.Context, key, token string) error {
@@ -169,7 +172,19 @@ func (c *client) Remove(ctx context.Context, key, token string) error {
 	if err != nil || a.meaning == Absent {
 		return err
 	}
-	return a.err()
+	return c.acknowledged(a)
+}
+
+// acknowledged returns nil if the answer to a write or a deletion confirms it.
+func (c *client) acknowledged(a *answer) error {
+	if a.meaning != Done || c.api.Succeeded == "" {
+		return a.err()
+	}
+	said, err := a.text(c.api.Succeeded)
+	if err == nil && said != "true" {
+		return a.statusError()
+	}
+	return err
 }
 
 func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, seen string, err error) {
@@ -235,7 +250,7 @@ func (c *client) conflict(a *answer, old string) (seen string, err error) {
 }
 
 func (c *client) Close() error {
-	c.transport.CloseIdleConnections()
+	(&http.Client{Transport: c.transport}).CloseIdleConnections()
 	return nil
 }
 
@@ -265,6 +280,11 @@ func (c *client) do(r *http.Request) (*answer, error) {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
+	if c.api.Error != "" && meaning == Done {
+		if message, _ := jsonfield.Text(body, c.api.Error, true); message != "" { // a success need not be JSON
+			meaning, declared = Unknown, true
+		}
+	}
 	entry := replylog.From(r.Context())
 	if entry != nil {
 		entry.Status, entry.Reply = resp.Status, string(body)
@@ -365,7 +385,7 @@ func (c *client) values(a *answer) ([]string, error) {
 	case several:
 		values, err := c.siblings(a)
 		if err != nil || c.api.Siblings == "" || strings.Join(values, "") == "" {
-			return nil, a.mistake("a read returned several values: set driver.http.siblings to their path")
+			return nil, a.mistake("a read returned several values: set the driver's option siblings to their path")
 		}
 		return values, nil
 	case a.meaning == Absent:

@@ -76,6 +76,10 @@ type API struct {
 	// Seen is where the answer to a refused CAS has the value that the key had; "."
 	// means the whole body. "" means that the store does not say it.
 	Seen string
+	// Succeeded and Error are for stores that report a failure with a status that means [Done]. Succeeded is where the
+	// answer to a write or a deletion says true, and Error is where any answer has a message if the request failed.
+	// The outcome of such a failure is unknown.
+	Succeeded, Error string
 	// Status overrides the default [Meaning] of status codes.
 	Status map[int]Meaning
 	// OmitsEmpty means that responses omit empty and false fields, as JSON made from Protocol Buffers
@@ -89,13 +93,16 @@ type API struct {
 	Exact bool
 	// Sending, if not nil, is called before each request, with the placeholders replaced.
 	Sending func(context.Context, Request)
+	// Transport, if not nil, returns the transport of one client. It must send a request at most once, and call the
+	// hook GotConn of net/http/httptrace before it does. Its method CloseIdleConnections, if any, closes it.
+	Transport func(addr string) http.RoundTripper
 }
 
 // Request is one request. In Path and Body {key}, {value} and {old} stand for the
 // key, the value to write, and the value that a compare-and-set expects. They are
 // escaped in a path and a query. In a body a value is a number or an array, and in
 // quotes, "{value}", a JSON string. {key64} and {key64url} are the key in padded base64, with the standard and the
-// URL alphabet.
+// URL alphabet. {keyuuid} is a UUID that is derived from the key.
 type Request struct {
 	Method string // such as PUT
 	Path   string // may have a query: /kv/{key}?local
@@ -160,7 +167,7 @@ func (a *API) sends(name string, r Request, word string) bool {
 }
 
 func (r Request) has(word string) bool {
-	if word == "{key}" && (r.has("{key64}") || r.has("{key64url}")) {
+	if word == "{key}" && (r.has("{key64}") || r.has("{key64url}") || r.has("{keyuuid}")) {
 		return true
 	}
 	return strings.Contains(r.Path, word) || strings.Contains(r.Body, word)

@@ -3,6 +3,7 @@ package httpkv
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -80,7 +81,16 @@ func (o operands) replacer(escape func(string) string, overrides ...string) *str
 		"{key}", escape(o.key), "{value}", escape(o.value), "{old}", escape(o.old), "{context}", escape(o.token),
 		"{key64}", escape(base64.StdEncoding.EncodeToString([]byte(o.key))),
 		"{key64url}", escape(base64.URLEncoding.EncodeToString([]byte(o.key))),
+		"{keyuuid}", uuidOf(o.key),
 	)...)
+}
+
+// uuidOf returns a UUID of version 8, which RFC 9562 leaves to applications, made of the key's hash.
+func uuidOf(key string) string {
+	sum := sha256.Sum256([]byte(key))
+	sum[6] = sum[6]&0x0f | 0x80
+	sum[8] = sum[8]&0x3f | 0x80
+	return fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
 }
 
 func verbatim(text string) string { return text }

@@ -74,6 +74,20 @@ func (f *folder) read(path string) ([]byte, error) {
 	return data, err
 }
 
+// readNamed locates and reads a file.
+func (f *folder) readNamed(name string) ([]byte, error) {
+	path, err := f.locate(name)
+	if err != nil {
+		return nil, missingFile{err}
+	}
+	return f.read(path)
+}
+
+// missingFile is an error that matches [fs.ErrNotExist], so that a search continues in the next directory.
+type missingFile struct{ error }
+
+func (missingFile) Unwrap() error { return fs.ErrNotExist }
+
 // includeCommand records the files that a client's command names, such as its script, and returns
 // the directory in which to run it.
 func (f *folder) includeCommand(argv []string) (dir string) {

@@ -172,6 +172,12 @@ func (l *loader) system(ctx context.Context, setting string) (format.System, err
 	if client := system.Driver.Exec; client != nil && err == nil {
 		client.Dir = l.folder.includeCommand(client.Command)
 	}
+	if client := system.Driver.GRPC; client != nil && client.Protos != nil && err == nil {
+		*client, err = client.Compile(l.folder.readNamed)
+		if err != nil {
+			return system, l.doc.At(system.Driver.Line, fmt.Errorf("protos: %w", err))
+		}
+	}
 	return system, err
 }
 

@@ -18,7 +18,7 @@ import (
 var (
 	requestPattern = regexp.MustCompile(`(?s)^(?:([A-Z]+)\s+)?(/\S*)\s*(.*)$`)
 	firstElement   = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
-	anyKey         = regexp.MustCompile(`\{key(64|64url)?\}`)
+	anyKey         = regexp.MustCompile(`\{key(64|64url|uuid)?\}`)
 	headerPattern  = regexp.MustCompile("^[-0-9A-Za-z!#$%&'*+.^_`|~]+$")
 )
 
@@ -39,6 +39,10 @@ func (d Driver) api() (httpkv.API, error) {
 	a := httpkv.API{Value: d.Value, Swapped: d.Swapped, Seen: d.Seen, OmitsEmpty: d.OmitsEmpty, Base64: d.Base64}
 	a.LocalValue, a.NotAReplica, a.SiblingStatus = d.LocalValue, d.Status.NotAReplica, d.Status.Siblings
 	a.ContextHeader, a.ContextField, a.InitialContext = d.ContextHeader, d.ContextField, d.InitialContext
+	a.Succeeded, a.Error = d.Succeeded, d.Error
+	if d.Protocol != nil {
+		a.Transport = d.Protocol.Transport
+	}
 	if d.Siblings != "none" {
 		a.Siblings = d.Siblings
 	}

@@ -22,13 +22,13 @@ import (
 func (d Driver) at(node int) (httpkv.API, error) {
 	a, err := d.api()
 	if err != nil {
-		return a, kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+		return a, kvdriver.Permanent(d.named(err))
 	}
 	a.Exact = true
 	a.Sending = func(ctx context.Context, r httpkv.Request) {
 		harness.Sent(ctx, node, strings.TrimSpace(r.Method+" "+r.Path+" "+r.Body))
 		if entry := replylog.From(ctx); entry != nil {
-			entry.Driver = "http"
+			entry.Driver = d.name()
 		}
 	}
 	return a, nil
@@ -115,7 +115,7 @@ func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request s
 	}
 	r, err := parseRequest(request)
 	if err != nil {
-		return "", kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+		return "", kvdriver.Permanent(d.named(err))
 	}
 	return a.Do(ctx, c[node].Addr, r, "")
 }
@@ -132,11 +132,11 @@ func (d Driver) Version(ctx context.Context, c driver.Cluster, node int) (string
 func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, error) {
 	l := d.FindLeader
 	if l.Request == "" {
-		return -1, kvdriver.Permanent(errors.New("http driver: leader.request is not set"))
+		return -1, kvdriver.Permanent(d.named(errors.New("leader.request is not set")))
 	}
 	rule, err := d.leaderRule()
 	if err != nil {
-		return -1, kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+		return -1, kvdriver.Permanent(d.named(err))
 	}
 	answer, err := d.Query(ctx, c, node, l.Request)
 	if err != nil {

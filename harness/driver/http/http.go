@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	nethttp "net/http"
 	"slices"
 	"strings"
 
@@ -62,6 +63,10 @@ type Driver struct {
 	// Seen is the field that has the key's value in the response to a failed compare-and-set, or "."
 	// for the whole body. Empty means that the response does not have it.
 	Seen string `yaml:"seen"`
+	// Succeeded is the field that is true if a write or a delete succeeded. Empty means that the status says so.
+	Succeeded string `yaml:"succeeded" json:",omitempty"`
+	// Error is the field that has a message if a request failed despite its status. The outcome is then unknown.
+	Error string `yaml:"error" json:",omitempty"`
 	// OmitsEmpty is whether responses omit empty and false fields, as JSON made from Protocol Buffers
 	// does. Otherwise a missing field is an error.
 	OmitsEmpty bool `yaml:"omits-empty"`
@@ -84,7 +89,28 @@ type Driver struct {
 	FindLeader Leader `yaml:"leader"`
 	// VersionRequest is a request, or a path to GET, whose response is saved as the node's version.
 	VersionRequest string `yaml:"version"`
+
+	// Protocol, if not nil, carries the requests in place of HTTP/1.1.
+	Protocol *Protocol `yaml:"-" json:"-"`
 }
+
+// A Protocol lets another driver reuse the templates, field paths and outcome rules of this one.
+type Protocol struct {
+	// Name is the other driver's key in a subject file.
+	Name string
+	// Transport is as in [httpkv.API].
+	Transport func(addr string) nethttp.RoundTripper
+}
+
+func (d Driver) name() string {
+	if d.Protocol != nil {
+		return d.Protocol.Name
+	}
+	return "http"
+}
+
+// named prefixes an error with the driver's name.
+func (d Driver) named(err error) error { return fmt.Errorf("%s driver: %w", d.name(), err) }
 
 // Status lists status codes by their meaning. A code that is not listed keeps its default.
 type Status struct {
@@ -140,18 +166,18 @@ func (d Driver) Describe() (driver.Info, error) {
 		err = cmp.Or(d.checkProbes(), checkLocal(api), d.checkContext(api))
 	}
 	if err != nil {
-		return driver.Info{}, fmt.Errorf("http driver: %w", err)
+		return driver.Info{}, d.named(err)
 	}
 	info := driver.Info{
-		Name: "http", Simulated: true, Workloads: kvdriver.Workloads(d.CAS != "", false),
+		Name: d.name(), Simulated: true, Workloads: kvdriver.Workloads(d.CAS != "", false),
 		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Inspects: d.Local != "", Leads: d.FindLeader.Request != "",
 	}
 	if api.Siblings != "" {
 		info.Workloads = []string{"siblings"}
 	}
 	if d.Siblings == "" && firstElement.MatchString(d.Value) {
-		info.Warning = fmt.Sprintf("driver.http.value (%s) reads only the first element of an array, so this run "+
-			"cannot detect a lost sibling: set driver.http.siblings to the path of all values, or to none", d.Value)
+		info.Warning = fmt.Sprintf("driver.%[1]s.value (%[2]s) reads only the first element of an array, so this run "+
+			"cannot detect a lost sibling: set driver.%[1]s.siblings to the path of all values, or to none", d.name(), d.Value)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.SecretHeaders)) {
 		value := d.SecretHeaders[name]

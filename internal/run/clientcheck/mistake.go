@@ -17,11 +17,13 @@ type part map[string]string
 var (
 	absence = part{
 		"http": "check driver.http.value, status.absent and omits-empty",
+		"grpc": "check driver.grpc.value and status.absent",
 		"exec": `driver.exec.command must reply with "value": null`,
 		"":     "check how the client reports an absent key",
 	}
 	reading = part{
 		"http": "set driver.http.value to the field that has the value, and check write and base64",
+		"grpc": "set driver.grpc.value to the field that has the value, and check write, succeeded and base64",
 		"exec": "driver.exec.command must reply with the value as it was written",
 		"":     "the client must return the value as it was written",
 	}
@@ -31,6 +33,7 @@ var (
 	}
 	swapping = part{
 		"http": "set driver.http.swapped to the field that reports success, and check seen and status.mismatch",
+		"grpc": "set driver.grpc.swapped to the field that reports success, and check seen and status.mismatch",
 		"exec": `check "swapped" and "value" in the reply of driver.exec.command`,
 		"":     "check how the client reports the result of the comparison",
 	}

@@ -32,6 +32,7 @@ var layers = [][]string{
 	{"harness", "harness/history/exchange"},
 	{"internal/domain/leaderrule", "internal/domain/zonelist"},
 	{"harness/driver/http"},
+	{"harness/driver/grpc"},
 	{"harness/program/instrument", "internal/domain/crashpoint"},
 	{"internal/domain/linked", "internal/campaign/leadership"},
 	{"harness/internal/realworld/namespaces"},

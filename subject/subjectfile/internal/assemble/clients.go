@@ -60,6 +60,9 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 	}
 	text, err = json.Marshal(view)
 	clients := program.Program{Package: sources.Module + "/subject/subjectfile/assay-clients"}
+	if name, _ := s.Driver.Chosen(); name == "grpc" {
+		clients.Tags = []string{"assay_grpc"}
+	}
 	return clients, []string{clientsEnv + "=" + string(text)}, err
 }
 

@@ -11,4 +11,6 @@ type portableDrivers struct {
 	Redis *redis.Driver `yaml:"redis" json:",omitempty"`
 	// A key-value store with an HTTP API.
 	HTTP *http.Driver `yaml:"http" json:",omitempty"`
+
+	grpcDriver
 }

@@ -34,7 +34,7 @@ type generator struct {
 
 func (g *generator) comment(t reflect.Type, f reflect.StructField) string {
 	if len(f.Index) > 1 {
-		t = t.Field(f.Index[0]).Type
+		t = t.FieldByIndex(f.Index[:len(f.Index)-1]).Type
 	}
 	key := t.PkgPath() + "." + t.Name() + "." + f.Name
 	if _, ok := g.comments[key]; !ok {

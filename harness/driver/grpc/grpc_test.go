@@ -1,0 +1,215 @@
+package grpc
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/reflection"
+	"google.golang.org/grpc/reflection/grpc_reflection_v1"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/dynamicpb"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+const storeProto = `syntax = "proto3";
+package kv;
+service Store {
+  rpc Get(Pair) returns (Reply);
+  rpc Put(Pair) returns (Reply);
+  rpc Watch(Pair) returns (stream Reply);
+}
+message Pair { string key = 1; string value = 2; bytes raw = 3; }
+message Reply { string value = 1; bool ok = 2; string problem = 3; repeated Pair all = 4; }`
+
+func reflecting() Driver {
+	return Driver{
+		Read: `kv.Store/Get {"key": "{key}"}`, Write: `kv.Store/Put {"key": "{key}", "value": "{value}"}`,
+		Value: "value", Succeeded: "ok", Error: "problem", Status: Status{Absent: []string{"not_found"}},
+		RequestMetadata: map[string]map[string]string{"write": {"Level": "all"}},
+	}
+}
+
+func described(t testing.TB) Driver {
+	d := reflecting()
+	d.Protos = []string{"kv.proto"}
+	d, err := d.Compile(fstest.MapFS{"kv.proto": {Data: []byte(storeProto)}}.ReadFile)
+	require.NoError(t, err)
+	return d
+}
+
+// server stores every write. Some keys then get a reply that reports a failure.
+type server struct {
+	schema schema
+	mu     sync.Mutex
+	data   map[string]string
+	writes int
+}
+
+func (s *server) handle(_ any, stream grpc.ServerStream) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	path, _ := grpc.MethodFromServerStream(stream)
+	m, err := s.schema.method(path)
+	if err != nil {
+		return status.Error(codes.Unimplemented, path)
+	}
+	in, out := dynamicpb.NewMessage(m.Input()), dynamicpb.NewMessage(m.Output())
+	if err := stream.RecvMsg(in); err != nil {
+		return err
+	}
+	key, reply := in.Get(m.Input().Fields().Get(0)).String(), m.Output().Fields()
+	if m.Name() == "Get" {
+		if s.data[key] == "" {
+			return status.Error(codes.NotFound, key)
+		}
+		out.Set(reply.ByName("value"), protoreflect.ValueOf(s.data[key]))
+		return stream.SendMsg(out)
+	}
+	s.data[key] = in.Get(m.Input().Fields().Get(1)).String()
+	s.writes++
+	hasLevel := len(metadata.ValueFromIncomingContext(stream.Context(), "level")) == 1
+	out.Set(reply.ByName("ok"), protoreflect.ValueOf(hasLevel && key != "not-ok"))
+	switch key {
+	case "problem":
+		out.Set(reply.ByName("problem"), protoreflect.ValueOf("no quorum"))
+	case "unavailable":
+		return status.Error(codes.Unavailable, "no quorum")
+	case "invalid":
+		return status.Error(codes.InvalidArgument, "bad key")
+	}
+	return stream.SendMsg(out)
+}
+
+func serve(t *testing.T, reflects bool) (*server, driver.Cluster) {
+	files, err := described(t).checkedSchema()
+	require.NoError(t, err)
+	s := &server{schema: files, data: map[string]string{}}
+	g := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
+		if path, _ := grpc.MethodFromServerStream(stream); path[:4] != "/kv." {
+			return status.Error(codes.Unimplemented, path)
+		}
+		return s.handle(nil, stream)
+	}))
+	if reflects {
+		registry := new(protoregistry.Files)
+		require.NoError(t, registry.RegisterFile(files[0]))
+		options := reflection.ServerOptions{Services: g, DescriptorResolver: registry}
+		grpc_reflection_v1.RegisterServerReflectionServer(g, reflection.NewServerV1(options))
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	go func() { _ = g.Serve(l) }()
+	t.Cleanup(g.Stop)
+	return s, driver.Cluster{{Addr: l.Addr().String(), Serves: true}}
+}
+
+func open(t *testing.T, d Driver, c driver.Cluster) workloads.KV {
+	client, err := d.Open(t.Context(), c, 0)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = client.Close() })
+	return client.(workloads.KV)
+}
+
+func TestReadsAndWrites(t *testing.T) {
+	for name, d := range map[string]Driver{"reflection": reflecting(), "files": described(t)} {
+		t.Run(name, func(t *testing.T) {
+			_, c := serve(t, !d.hasSchema())
+			require.NoError(t, d.Ready(t.Context(), c, 0))
+			store := open(t, d, c)
+			value, err := store.Get(t.Context(), "k")
+			require.NoError(t, err)
+			require.Empty(t, value)
+			require.NoError(t, store.Put(t.Context(), "k", "7"))
+			value, err = store.Get(t.Context(), "k")
+			require.NoError(t, err)
+			require.Equal(t, "7", value)
+			reply, err := d.Query(t.Context(), c, 0, `kv.Store/Get {"key": "k"}`)
+			require.NoError(t, err)
+			require.Equal(t, `{"value":"7"}`, reply)
+		})
+	}
+}
+
+func TestFailedWritesAreUnknownAndSentOnce(t *testing.T) {
+	s, c := serve(t, false)
+	d := described(t)
+	store := open(t, d, c)
+	for _, key := range []string{"not-ok", "problem", "unavailable", "invalid"} {
+		err := store.Put(t.Context(), key, "1")
+		require.Error(t, err, key)
+		require.False(t, harness.IsDefinite(err), key)
+	}
+	require.Equal(t, 4, s.writes)
+
+	d.Status.Unchanged = []string{"INVALID_ARGUMENT"}
+	err := open(t, d, c).Put(t.Context(), "invalid", "1")
+	require.ErrorContains(t, err, "INVALID_ARGUMENT: bad key")
+	require.True(t, harness.IsDefinite(err))
+}
+
+func TestAWriteWithoutAConnectionHasFailed(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, l.Close())
+	err = open(t, described(t), driver.Cluster{{Addr: l.Addr().String()}}).Put(t.Context(), "k", "1")
+	require.True(t, harness.IsDefinite(err), err)
+}
+
+func TestMistakesInOptions(t *testing.T) {
+	for want, change := range map[string]func(*Driver){
+		"are required":           func(d *Driver) { d.Value = "" },
+		"is not a request":       func(d *Driver) { d.Read = "GET /kv/{key}" },
+		"kv.Store/Get":           func(d *Driver) { d.Read = `kv.Store/Got {"key": "{key}"}` },
+		"streaming method":       func(d *Driver) { d.Read = `kv.Store/Watch {"key": "{key}"}` },
+		"unknown field":          func(d *Driver) { d.Read = `kv.Store/Get {"name": "{key}"}` },
+		"set base64":             func(d *Driver) { d.Read = `kv.Store/Get {"raw": "{key}"}` },
+		"has no all.0.values":    func(d *Driver) { d.Value = "all.0.values" },
+		"that error names":       func(d *Driver) { d.Error = "error" },
+		"name of an error code":  func(d *Driver) { d.Status.Absent = []string{"404"} },
+		"NOT_FOUND is listed tw": func(d *Driver) { d.Status.Mismatch = []string{"NOT_FOUND"} },
+	} {
+		d := described(t)
+		change(&d)
+		_, err := d.Describe()
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestMistakesThatOnlyTheServerShowsEndTheStart(t *testing.T) {
+	ready := func(reflects bool, change func(*Driver)) error {
+		_, c := serve(t, reflects)
+		d := reflecting()
+		change(&d)
+		err := d.Ready(context.Background(), c, 0)
+		require.ErrorIs(t, err, errors.ErrUnsupported)
+		return err
+	}
+	require.ErrorContains(t, ready(false, func(*Driver) {}), "has no reflection")
+	require.ErrorContains(t, ready(true, func(d *Driver) { d.Value = "val" }), "has no val")
+	require.ErrorContains(t, ready(true, func(d *Driver) { d.Delete = `kv.Other/Get {"key": "{key}"}` }), "no service")
+	require.ErrorContains(t, ready(true, func(d *Driver) { d.Status.Absent = nil }), "list NOT_FOUND")
+}
+
+func FuzzOptions(f *testing.F) {
+	f.Add(`kv.Store/Get {"key": "{key}"}`, "all[0].value")
+	d := described(f)
+	f.Fuzz(func(t *testing.T, read, value string) {
+		d.Read, d.Value = read, value
+		if _, err := d.Describe(); err == nil {
+			require.Contains(t, read, "kv.Store/")
+		}
+	})
+}

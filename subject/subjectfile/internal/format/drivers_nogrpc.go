@@ -1,0 +1,5 @@
+//go:build wasip1 && !assay_grpc
+
+package format
+
+type grpcDriver struct{}
