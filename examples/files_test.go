@@ -41,6 +41,8 @@ var knownResults = []struct {
 	{"swift/assay.yaml", "--nemesis power", results.ExitHeld,
 		[]string{`no-lost-write +held`, `converges +held`, `recovers +held`}},
 	{"weaviate/assay.yaml", "--nemesis partition", results.ExitHeld, []string{`no-stale-read +held`, `recovers +held`}},
+	{"weaviate/assay.yaml", "--nemesis partition --r ONE --w ONE --claims no-stale-read", results.ExitBroken,
+		[]string{`no-stale-read +broken`}},
 	{"upgrade/assay.yaml", "--nemesis upgrade,partition", results.ExitHeld, []string{`3 upgrade`, `"etcdserver":"3\.6`, `"etcdserver":"3\.7`, `linearizable +held`}},
 
 	{"postgres/assay.yaml", "--workload txn-append --nemesis partition,power", results.ExitHeld, []string{`strict-serializable +held`}},

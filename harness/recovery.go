@@ -22,11 +22,11 @@ type recovery struct {
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
 	answered   map[int]bool        // nodes that have served anything
-	hangs      map[int]*hang       // by node, since it last served
-	begin, end int64               // end grows when a node serves late
-	waiting    bool                // the phase is past its end, and a call is still unserved
-	unserved   bool                // the phase has ended although a call was unserved
-	retired    []int               // nodes that stay down because their files are damaged
+	hangs      map[probeKey]*hang
+	begin, end int64 // end grows when a node serves late
+	waiting    bool  // the phase is past its end, and a call is still unserved
+	unserved   bool  // the phase has ended although a call was unserved
+	retired    []int // nodes that stay down because their files are damaged
 }
 
 type probeKey struct {
@@ -41,10 +41,10 @@ type probe struct {
 	served      bool
 }
 
-// hang is the reads that have timed out at a node since it last served anything.
+// hang is the calls of one function that have failed at a node since one of them timed out.
 type hang struct {
-	firstCall, lastCall int64
-	reads               int
+	firstCall, lastCall, lastReturn int64
+	calls                           int
 }
 
 // A brief run cuts its recovery phase to briefRecovery, and extends it as usual until the system serves. A phase
@@ -63,7 +63,7 @@ func (t *Test) shortestRecovery() time.Duration {
 func (v *recovery) open(begin int64) {
 	v.begin, v.end = begin, begin+int64(v.test.Recovery)
 	if v.test.RecoverWithin > 0 {
-		v.probes, v.answered, v.hangs = map[probeKey]*probe{}, map[int]bool{}, map[int]*hang{}
+		v.probes, v.answered, v.hangs = map[probeKey]*probe{}, map[int]bool{}, map[probeKey]*hang{}
 	}
 }
 
@@ -118,29 +118,44 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 	}
 }
 
-// noteHang follows a node that has served after healing, and may then have stopped for good.
+// noteHang follows a function that a node has served after healing, and may then have stopped serving for good.
 func (v *recovery) noteHang(op *history.Op) {
-	node := int(op.Node)
-	timedOut := op.F.ReadOnly() && op.Return-op.Call >= int64(v.test.OpTimeout)
+	k := probeKey{int(op.Node), op.F}
+	h, timedOut := v.hangs[k], op.Return-op.Call >= int64(v.test.OpTimeout)
 	switch {
 	case op.Served():
-		delete(v.hangs, node)
-	case !timedOut || !v.answered[node]:
-	case v.hangs[node] == nil:
-		v.hangs[node] = &hang{firstCall: op.Call, lastCall: op.Call, reads: 1}
-	default:
-		v.hangs[node].lastCall = op.Call
-		v.hangs[node].reads++
+		delete(v.hangs, k)
+	case h != nil:
+		h.lastCall, h.lastReturn = op.Call, op.Return
+		h.calls++
+	case timedOut && op.F.NeverWaits() && v.probes[k] != nil && v.probes[k].served:
+		v.hangs[k] = &hang{op.Call, op.Call, op.Return, 1}
 	}
 }
 
-// awaitsHang reports whether a node may have stopped for good, and its reads do not yet show that for the whole bound.
-func (v *recovery) awaitsHang(node int) bool {
-	h, within := v.hangs[node], int64(v.test.RecoverWithin)
-	if h == nil || h.reads < 2 {
+// awaitsHang reports whether a function may hang at a node, and its calls do not yet show that for the whole bound.
+// Simulated runs are many, and stored ones must replay, so they wait only for a repeated timeout of reads.
+func (v *recovery) awaitsHang(k probeKey) bool {
+	h := v.hangs[k]
+	if h == nil || (v.world.Cooperative() && (h.calls < 2 || !k.f.ReadOnly())) {
 		return false
 	}
-	return h.lastCall-h.firstCall < within && v.now()-h.firstCall < 2*within
+	stillCalled := v.now()-h.lastReturn < int64(v.patience+4*v.test.OpTimeout)
+	return stillCalled && h.lastCall-h.firstCall < int64(v.test.RecoverWithin)
+}
+
+// awaitsCall reports whether a real run is to wait for a slow call at the end of the phase, which may be a hang.
+func (v *recovery) awaitsCall(slots []slot) bool {
+	now, limit := v.now(), int64(v.test.OpTimeout)
+	if v.probes == nil || v.world.Cooperative() || now > v.end+2*limit {
+		return false
+	}
+	for i := range slots {
+		if s := &slots[i]; s.inFlight && now-s.sent.Call > limit/10 {
+			return true
+		}
+	}
+	return false
 }
 
 // recovered reports whether the recovery phase can end.
@@ -158,10 +173,11 @@ func (v *recovery) recovered(genDone bool) bool {
 	last := bound + int64(max(v.test.RecoverWithin/10, 2*v.test.OpTimeout))
 	untried := false
 	for _, node := range v.roster.serving() {
-		v.waiting = v.waiting || v.awaitsHang(node)
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
 			case slices.Contains(v.retired, node):
+			case v.awaitsHang(probeKey{node, f}):
+				v.waiting = true
 			case p == nil && !v.answered[node] && now < bound:
 				v.waiting = true
 			case p == nil:

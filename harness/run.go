@@ -343,13 +343,14 @@ func (r *run) recover(ctx context.Context) error {
 	v.open(r.phase(history.PhaseRecovery))
 	defer v.close()
 	err := r.load.run(ctx, v.end, nil)
-	if err != nil || r.test.RecoverWithin <= 0 || r.stopping.stopped || v.recovered(r.load.genDone) {
+	recovered := func() bool { return v.recovered(r.load.genDone) && !v.awaitsCall(r.clients.slots) }
+	if err != nil || r.test.RecoverWithin <= 0 || r.stopping.stopped || recovered() {
 		return err
 	}
 	v.retireDamaged(ctx)
 	r.failFast.schedule(v.end)
 	err = r.load.run(ctx, v.end, func() bool {
-		return v.recovered(r.load.genDone) || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
+		return recovered() || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
 	})
 	v.noteUnserved()
 	return err

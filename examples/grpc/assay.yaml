@@ -29,6 +29,7 @@ roles:
     data: /data
     env:
       ETCD_NAME: "{{name}}"
+      ETCD_UNSUPPORTED_ARCH: wasm # for --world program
       ETCD_DATA_DIR: /data
       ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
       ETCD_ADVERTISE_CLIENT_URLS: http://{{ip}}:2379

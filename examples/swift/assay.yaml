@@ -35,6 +35,7 @@ op-timeout: 3s
 recover-within: 30s
 promises:
   - converges
-  - recovers
+  # After disk errors on every node, Swift quarantines all copies of the container's database, and rejects writes.
+  - {claim: recovers, except: disk}
   - {claim: no-lost-write, except: clock}
   - {claim: no-stale-read, except: clock, if: r + w > n}

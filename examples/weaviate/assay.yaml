@@ -1,5 +1,7 @@
 # Weaviate, whose clients choose a consistency level for each request. The first run builds it, which takes minutes.
 #
+#   assay run -f assay.yaml --world local --nemesis partition --r ONE --w ONE --claims no-stale-read   # broken
+#   assay run -f assay.yaml --world local --nemesis partition --r ONE --w ALL --claims no-stale-read   # held
 #   assay matrix -f assay.yaml --world local --quorums 3/ONE/ONE,3/QUORUM/QUORUM,3/ONE/ALL --nemesis partition
 name: weaviate
 quorums:

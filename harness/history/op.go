@@ -87,6 +87,9 @@ func (f F) Known() bool { return int(f) < len(fNames) && fNames[f] != "" }
 // ReadOnly reports whether the function cannot change the system's state.
 func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll || f == Query }
 
+// NeverWaits reports whether a healthy system serves the function whatever other clients do, unlike a lock.
+func (f F) NeverWaits() bool { return f.ReadOnly() || f == Write || f == Delete || f == Add }
+
 // MaxAccount is the highest number of an account.
 const MaxAccount = 1<<16 - 1
 

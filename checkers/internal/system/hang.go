@@ -11,11 +11,13 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// unserved returns the calls after healing that have failed at a node since it last served, the latest first.
-func (r recovery) unserved(node int) (ops []int) {
+// unserved returns the selected calls after healing that have failed at a node since it last served one, the latest
+// first.
+func (r recovery) unserved(node int, selected func(*history.Op) bool) (ops []int) {
 	for i := range slices.Backward(r.h.Ops) {
 		o := &r.h.Ops[i]
-		if int(o.Node) != node || o.Call < max(r.start, r.calm) || o.Call > r.end || o.Return == history.Never {
+		completed := max(r.start, r.calm) <= o.Call && o.Call <= r.end && o.Return != history.Never
+		if int(o.Node) != node || !completed || !selected(o) {
 			continue
 		}
 		if o.Served() {
@@ -32,7 +34,7 @@ func (r recovery) unserved(node int) (ops []int) {
 func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 	var unserved []*history.Op
 	quickest := history.Never
-	for _, i := range r.unserved(node) {
+	for _, i := range r.unserved(node, func(*history.Op) bool { return true }) {
 		o := &r.h.Ops[i]
 		unserved = append(unserved, o)
 		quickest = min(quickest, o.Return-o.Call)
@@ -59,27 +61,31 @@ func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 	return chance <= byChance
 }
 
-// judgeRelapses breaks a result that holds if a node served after healing, and then answered nothing to the end of the
-// run, although it received reads for the length of the bound.
-func (r recovery) judgeRelapses(res verdict.Result) verdict.Result {
+// judgeRelapses breaks a result that holds if a node served a kind of operation after healing, and then failed all
+// calls of that kind for the length of the bound, until the end of the run.
+func (r recovery) judgeRelapses(res verdict.Result, got map[nodeKind]*seen) verdict.Result {
 	within := r.bound - max(r.start, r.calm)
 	for _, node := range r.nodes {
-		reads := slices.DeleteFunc(r.unserved(node), func(i int) bool { return !r.h.Ops[i].F.ReadOnly() })
-		if len(reads) < r.minTries {
-			continue
+		for _, f := range r.kinds {
+			ops := r.unserved(node, func(o *history.Op) bool { return o.F == f })
+			if !f.NeverWaits() || len(ops) < r.minTries {
+				continue
+			}
+			first, last := r.h.Ops[ops[len(ops)-1]].Call, r.h.Ops[ops[0]].Call
+			earlier := r
+			earlier.end = first
+			if last-first < within || mayBeChance(len(ops), earlier.failing(got, f.ReadOnly())) {
+				continue
+			}
+			res.Reason = fmt.Sprintf("node %d served after healing, and then failed %s in %s, until the end of the run",
+				node, textfmt.Plural(len(ops), f.String()+" operation"), view.Span(last-first))
+			if overload := r.overloads.explain(first, last, within, false); overload != "" {
+				res.Verdict = verdict.Unknown
+				return overloaded(r.h, res, overload)
+			}
+			res.Verdict, res.Violations, res.Code, res.Ops = verdict.Broken, 1, code.NoRecovery, ops[:1]
+			return res
 		}
-		first, last := r.h.Ops[reads[len(reads)-1]].Call, r.h.Ops[reads[0]].Call
-		if last-first < within {
-			continue
-		}
-		res.Reason = fmt.Sprintf("node %d served after healing, and then nothing for %s, until the end of the run; "+
-			"%s failed", node, view.Span(last-first), textfmt.Plural(len(reads), "read"))
-		if overload := r.overloads.explain(first, last, within, false); overload != "" {
-			res.Verdict = verdict.Unknown
-			return overloaded(r.h, res, overload)
-		}
-		res.Verdict, res.Violations, res.Code, res.Ops = verdict.Broken, 1, code.NoRecovery, reads[:1]
-		break
 	}
 	return res
 }

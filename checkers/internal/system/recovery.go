@@ -322,7 +322,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
-		return r.judgeRelapses(res)
+		return r.judgeRelapses(res, got)
 	}
 	return res
 }

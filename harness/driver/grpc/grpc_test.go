@@ -177,6 +177,7 @@ func TestMistakesInOptions(t *testing.T) {
 		"unknown field":          func(d *Driver) { d.Read = `kv.Store/Get {"name": "{key}"}` },
 		"set base64":             func(d *Driver) { d.Read = `kv.Store/Get {"raw": "{key}"}` },
 		"has no all.0.values":    func(d *Driver) { d.Value = "all.0.values" },
+		"all.0.raw has the type": func(d *Driver) { d.Value = "all.0.raw" },
 		"that error names":       func(d *Driver) { d.Error = "error" },
 		"name of an error code":  func(d *Driver) { d.Status.Absent = []string{"404"} },
 		"NOT_FOUND is listed tw": func(d *Driver) { d.Status.Mismatch = []string{"NOT_FOUND"} },

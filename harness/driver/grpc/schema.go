@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -47,7 +48,8 @@ func (s schema) method(request string) (protoreflect.MethodDescriptor, error) {
 			}
 		}
 	}
-	return nil, textfmt.Unknown("method", fmt.Sprintf("%s/%s", service, name), known)
+	slices.Sort(known)
+	return nil, textfmt.Unknown("method", fmt.Sprintf("%s/%s", service, name), slices.Compact(known))
 }
 
 func parseInput(m protoreflect.MethodDescriptor, text string) (proto.Message, error) {
@@ -102,11 +104,16 @@ func (d Driver) check(s schema) error {
 			return fmt.Errorf("%s: %w", o.name, err)
 		}
 		for _, path := range o.fields {
-			if err := checkField(m.Output(), path); err != nil {
+			kind, err := fieldKind(m.Output(), path)
+			if err != nil {
 				return fmt.Errorf("the response to %s has no %s: %w", o.name, path, err)
 			}
+			if kind == protoreflect.BytesKind && path != d.ContextField && !d.Base64 {
+				return fmt.Errorf("the field %s has the type bytes: set base64 to true", path)
+			}
 		}
-		errorFits = errorFits || checkField(m.Output(), d.Error) == nil
+		_, err = fieldKind(m.Output(), d.Error)
+		errorFits = errorFits || err == nil
 	}
 	if !errorFits {
 		return fmt.Errorf("no response has the field %s that error names", d.Error)
@@ -118,8 +125,8 @@ func (d Driver) check(s schema) error {
 // type bytes would silently decode some keys to the same bytes.
 func (d Driver) checkInput(m protoreflect.MethodDescriptor, request string) error {
 	parse := func(operand string) error {
-		sample := strings.NewReplacer(`"{context}"`, "null", "{context}", "null", "{key64}", "MQ==", "{key64url}", "MQ==",
-			"{keyuuid}", "1", "{key}", operand, "{value}", operand, "{old}", operand)
+		sample := strings.NewReplacer(`"{context}"`, `"1234"`, "{context}", "null", "{key64}", "MQ==",
+			"{key64url}", "MQ==", "{keyuuid}", "1", "{key}", operand, "{value}", operand, "{old}", operand)
 		_, err := parseInput(m, sample.Replace(requestPattern.FindStringSubmatch(request)[2]))
 		return err
 	}
@@ -135,8 +142,8 @@ func (d Driver) checkInput(m protoreflect.MethodDescriptor, request string) erro
 
 var pathElement = regexp.MustCompile(`[^$.\[\]]+`)
 
-// checkField returns an error unless a message has a field at a path. It does not look into google.protobuf.Struct.
-func checkField(message protoreflect.MessageDescriptor, path string) error {
+// fieldKind returns the type of the field at a path. It does not look into types such as google.protobuf.Struct.
+func fieldKind(message protoreflect.MessageDescriptor, path string) (kind protoreflect.Kind, _ error) {
 	indexed := false // the next element selects from a list or a map
 	for _, name := range pathElement.FindAllString(path, -1) {
 		if indexed {
@@ -144,10 +151,10 @@ func checkField(message protoreflect.MessageDescriptor, path string) error {
 			continue
 		}
 		if message == nil {
-			return fmt.Errorf("the field before %s is not a message", name)
+			return 0, fmt.Errorf("the field before %s is not a message", name)
 		}
 		if message.FullName().Parent() == "google.protobuf" {
-			return nil
+			break
 		}
 		field := message.Fields().ByName(protoreflect.Name(name))
 		if field == nil {
@@ -155,13 +162,13 @@ func checkField(message protoreflect.MessageDescriptor, path string) error {
 			for i := range message.Fields().Len() {
 				known = append(known, string(message.Fields().Get(i).Name()))
 			}
-			return textfmt.Unknown("field", name, known)
+			return 0, textfmt.Unknown("field", name, known)
 		}
 		indexed = field.IsList() || field.IsMap()
 		if field.IsMap() {
 			field = field.MapValue()
 		}
-		message = field.Message()
+		message, kind = field.Message(), field.Kind()
 	}
-	return nil
+	return kind, nil
 }
