@@ -10,7 +10,7 @@ import (
 //
 // Each fault is in force and verified when its method returns, and lasts until the returned function is called or the
 // script ends, for at most an hour. A fault that cannot be injected or healed fails the test, and ends the script.
-// Calls from several goroutines are performed one at a time.
+// Calls from several goroutines are concurrent, except that faults begin and end one at a time.
 type Cluster struct{ session *script.Session }
 
 // Nodes returns the initial size of the cluster.
@@ -53,8 +53,40 @@ func (c *Cluster) Inject(fault string) (heal func()) { return c.session.Inject(f
 // Background runs the [Workload] with concurrent clients, on keys of its own, until stop is called or the script ends.
 func (c *Cluster) Background() (stop func()) { return c.session.Background() }
 
+// Client returns an address for one of the test's own clients, such as a connection pool. It leads to a port of a
+// node, or to its first port if that is 0. Only the docker and local worlds have such addresses.
+//
+// A script without operations of a [Node] or [Cluster.Background] has no recovery phase, and checks no claim about the
+// data. The traffic of its own clients verifies its faults, and its assertions decide.
+func (c *Cluster) Client(node, port int) Client {
+	addr, inject := c.session.Connect(node, port)
+	return Client{addr, inject}
+}
+
+// Record performs a call of the test's own client, and returns its error. When the script ends, the recorded calls
+// must be linearizable.
+//
+// model is a built-in model such as "register" or "mutex", or one from package checkers/model, which also accepts
+// those of Porcupine. f, key, input and the output are as in a JSON history; see docs/reference/formats.md. A nil
+// output repeats the input. An error is an unknown outcome unless it is harness.Definite.
+func (c *Cluster) Record(model, f, key string, input any, call func() (output any, err error)) error {
+	return c.session.Record(model, f, key, input, call)
+}
+
+// Client is the way of one of the test's own clients to a node.
+type Client struct {
+	// Addr is a host:port that stays the same when the node restarts. It closes when the run ends.
+	Addr   string
+	inject func(string) func()
+}
+
+// Inject is [Cluster.Inject] for this client alone. The fault is "partition", "link:delay:5s" or "link:reset:100%".
+// With ":replies" at its end, it affects only the replies.
+func (c Client) Inject(fault string) (heal func()) { return c.inject(fault) }
+
 // Node performs operations through one node, and records them in the history. After an error that is not
-// harness.Definite, a write may still take effect.
+// harness.Definite, a write may still take effect. If the driver uses another node, the test prints a notice, and a
+// read at a node with a fault returns an error.
 //
 // The store receives a unique number in place of each value, so that every read identifies its write.
 type Node struct {

@@ -54,7 +54,7 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 // The script is called once for each seed, and again if a fault needs the cluster to be started differently, so it
 // should keep no state between calls. Assertions on t work as usual. In a simulated world the script runs under
 // testing/synctest, so time.Sleep and require.Eventually wait on the world's time. The flags -assay.nemesis and
-// -assay.jobs do not apply. See docs/how-to/go-tests.md.
+// -assay.jobs do not apply. See docs/how-to/scripts.md.
 func Script(t *testing.T, s *Subject, steps func(*Cluster), options ...Option) {
 	t.Helper()
 	gotest.Script(t, s, func(session *script.Session) { steps(&Cluster{session}) }, options...)

@@ -1,9 +1,11 @@
 package assay_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -57,6 +59,29 @@ func TestScriptOperations(t *testing.T) {
 	}, assay.In("caspaxos"))
 }
 
+func TestAPendingCallBlocksNothing(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		require.NoError(t, c.Node(0).Put("k", "old"))
+		resume := c.Pause(0)
+		done := make(chan error, 1)
+		go func() { done <- c.Node(0).Put("k", "new") }()
+		time.Sleep(time.Millisecond)
+		require.NoError(t, c.Node(1).Put("other", "b"))
+		require.Empty(t, done, "the paused node has not answered")
+		resume()
+		require.NoError(t, <-done)
+	}, assay.In("abd"))
+}
+
+func TestALostReplyHidesAnAppliedWrite(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		c.Inject("partition:replies:n0")
+		require.Error(t, c.Node(0).Put("k", "applied"))
+		require.Condition(t, reads(c.Node(1), "applied"))
+		require.NoError(t, c.Node(1).Put("k", "acknowledged"))
+	}, assay.In("abd"))
+}
+
 // overpromised is a setting of the reference store that promises what a linearizable store does.
 func overpromised(t *testing.T, setting string) *assay.Subject {
 	p, err := sut.ProfileByName(setting)
@@ -84,6 +109,21 @@ func under(fault string) func(*testing.T, *assay.Cluster) {
 			_ = c.Node(node).Put("k", "w") // the history has the outcome
 		}
 	}
+}
+
+// racing writes from several goroutines while a node restarts.
+func racing(_ *testing.T, c *assay.Cluster) {
+	var writers sync.WaitGroup
+	for i := range 6 {
+		writers.Go(func() {
+			for range 5 {
+				_ = c.Node(i%3).Put("k", fmt.Sprint(i)) // the history has the outcome
+				time.Sleep(time.Duration(i) * 700 * time.Microsecond)
+			}
+		})
+	}
+	c.Crash(1)()
+	writers.Wait()
 }
 
 var scriptCases = map[string]scriptCase{
@@ -145,11 +185,39 @@ var scriptCases = map[string]scriptCase{
 			c.Isolate(2)
 			time.Sleep(time.Second)
 		}},
-	"no anomaly":   {overpromised: "one-one", option: assay.Breaks("linearizable"), script: put, want: "none of 2 runs"},
-	"spare node":   {script: under("replace"), passes: true, want: "2 faults (replace)"},
-	"faulty disk":  {script: under("disk:eio:n1"), passes: true, want: "2 faults (disk:eio:n1)"},
-	"client links": {script: under("partition:clients"), passes: true, want: "2 faults (partition:clients)"},
-	"own length":   {script: under("kill:quick"), passes: true, want: "2 faults (kill:quick)"},
+	"no anomaly": {overpromised: "one-one", option: assay.Breaks("linearizable"), script: put, want: "none of 2 runs"},
+	"mistake in a subtest": {want: "did you mean kill?", script: func(t *testing.T, c *assay.Cluster) {
+		t.Run("inner", func(*testing.T) { c.Inject("kil") })
+	}},
+	"own values": {overpromised: "one-one", want: `wrote "v"`, script: func(t *testing.T, c *assay.Cluster) {
+		c.Isolate(2)
+		put(t, c)
+		_, _ = c.Node(2).Get("k")
+	}},
+	"unused fault": {passes: true, want: "no operation of the script overlapped or followed pause:n1",
+		script: func(t *testing.T, c *assay.Cluster) {
+			put(t, c)
+			c.Pause(1)
+		}},
+	"own client": {script: func(_ *testing.T, c *assay.Cluster) { c.Client(0, 0) }, want: "use the docker or local world"},
+	"recorded calls": {option: assay.Breaks("linearizable"), passes: true, want: "broken by the recorded calls", script: func(t *testing.T, c *assay.Cluster) {
+		put(t, c)
+		for range 2 {
+			require.NoError(t, c.Record("mutex", "acquire", "lock", nil, func() (any, error) { return nil, nil }))
+		}
+	}},
+	"concurrent calls": {passes: true, want: "2 faults (kill:n1)", script: racing},
+	"replayed calls": {want: "SCRIPT FAILED", script: func(t *testing.T, c *assay.Cluster) {
+		racing(t, c)
+		t.Fail()
+	}},
+	"lost replies":    {script: under("partition:replies"), passes: true, want: "2 faults (partition:replies)"},
+	"late replies":    {script: under("link:delay:5s:replies"), passes: true, want: "2 faults (link:delay:"},
+	"long peer delay": {script: under("link:delay:5s"), want: "a delay between nodes is at most 3s"},
+	"spare node":      {script: under("replace"), passes: true, want: "2 faults (replace)"},
+	"faulty disk":     {script: under("disk:eio:n1"), passes: true, want: "2 faults (disk:eio:n1)"},
+	"client links":    {script: under("partition:clients"), passes: true, want: "2 faults (partition:clients)"},
+	"own length":      {script: under("kill:quick"), passes: true, want: "2 faults (kill:quick)"},
 }
 
 const scriptCaseVariable = "ASSAY_TEST_SCRIPT"

@@ -219,10 +219,13 @@ type Loss struct {
 var ErrWorldLost = errors.New("the world was lost")
 
 // planned returns the test's phases, without those of zero length.
-func (t *Test) planned() []PlannedPhase {
-	if t.Script != nil {
-		rest := Test{Recovery: t.Recovery}
-		return append([]PlannedPhase{{Name: history.PhaseBefore}, {Name: history.PhaseFaults}}, rest.planned()...)
+func (t *Test) planned(script *ScriptRecord) []PlannedPhase {
+	if script != nil {
+		var rest Test
+		if script.Own == nil {
+			rest.Recovery = t.Recovery
+		}
+		return append([]PlannedPhase{{Name: history.PhaseBefore}, {Name: history.PhaseFaults}}, rest.planned(nil)...)
 	}
 	return slices.DeleteFunc([]PlannedPhase{
 		{history.PhaseBefore, t.Before}, {history.PhaseFaults, t.During}, {history.PhaseRecovery, t.Recovery},

@@ -21,7 +21,8 @@ type clients struct {
 	recovery *recovery
 	conns    *connector
 
-	slots    []slot // by worker
+	slots    []slot  // by worker
+	latest   []int32 // the latest process of each slot that was created at a node
 	inFlight int
 	invoked  uint64
 	buf      []Completion
@@ -31,12 +32,15 @@ type clients struct {
 type slot struct {
 	node     int
 	process  int32
+	series   int    // the index in clients.latest from which its processes are numbered
 	client   Client // nil when there is no connection
 	broken   bool   // the client must be replaced
 	conn     connection
 	fails    int // consecutive failures
 	visited  int // operations invoked at this node; see visit
 	inFlight bool
+	stale    bool // broken is to be set when op has completed
+	reserved bool // a script has not yet received the result of op
 	open     openCall
 	options  OpOptions
 	txn      history.Txn // op's transaction as requested; after success, with the results of its reads
@@ -51,13 +55,53 @@ type slot struct {
 	goroutine string // of the worker, in a simulated world
 }
 
-// newSlots returns a slot at each of the given nodes.
-func newSlots(nodes []int) []slot {
-	slots := make([]slot, len(nodes))
-	for i, node := range nodes {
-		slots[i].node, slots[i].process = node, int32(i)
+// addSlots creates a slot at each of the given nodes, and then some spare slots that have no node yet.
+func (cs *clients) addSlots(nodes []int, spares int) {
+	cs.slots = make([]slot, len(nodes)+spares)
+	for i := range cs.slots {
+		cs.slots[i].node = -1
 	}
-	return slots
+	for i, node := range nodes {
+		cs.slots[i].node, cs.slots[i].process, cs.slots[i].series = node, int32(i), i
+		cs.latest = append(cs.latest, int32(i))
+	}
+}
+
+// replace gives a worker a new client for its next operation.
+func (cs *clients) replace(worker int) {
+	if s := &cs.slots[worker]; s.inFlight { // its worker owns the field broken
+		s.stale = true
+	} else {
+		s.broken = true
+	}
+}
+
+// renew makes a slot continue as a new process.
+func (cs *clients) renew(s *slot) {
+	cs.latest[s.series] += int32(len(cs.latest))
+	s.process = cs.latest[s.series]
+}
+
+// scriptWorker returns an idle worker of a script at a node, or -1. It moves a spare slot there if necessary.
+func (cs *clients) scriptWorker(node int) int {
+	idle := -1
+	for worker := cs.test.Clients; worker < len(cs.slots); worker++ {
+		s := &cs.slots[worker]
+		switch isSpare := worker >= len(cs.latest); {
+		case s.inFlight || s.reserved:
+		case s.node == node:
+			return worker
+		case isSpare && (idle < 0 || (s.node < 0 && cs.slots[idle].node >= 0)):
+			idle = worker
+		}
+	}
+	if idle >= 0 {
+		s := &cs.slots[idle]
+		s.moveTo(node)
+		s.series = cs.test.Clients + node
+		cs.renew(s) // a session stays at one node
+	}
+	return idle
 }
 
 // moveTo selects the node of the slot's next operation.

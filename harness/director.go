@@ -26,6 +26,9 @@ type director struct {
 	origin   int64           // when the current phase began
 	faultCtx context.Context // of the episodes; nil before the fault phase
 	held     []*heldFault    // by number
+	calls    []*call         // that have not ended
+	current  *call           // nil unless a call is running
+	ended    []StepResult    // of calls, until the script has received them
 	record   *ScriptRecord
 	err      error // ends the run
 }
@@ -34,6 +37,7 @@ type director struct {
 func (d *director) run(ctx context.Context, phase func(name string) int64) error {
 	d.load.scripted, d.load.suspended = true, true
 	defer func() { d.load.scripted, d.load.suspended = false, false }()
+	defer d.resumeCalls()
 	d.origin = phase(history.PhaseBefore)
 	var result StepResult
 	for {
@@ -45,7 +49,8 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 		}
 		switch {
 		case step.Kind == StepEnd:
-			d.record.Failed = step.Failed
+			d.record.Failed, d.record.Own = step.Failed, step.Own
+			d.proceed(ctx, 0, func() bool { return len(d.calls) == 0 })
 			if d.hasRegisters() { // a later write would hide what the faults did to a key
 				d.load.replaced = map[int32]int32{}
 			}
@@ -54,6 +59,11 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 		case step.Kind == StepBegin && d.faultCtx == nil:
 			d.origin = phase(history.PhaseFaults)
 			d.faultCtx = d.faults.open(ctx, d.origin)
+			result = StepResult{}
+		case step.Kind == StepWait:
+			result = d.awaitCall(ctx)
+		case step.Call > 0:
+			d.begin(ctx, step)
 			result = StepResult{}
 		default:
 			result = d.perform(ctx, step)
@@ -66,9 +76,15 @@ func (d *director) hasRegisters() bool { return slices.Contains(d.keys(), ProbeK
 
 func (d *director) over() bool { return d.err != nil || d.stopping.stopped }
 
-// proceed lets the world and the load run, as [load.run] does, unless the run is over.
+// proceed lets the world and the load run, as [load.run] does, unless the run is over. In a call it yields.
 func (d *director) proceed(ctx context.Context, end int64, done func() bool) {
-	if !d.over() {
+	w := wait{end, done}
+	if d.current != nil {
+		d.current.yield(w)
+		return
+	}
+	d.proceedWithCalls(ctx, w)
+	if len(d.calls) == 0 && !d.over() {
 		d.err = d.load.run(ctx, end, done)
 	}
 }
@@ -79,6 +95,9 @@ func (d *director) await(ctx context.Context, limit time.Duration, condition fun
 	d.proceed(ctx, 0, func() bool { return condition() || d.now() >= deadline })
 	return condition()
 }
+
+// promptAnswer is how long a real run waits for a script's next step before it attends to the load.
+const promptAnswer = 500 * time.Microsecond
 
 // next asks the script for a step. A real world keeps running meanwhile.
 func (d *director) next(ctx context.Context, previous StepResult) (step Step) {
@@ -91,15 +110,21 @@ func (d *director) next(ctx context.Context, previous StepResult) (step Step) {
 		return step
 	}
 	asking, cancel := context.WithCancel(ctx)
+	defer cancel()
 	answered := make(chan error, 1)
 	go func() {
 		var err error
 		step, err = d.test.Script.Next(asking, previous)
 		answered <- err
 	}()
-	d.proceed(ctx, 0, func() bool { return len(answered) > 0 })
-	cancel()
-	err := <-answered
+	var err error
+	select {
+	case err = <-answered: // Calls that a script makes together then begin together.
+	case <-time.After(promptAnswer):
+		d.proceed(ctx, 0, func() bool { return len(answered) > 0 })
+		cancel()
+		err = <-answered
+	}
 	if !d.over() {
 		d.err = err
 	}
@@ -111,7 +136,7 @@ func (d *director) perform(ctx context.Context, step Step) (result StepResult) {
 	case StepOperation:
 		result = d.operate(ctx, step)
 	case StepInject:
-		result.Err = d.inject(ctx, step.Episode)
+		result.Err = d.inject(ctx, step.Episode, step.Via)
 	case StepHeal:
 		result.Err = d.healAndRejoin(ctx, step.Heals)
 	case StepLeader:
@@ -120,7 +145,8 @@ func (d *director) perform(ctx context.Context, step Step) (result StepResult) {
 		d.load.suspended = false
 	case StepStopLoad:
 		d.load.suspended = true
-		d.await(ctx, d.test.OpTimeout+drainGrace, func() bool { return d.clients.inFlight == 0 })
+		d.await(ctx, d.test.OpTimeout+drainGrace, d.loadIsIdle)
+	case StepConnect:
 	default:
 		result.Err = fmt.Errorf("unexpected step %q", step.Kind)
 	}
@@ -128,7 +154,17 @@ func (d *director) perform(ctx context.Context, step Step) (result StepResult) {
 	return result
 }
 
-// operate performs an operation in the slot that belongs to its node.
+// loadIsIdle reports whether the workload has no operation in flight.
+func (d *director) loadIsIdle() bool {
+	for worker := range d.test.Clients {
+		if d.clients.slots[worker].inFlight {
+			return false
+		}
+	}
+	return true
+}
+
+// operate performs an operation in a slot at its node.
 func (d *director) operate(ctx context.Context, step Step) StepResult {
 	if err := d.checkOperation(step); err != nil {
 		return StepResult{Err: err}
@@ -138,10 +174,15 @@ func (d *director) operate(ctx context.Context, step Step) StepResult {
 	if d.over() {
 		return StepResult{}
 	}
-	worker := d.test.Clients + step.Node
+	worker := d.clients.scriptWorker(step.Node)
+	if worker < 0 {
+		return StepResult{Err: fmt.Errorf("more than %d operations are pending at once", d.test.ScriptClients)}
+	}
 	op := gen.Op{Worker: worker, Key: d.addKey(step.Key), F: step.F, Arg: step.Arg, Arg2: step.Arg2}
 	d.clients.invoke(op, OpOptions{}, d.now())
 	s := &d.clients.slots[worker]
+	s.reserved = true
+	defer func() { s.reserved = false }()
 	if d.await(ctx, d.test.OpTimeout+d.opts.FaultTimeout, func() bool { return !s.inFlight }) {
 		return StepResult{Op: s.op, OpErr: s.err}
 	}

@@ -38,6 +38,7 @@ type episode struct {
 	healErr  error // why it was not healed, or that was not verified
 
 	// Only the executing task uses these.
+	via         World         // see Step.Via; nil: the run's world
 	injected    Fault         // Fault, or what an aim, a replacement or a trigger has selected
 	started     int64         // when it began
 	end         int64         // when it is to be healed, unless it is extended

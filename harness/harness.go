@@ -181,6 +181,10 @@ type Test struct {
 	// Script, if not nil, replaces Faults, Before and During. The workload runs only when the script asks for it,
 	// and in the recovery phase.
 	Script Script
+	// ScriptClients is how many clients a Script has for concurrent operations, besides one for each node.
+	ScriptClients int
+	// NoClients means that the System's clients cannot perform operations, because a Script has its own.
+	NoClients bool
 }
 
 // Episode is a scheduled fault.

@@ -76,13 +76,14 @@ func (d *director) faultPatience() time.Duration { return 10*d.startLimit() + d.
 
 // inject begins an episode, and returns when its fault is verified or, if it has a trigger, armed. An episode with
 // a length of its own is awaited to its end.
-func (d *director) inject(ctx context.Context, plan *Episode) error {
+func (d *director) inject(ctx context.Context, plan *Episode, via World) error {
 	if plan == nil || plan.Fault == nil || d.faultCtx == nil {
 		return errors.New("a fault needs an Episode, and must follow StepBegin")
 	}
 	timed := *plan
 	timed.At = time.Duration(d.now() - d.origin)
 	h := &heldFault{episode: d.episodes.add(timed, timed.For)}
+	h.via = via
 	d.held = append(d.held, h)
 	d.faults.spawn(d.faultCtx, func(ctx context.Context) { h.execute(ctx, d.faults, d.origin) })
 	if _, triggered := plan.Fault.(Triggered); triggered {
@@ -140,13 +141,13 @@ func (d *director) heal(ctx context.Context, h *heldFault) error {
 		if d.over() || d.now() >= deadline {
 			return fmt.Errorf("the fault was not healed within %s", textfmt.Span(d.faultPatience()))
 		}
-		if h.healing.Load() {
+		if h.healing.Load() && h.via == nil && !d.test.NoClients {
 			d.probe(ctx, h.probed())
 		}
 	}
 	if h.Traits.Any(Restarts) { // otherwise the script's next operation would fail on a dead connection
 		for worker := d.test.Clients; worker < len(d.clients.slots); worker++ {
-			d.clients.slots[worker].broken = true
+			d.clients.replace(worker)
 		}
 	}
 	if h.healErr != nil {

@@ -81,8 +81,8 @@ func (i Impairment) Validate() error {
 // ValidateOn is like Validate, but also checks that l supports the impairment.
 func (i Impairment) ValidateOn(l Link) error {
 	switch {
-	case l.To == Clients:
-		return fmt.Errorf("%s: the return path to the clients can be cut, but not impaired", l)
+	case l.To == Clients && !slices.Contains([]LinkEffect{LinkDelay, LinkLoss, LinkReset}, i.Effect):
+		return fmt.Errorf("%s: replies can be delayed, lost or reset, but have no effect %s", l, i.Effect)
 	case l.From == Clients && i.Effect == LinkDuplicate:
 		return errors.New("clients use TCP, which hides duplicates")
 	}

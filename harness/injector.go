@@ -143,7 +143,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 	f := e.injected
 	change, reconfigures := f.(Reconfiguration)
 	lease := max(e.longest, time.Duration(e.end-e.started)) + in.opts.LeaseMargin
-	err := in.stepOf(ctx, f, func(ctx context.Context) error { return f.Apply(ctx, in.world, lease) })
+	err := in.stepOf(ctx, f, func(ctx context.Context) error { return f.Apply(ctx, in.worldOf(e), lease) })
 	e.appliedAt, e.applyErr = in.now(), err
 	if err != nil {
 		in.rec.FaultEffect(e.faultID(), in.proof("", err))
@@ -153,7 +153,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 	if !reconfigures { // a membership change has no planned duration, and is permanent
 		e.end += e.appliedAt - e.started // its length counts from now
 	}
-	evidence, err := in.verify(ctx, f, Fault.ProveApplied)
+	evidence, err := in.verify(ctx, e, Fault.ProveApplied)
 	e.verified, e.applyErr = err == nil, err
 	in.rec.FaultEffect(e.faultID(), in.proof(evidence, err))
 	if reconfigures {
@@ -184,7 +184,7 @@ func (in *injector) verifyInForce(ctx context.Context, e *episode) {
 	if !e.applied {
 		return
 	}
-	evidence, err := in.verify(context.WithoutCancel(ctx), e.injected, Fault.ProveInForce)
+	evidence, err := in.verify(context.WithoutCancel(ctx), e, Fault.ProveInForce)
 	unusedByScript := in.test.Script != nil && errors.Is(err, ErrIdle)
 	e.idle.Store(unusedByScript || in.episodes.wasIdle(e, err))
 	in.rec.FaultInForce(e.faultID(), in.proof(evidence, err))
@@ -202,7 +202,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 	}
 	var evidence string
 	if err == nil {
-		evidence, err = in.verify(ctx, f, Fault.ProveHealed)
+		evidence, err = in.verify(ctx, e, Fault.ProveHealed)
 	}
 	change, reconfigures := f.(Reconfiguration)
 	if reconfigures && !e.applied {
@@ -232,7 +232,7 @@ func (in *injector) undo(ctx context.Context, e *episode) (err error) {
 		if attempt > 0 && in.world.Sleep(ctx, 100*time.Millisecond) != nil {
 			break
 		}
-		err = in.stepOf(ctx, f, func(ctx context.Context) error { return f.Heal(ctx, in.world) })
+		err = in.stepOf(ctx, f, func(ctx context.Context) error { return f.Heal(ctx, in.worldOf(e)) })
 		if err == nil {
 			e.healed = in.now()
 			return nil
@@ -259,9 +259,17 @@ func (in *injector) rejoin(ctx context.Context, e *episode) {
 // A verification is one of the Prove methods of [Fault].
 type verification func(Fault, context.Context, World) (evidence string, err error)
 
-func (in *injector) verify(ctx context.Context, f Fault, prove verification) (evidence string, err error) {
-	err = in.stepOf(ctx, f, func(ctx context.Context) (err error) {
-		evidence, err = prove(f, ctx, in.world)
+// worldOf returns the world in which an episode's fault acts.
+func (in *injector) worldOf(e *episode) World {
+	if e.via != nil {
+		return e.via
+	}
+	return in.world
+}
+
+func (in *injector) verify(ctx context.Context, e *episode, prove verification) (evidence string, err error) {
+	err = in.stepOf(ctx, e.injected, func(ctx context.Context) (err error) {
+		evidence, err = prove(e.injected, ctx, in.worldOf(e))
 		return err
 	})
 	return evidence, err

@@ -100,11 +100,12 @@ func (cs *clients) complete(c *Completion) error {
 				s.node, s.op.F, cs.keys()[s.op.Key], bug.err)
 		}
 	}
-	s.broken = s.broken || cs.conns.mustReopen(s, c.Err)
+	s.broken = s.broken || s.stale || cs.conns.mustReopen(s, c.Err)
+	s.stale = false
 	if s.op.Outcome == history.Info {
 		// The operation may still take effect. A process has at most one operation in flight, so the worker continues
 		// as a new process.
-		s.process += int32(len(cs.slots))
+		cs.renew(s)
 	}
 	return nil
 }

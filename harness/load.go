@@ -81,15 +81,20 @@ func (l *load) run(ctx context.Context, end int64, over func() bool) error {
 			}
 			wake = now + overPoll
 		}
-		next, err := l.offer(now)
-		if err != nil {
-			return err
-		}
-		if err := l.collect(ctx, min(wake, next)); err != nil {
+		if err := l.advance(ctx, now, wake); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// advance is one round of run, which ends at the time wake or earlier.
+func (l *load) advance(ctx context.Context, now, wake int64) error {
+	next, err := l.offer(now)
+	if err != nil {
+		return err
+	}
+	return l.collect(ctx, min(wake, next))
 }
 
 // collect waits for completions, at most until the given time, and records them.

@@ -40,7 +40,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Script:        m.script,
 		OpTimeout:     m.test.OpTimeout,
 		Invoked:       int(m.clients.invoked),
-		Phases:        m.test.planned(),
+		Phases:        m.test.planned(m.script),
 		RecoverWithin: m.test.RecoverWithin,
 		Rejoins:       m.ready.all(),
 		Interrupted:   interrupted || m.stopping.stopped,

@@ -98,8 +98,8 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	clients := &clients{
 		env: env, roster: roster, leaders: leaders, sampler: sampler, quiet: quiet, stopping: stopping,
 		recovery: recovery, conns: conns,
-		slots: newSlots(slices.Concat(places, scriptNodes)),
 	}
+	clients.addSlots(slices.Concat(places, scriptNodes), t.ScriptClients)
 	load := &load{
 		env: env, roster: roster, bursts: bursts, progress: progress, sampler: sampler, quiet: quiet,
 		timetable: timetable, stopping: stopping, recovery: recovery, clients: clients, activity: activity,

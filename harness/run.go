@@ -290,6 +290,9 @@ func (t *Test) length() time.Duration { return t.Before + t.During + t.Recovery 
 func (r *run) phases(ctx context.Context) (err error) {
 	if r.test.Script != nil {
 		err = r.director.run(ctx, r.phase)
+		if r.director.record.Own != nil {
+			return err
+		}
 	} else {
 		err = r.followTimetable(ctx)
 	}

@@ -121,8 +121,8 @@ type World interface {
 // Link is one direction between two nodes, or between a node and the [Clients].
 type Link = history.Link
 
-// Clients represents all clients at one end of a [Link]. Such links can be cut and counted, but not
-// probed. Only links from the clients can be impaired.
+// Clients represents all clients at one end of a [Link]. Such links can be cut, impaired and
+// counted, but not probed. A link to the clients carries the replies.
 const Clients = history.Clients
 
 // Clock describes the fault of one of a node's clocks.

@@ -14,10 +14,18 @@ import (
 // Probes do not use those links, so the clients' traffic is the only evidence.
 const ofClients = "clients"
 
+// ofReplies selects only the links from nodes to the clients, so that requests still arrive.
+const ofReplies = "replies"
+
+// namesClients reports whether an entry or a draw selects links of the clients.
+func namesClients(s interface{ Has(string) bool }) bool { return s.Has(ofClients) || s.Has(ofReplies) }
+
+func (p *Partition) cutsClients() bool { return p.Shape == ofClients || p.Shape == ofReplies }
+
 // StrikesClients reports whether the entry affects links between clients and nodes, rather than
 // links among nodes.
 func (s Spec) StrikesClients() bool {
-	return s.Has(ofClients) && s.Traits().Any(harness.Partitions|harness.ImpairsLinks)
+	return namesClients(s) && s.Traits().Any(harness.Partitions|harness.ImpairsLinks)
 }
 
 // NewClientPartition cuts all clients from some of the members, in both directions.
@@ -33,7 +41,12 @@ func drawClientPartition(d Draw) harness.Fault {
 	if from == nil || len(d.Free) < len(d.Members) {
 		return nil
 	}
-	return NewClientPartition(d.ID, from, d.Members)
+	p := NewClientPartition(d.ID, from, d.Members)
+	if d.Variant == ofReplies {
+		p.Shape, p.Text = ofReplies, "clients do not hear "+nodeList(sorted(from))
+		p.Links = slices.DeleteFunc(p.Links, func(l harness.Link) bool { return l.From == harness.Clients })
+	}
+	return p
 }
 
 func clientLinks(nodes []int) (links []harness.Link) {
@@ -58,10 +71,10 @@ func whose(f harness.Fault) string {
 	return "the system's"
 }
 
-// Variant returns "clients" for a client partition, and "" for a partition among nodes.
+// Variant returns "clients" or "replies" for a client partition, and "" for a partition among nodes.
 func (p *Partition) Variant() string {
-	if p.Shape == ofClients {
-		return ofClients
+	if p.cutsClients() {
+		return p.Shape
 	}
 	return ""
 }
@@ -86,10 +99,14 @@ func (p *Partition) clientsStopped(
 
 // clientsBack waits for a message to arrive over a link that was cut.
 func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, error) {
-	back, _, err := p.watchClients(ctx, w, feltPatience, p.restored, nil, func(t harness.Traffic) uint64 {
+	patience := feltPatience
+	if p.ownClients { // they may be waiting for the healing
+		patience = 0
+	}
+	back, _, err := p.watchClients(ctx, w, patience, p.restored, nil, func(t harness.Traffic) uint64 {
 		return t.Delivered
 	})
-	if err == nil && back == 0 && routesClients(w) {
+	if err == nil && back == 0 && (routesClients(w) || p.ownClients) {
 		if sent, err := p.sentSinceHealing(ctx, w); err != nil || sent == 0 {
 			return proved(err, "the links are restored, and no client has used them since")
 		}
@@ -130,7 +147,9 @@ func (p *Partition) watchClients(
 		}
 		sum = 0
 		for i, t := range delta(earlier, since) {
-			if slices.Contains(p.Links, all[i]) {
+			// In a real world, a node repeats an old reply if its acknowledgement is cut off.
+			leftover := cut != nil && p.Shape == ofClients && all[i].To == harness.Clients && !w.Cooperative()
+			if slices.Contains(p.Links, all[i]) && !leftover {
 				sum += count(t)
 			}
 		}

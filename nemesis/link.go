@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// Link impairs links, between nodes or from clients to nodes, without cutting them.
+// Link impairs links, between nodes or between clients and nodes, without cutting them.
 type Link struct {
 	Links []harness.Link
 	harness.Impairment
@@ -135,7 +135,10 @@ func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment
 func (l *Link) await(
 	ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration,
 ) (t tally, err error) {
-	err = watch(ctx, w, patience+zoneDelay(w)+want.Delay+want.Jitter, func() (bool, error) {
+	if want.Delay <= longestAwaited {
+		patience += want.Delay + want.Jitter
+	}
+	err = watch(ctx, w, patience+zoneDelay(w), func() (bool, error) {
 		t = tally{whose: whose(l)}
 		for _, k := range l.Links {
 			c, err := w.Carried(ctx, k)
@@ -200,6 +203,9 @@ func (t *tally) add(c harness.Carried) {
 	switch c.Effect {
 	case harness.LinkDelay:
 		met, how = c.Late, "arrived late"
+		if c.Delay > longestAwaited {
+			met, how = c.Sent-c.Arrived+c.Late, "were held back"
+		}
 	case harness.LinkLoss:
 		met, how = c.Lost, "got lost"
 	case harness.LinkReset:

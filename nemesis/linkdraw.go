@@ -12,9 +12,12 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Verification waits for a delayed message, so delay plus jitter must stay well within the margin of a lease.
+// Verification waits for a message that is delayed by up to longestAwaited, so that plus the jitter must stay well
+// within the margin of a lease. Only the clients' links have longer delays, which would outlast the fault.
+const longestAwaited = 3 * time.Second
+
 var (
-	linkLateness  = Duration("DELAY", time.Millisecond, 3*time.Second)
+	linkLateness  = Duration("DELAY", time.Millisecond, 5*time.Minute)
 	linkJitter    = Duration("jitter=TIME", 0, 3*time.Second)
 	linkShare     = Percent("SHARE", 0.001, 1)
 	linkBandwidth = BitRate("RATE", 1e3, 1e10)
@@ -25,7 +28,7 @@ var (
 		linkJitter.For(linkDelay, linkDuplicate, linkReorder),
 		linkShare.For(linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt),
 		linkBandwidth.For(linkRate),
-		linkPair.Option, OneOf(ofClients), Target,
+		linkPair.Option, OneOf(ofClients, ofReplies), Target,
 	}
 )
 
@@ -49,8 +52,14 @@ func parsePair(text string) ([]harness.Link, error) {
 }
 
 func linkConflicts(d Draw) error {
-	if _, pair := linkPair.In(d); pair && (d.Has(ofClients) || d.Target() != "") {
+	if _, pair := linkPair.In(d); pair && (namesClients(d) || d.Target() != "") {
 		return errors.New("a node pair cannot be combined with a target: use two entries")
+	}
+	if delay, _ := linkLateness.In(d); delay > longestAwaited && d.Variant != linkDelay {
+		return fmt.Errorf("only link:delay can exceed %v", longestAwaited)
+	}
+	if d.Has(ofReplies) && d.Variant != "" && !slices.Contains([]string{linkDelay, linkLoss, linkReset}, d.Variant) {
+		return errors.New("replies can only be delayed, lost or reset")
 	}
 	if d.Has(ofClients) && d.Has(linkDuplicate) {
 		return harness.Impairment{Effect: harness.LinkDuplicate}.ValidateOn(harness.Link{From: harness.Clients})
@@ -105,9 +114,13 @@ func drawBadLinks(d Draw) (links []harness.Link) {
 			return pair
 		}
 		return nil
-	case d.Has(ofClients):
+	case namesClients(d):
 		for _, n := range d.Targets("one", "minority", "majority") {
-			links = append(links, harness.Link{From: harness.Clients, To: n})
+			link := harness.Link{From: harness.Clients, To: n}
+			if d.Has(ofReplies) {
+				link = harness.Link{From: n, To: harness.Clients}
+			}
+			links = append(links, link)
 		}
 		return links
 	case d.wholeGroup() && len(d.chosen) < len(d.Members):

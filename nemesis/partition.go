@@ -38,29 +38,31 @@ type Partition struct {
 	applied       int64 // when the links were cut
 	// cutByOthers are the links of overlapping partitions, which need not be open.
 	cutByOthers []harness.Link
+	ownClients  bool // only a script's own clients use the links, so nothing can probe them
 }
 
 var nodeShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
 
 var partitionKind = Kind{
-	Name:         "partition",
-	Doc:          "cut the network between nodes",
-	Variants:     append(slices.Clone(nodeShapes), ofClients),
-	OnlyNamed:    []string{ofClients},
-	Options:      []Option{Target.For("", ofClients), OneOf(leader, same).For(nodeShapes...)},
-	conflicts:    partitionConflicts,
-	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
-	untold:       nodeShapes, // a shape may be replaced by another
-	Needs:        harness.CanCut,
-	Traits:       harness.Partitions,
-	On:           Network,
-	InAll:        true,
-	Draw:         drawPartition,
-	New:          func() harness.Fault { return &Partition{} },
+	Name:          "partition",
+	Doc:           "cut the network between nodes",
+	Variants:      append(slices.Clone(nodeShapes), ofClients, ofReplies),
+	OnlyNamed:     []string{ofClients, ofReplies},
+	Options:       []Option{Target.For("", ofClients, ofReplies), OneOf(leader, same).For(nodeShapes...)},
+	conflicts:     partitionConflicts,
+	VariantNeeds:  map[string]harness.Capability{ofClients: harness.CanCutClients, ofReplies: harness.CanCutClients},
+	VariantTraits: map[string]harness.Traits{ofReplies: harness.Partitions | harness.NotHunted},
+	untold:        nodeShapes, // a shape may be replaced by another
+	Needs:         harness.CanCut,
+	Traits:        harness.Partitions,
+	On:            Network,
+	InAll:         true,
+	Draw:          drawPartition,
+	New:           func() harness.Fault { return &Partition{} },
 }
 
 func drawPartition(d Draw) harness.Fault {
-	if d.Variant == ofClients {
+	if namesClients(d) {
 		return drawClientPartition(d)
 	}
 	nodes := len(d.Members)
@@ -214,7 +216,7 @@ func (p *Partition) Apply(ctx context.Context, w harness.World, lease time.Durat
 // ProveApplied probes all links and verifies that exactly the cut links drop the probes, and that
 // none of the system's messages cross them.
 func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	if p.Shape == ofClients {
+	if p.cutsClients() {
 		return p.clientsStopped(ctx, w, feltWatch, false)
 	}
 	evidence, _, err := p.inForce(ctx, w)
@@ -223,7 +225,7 @@ func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, 
 
 // ProveInForce probes again, and requires that some of the system's messages were blocked.
 func (p *Partition) ProveInForce(ctx context.Context, w harness.World) (string, error) {
-	if p.Shape == ofClients {
+	if p.cutsClients() {
 		return p.clientsStopped(ctx, w, feltPatience, true)
 	}
 	evidence, stopped, err := p.inForce(ctx, w)
@@ -267,7 +269,7 @@ func (p *Partition) Heal(ctx context.Context, w harness.World) error {
 
 // ProveHealed verifies that probes and the system's messages arrive on all links.
 func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, error) {
-	if p.Shape == ofClients {
+	if p.cutsClients() {
 		return p.clientsBack(ctx, w)
 	}
 	evidence, err := p.probe(ctx, w, nil)
@@ -291,7 +293,7 @@ func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, e
 
 // all returns every link that the partition could cut.
 func (p *Partition) all() []harness.Link {
-	if p.Shape == ofClients {
+	if p.cutsClients() {
 		return clientLinks(p.Among)
 	}
 	var links []harness.Link
@@ -309,7 +311,7 @@ func (p *Partition) all() []harness.Link {
 // cannot.
 func (p *Partition) traffic(ctx context.Context, w harness.World) ([]harness.Traffic, error) {
 	t, err := w.Traffic(ctx, p.all())
-	if errors.Is(err, errors.ErrUnsupported) && p.Shape != ofClients {
+	if errors.Is(err, errors.ErrUnsupported) && !p.cutsClients() {
 		return nil, nil
 	}
 	return t, err
@@ -388,7 +390,7 @@ func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Li
 
 // Validate returns an error if the fields of a stored fault are invalid.
 func (p *Partition) Validate() error {
-	if len(p.Among) < 2 && p.Shape != ofClients {
+	if len(p.Among) < 2 && !p.cutsClients() {
 		return errors.New("a partition needs at least two nodes in Among: the schedule may be from an earlier version")
 	}
 	if len(p.Links) == 0 {

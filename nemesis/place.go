@@ -99,7 +99,7 @@ func (l *plan) eligible(p *planned, d Draw) []int {
 	losesData := builtin(p.kind.Name) == powerKind.Name && slices.Contains(losses, d.Variant) &&
 		!d.Has("all") && !d.Has("majority")
 	if l.cluster.Roles != nil &&
-		(state == harness.Follower || d.Has(ofClients) || builtin(p.kind.Name) == diskKind || losesData) {
+		(state == harness.Follower || namesClients(d) || builtin(p.kind.Name) == diskKind || losesData) {
 		return common(harness.Serving(l.cluster.Roles, d.Members), d.Members)
 	}
 	return nil

@@ -70,6 +70,15 @@ func overrides(a, b harness.Episode) bool {
 	return (bothStop || sameKind) && len(common(a.Fault.Nodes(), b.Fault.Nodes())) > 0
 }
 
+// ForOwnClients prepares an episode for a script whose own clients are the only ones on the affected links.
+func ForOwnClients(e harness.Episode) {
+	for _, f := range e.Candidates() {
+		if p, ok := f.(*Partition); ok {
+			p.ownClients = true
+		}
+	}
+}
+
 // Healed records that a fault has ended. Faults are numbered from 0.
 func (q *Sequence) Healed(number int) { delete(q.active, number) }
 

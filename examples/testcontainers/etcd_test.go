@@ -1,7 +1,7 @@
 //go:build chaos
 
 // These tests start their own containers with testcontainers-go, and pass them to assay. They build their images
-// from Debian's etcd-server and redis-server; any other image works in the same way.
+// from Debian's etcd-server, redis-server and postgresql; any other image works in the same way.
 package testcontainers_test
 
 import (

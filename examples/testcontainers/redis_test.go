@@ -9,26 +9,16 @@ import (
 	"time"
 
 	"github.com/gomodule/redigo/redis"
-	"github.com/stretchr/testify/require"
-	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/dev/testutil/localimage"
 	"github.com/assay-chaos/assay/subject/adopt"
 	"github.com/assay-chaos/assay/workloads"
 )
 
 func TestRedisWithoutPersistenceLosesWrites(t *testing.T) {
 	t.Parallel()
-	server, err := testcontainers.Run(t.Context(), localimage.Of(t, "redis-server"),
-		testcontainers.WithExposedPorts("6379/tcp"),
-		testcontainers.WithHostConfigModifier(localimage.KeepLocal("6379/tcp")),
-		testcontainers.WithCmd("redis-server", "--protected-mode", "no", "--save", ""))
-	testcontainers.CleanupContainer(t, server)
-	require.NoError(t, err)
-
-	store := adopt.Subject(t, adopt.Config{Connect: connect, Port: 6379}, server)
+	store := adopt.Subject(t, adopt.Config{Connect: connect, Port: 6379}, startRedis(t))
 	store.Settings[0].Duration = 4 * time.Second
 	assay.Test(t, store, "register", assay.Nemesis("kill"), assay.Breaks(checkers.Linearizable))
 }

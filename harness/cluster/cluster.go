@@ -38,7 +38,8 @@ type Spec struct {
 	// Leader, if not nil, asks a node for the leader in place of the driver; see [harness.Led].
 	Leader func(ctx context.Context, t Target) (int, error)
 	// Clients is the program that runs the clients in the program world, and ClientsEnv is added to
-	// its environment. The default is the running program; see [program.WithClients].
+	// its environment. The default is the running program; see [program.WithClients]. A system
+	// with the driver http or redis, and without steps, uses a program of assay's that is built only once.
 	Clients    program.Program
 	ClientsEnv []string
 	// MaxValueSize is the size of the largest value that the system accepts, or 0; see [harness.SizeLimited].
@@ -132,16 +133,20 @@ func New(spec Spec) (harness.System, error) {
 	}
 	simulated := info.Simulated && len(spec.Jobs) == 0 &&
 		!slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
-	// The worlds and the faults recognize abilities by their methods.
-	switch leads := info.Leads || spec.Leader != nil; {
+	return withAbilities(s, simulated), nil
+}
+
+// withAbilities adds the methods by which the worlds and the faults recognize what a system can do.
+func withAbilities(s *system, simulated bool) harness.System {
+	switch leads := s.info.Leads || s.spec.Leader != nil; {
 	case simulated && leads:
-		return ledPrograms{programs{s}}, nil
+		return ledPrograms{programs{s}}
 	case simulated:
-		return programs{s}, nil
+		return programs{s}
 	case leads:
-		return led{s}, nil
+		return led{s}
 	}
-	return s, nil
+	return s
 }
 
 // MaxValueSize implements [harness.SizeLimited].

@@ -39,9 +39,7 @@ func (k *addressKeeper) start(ctx context.Context, id string) error {
 		return translate(id, err)
 	}
 	for name, addr := range k.addrs[id] {
-		endpoint := c.NetworkSettings.Networks[name]
-		static := endpoint != nil && endpoint.IPAMConfig != nil && endpoint.IPAMConfig.IPv4Address != ""
-		if err := k.prepare(ctx, name, addr, static); err != nil {
+		if err := k.prepare(ctx, name, addr, isStatic(c.NetworkSettings.Networks[name])); err != nil {
 			return fmt.Errorf("keep the address %s: %w", addr, err)
 		}
 	}

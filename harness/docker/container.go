@@ -108,9 +108,7 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 		return nil, fmt.Errorf("create container %s: %w", s.Name, err)
 	}
 	req := testcontainers.ContainerRequest{
-		// Testcontainers would add the Docker Hub prefix to the name of a local image, and pull the
-		// result. So it is shown the agents' image, and the real one is filled in afterwards.
-		Name: s.Name, Image: cmp.Or(e.agentImage, s.Image), Labels: maps.Clone(s.Labels), Env: s.Env,
+		Name: s.Name, Image: standInImage, Labels: maps.Clone(s.Labels), Env: s.Env,
 		Entrypoint: s.Entrypoint, Cmd: s.Cmd,
 		ConfigModifier: func(c *container.Config) {
 			c.Image, c.User, c.WorkingDir, c.StopSignal = s.Image, s.User, s.WorkDir, s.StopSignal
@@ -140,7 +138,7 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 			}
 		}
 	}
-	c, err := e.containers.CreateContainer(withPlatform(ctx, s.Platform), req)
+	c, err := e.containers.CreateContainer(withCreation(ctx, creation{cmp.Or(e.agentImage, s.Image), s.Platform}), req)
 	if err == nil && len(s.Files) > 0 {
 		err = e.addFiles(ctx, c.GetContainerID(), files)
 	}

@@ -42,13 +42,6 @@ type engine struct {
 // prepareEnv sets what testcontainers reads from the environment, once, before
 // its first call. It returns the Docker context that it has selected, if any.
 var prepareEnv = sync.OnceValues(func() (dockerContext, error) {
-	// Testcontainers' own reaper would have to be pulled, and knows
-	// neither leases nor rules. This package has a reaper.
-	if _, set := os.LookupEnv("TESTCONTAINERS_RYUK_DISABLED"); !set {
-		if err := os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true"); err != nil {
-			return dockerContext{}, err
-		}
-	}
 	if testcontainers.ReadConfig().Config.TestcontainersHost != "" {
 		return dockerContext{}, nil // tc.host takes precedence
 	}
@@ -121,7 +114,7 @@ func connect(ctx context.Context) (*engine, error) {
 		return nil, fmt.Errorf("docker: the engine at %s runs %s containers: switch it to Linux containers",
 			address, version.Os)
 	}
-	provider.SetClient(platformClient{provider.Client()})
+	provider.SetClient(requestClient{provider.Client()})
 	e := &engine{
 		Client: cli, containers: provider, host: host, arch: version.Arch, auth: registryAuth,
 		desktop:   strings.Contains(version.Platform.Name, "Docker Desktop"),

@@ -31,6 +31,7 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 	var found obstacles
 	adopted := &linked.Adopted{Port: port, Supports: found.supports}
 	members := map[string]int{} // by network
+	var inspected []container.InspectResponse
 	for i, id := range ids {
 		c, err := e.ContainerInspect(ctx, id)
 		if err != nil {
@@ -40,6 +41,7 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 			return nil, fmt.Errorf("container %d (%s) %w", i, nameOf(c), err)
 		}
 		found.addContainer(c)
+		inspected = append(inspected, c)
 		aliases := []string{c.Config.Hostname}
 		for name, endpoint := range c.NetworkSettings.Networks {
 			members[name]++
@@ -71,7 +73,41 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 	case len(ids) == 1: // neither a peer nor a fault depends on its address
 		adopted.Shared = nil
 	}
+	if e.podman {
+		found.restarts = cmp.Or(found.restarts, checkStatic(inspected, adopted.Shared))
+	}
+	adopted.Others = otherPorts(inspected, port)
 	return adopted, nil
+}
+
+// checkStatic returns an error unless containers have static addresses on some networks. Podman does not assign the
+// lowest free address, so an [addressKeeper] cannot keep any other.
+func checkStatic(containers []container.InspectResponse, networks []string) error {
+	for _, c := range containers {
+		for _, name := range networks {
+			if endpoint := c.NetworkSettings.Networks[name]; endpoint != nil && !isStatic(endpoint) {
+				return fmt.Errorf("on Podman, a restart would change the address of container %s: give it a static one",
+					nameOf(c))
+			}
+		}
+	}
+	return nil
+}
+
+func isStatic(e *network.EndpointSettings) bool {
+	return e != nil && e.IPAMConfig != nil && e.IPAMConfig.IPv4Address != ""
+}
+
+// otherPorts returns the TCP ports besides one that all containers publish, ascending.
+func otherPorts(containers []container.InspectResponse, except int) (ports []int) {
+	for exposed := range containers[0].Config.ExposedPorts {
+		lacks := func(c container.InspectResponse) bool { return checkAdoptable(c, exposed.Int()) != nil }
+		if exposed.Proto() == "tcp" && exposed.Int() != except && !slices.ContainsFunc(containers, lacks) {
+			ports = append(ports, exposed.Int())
+		}
+	}
+	slices.Sort(ports)
+	return ports
 }
 
 func nameOf(c container.InspectResponse) string { return strings.TrimPrefix(c.Name, "/") }

@@ -9,7 +9,6 @@ import (
 	"github.com/docker/docker/api/types/image"
 	"github.com/docker/docker/api/types/versions"
 	"github.com/docker/docker/client"
-	mobyclient "github.com/moby/moby/client"
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
 )
 
@@ -32,23 +31,4 @@ func (e *engine) inspectImage(ctx context.Context, ref, platform string) (image.
 		return e.ImageInspect(ctx, ref)
 	}
 	return e.ImageInspect(ctx, ref, client.ImageInspectWithPlatform(ociPlatform(platform)))
-}
-
-type platformKey struct{}
-
-// withPlatform selects the platform of the container that a [platformClient] creates.
-func withPlatform(ctx context.Context, platform string) context.Context {
-	return context.WithValue(ctx, platformKey{}, platform)
-}
-
-// platformClient adds a platform to the requests of testcontainers, whose own option for that would pull
-// the image whenever the native platform is present too.
-type platformClient struct{ mobyclient.APIClient }
-
-func (c platformClient) ContainerCreate(
-	ctx context.Context, options mobyclient.ContainerCreateOptions,
-) (mobyclient.ContainerCreateResult, error) {
-	platform, _ := ctx.Value(platformKey{}).(string)
-	options.Platform = ociPlatform(platform)
-	return c.APIClient.ContainerCreate(ctx, options)
 }

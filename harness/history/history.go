@@ -36,6 +36,8 @@ type History struct {
 	// Recorded is set only in a copy whose times were changed, as checkers do to order operations
 	// with equal timestamps. It maps such a time back, for reports, and is not stored.
 	Recorded func(int64) int64 `json:"-"`
+	// Names are a script's own texts for some numbers, for reports. They are not stored.
+	Names map[Value]string `json:"-"`
 
 	// unkeptTxns counts the transactions that a recorder or a stream has numbered and not kept.
 	unkeptTxns int

@@ -9,6 +9,9 @@ import (
 // ValueText writes a value for people: a number, "nil", or in a history of texts the
 // text between quotes; a keyword of EDN stands as it is.
 func (h *History) ValueText(v Value) string {
+	if name, ok := h.Names[v]; ok {
+		return strconv.Quote(name)
+	}
 	if v == Nil || len(h.Texts) == 0 || h.Model != "" {
 		return v.String()
 	}

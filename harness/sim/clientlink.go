@@ -69,6 +69,21 @@ func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
 	l := w.toClients(m)
 	at := w.Now() + l.distance.Delay() + w.clientDelay.Draw(m.fromRand.Uint64())
 	l.traffic.Sent++
+	if bad := l.bad; bad != nil {
+		fate := bad.Send(w.Now(), messageBytes)
+		fate.Distance = l.distance.Delay()
+		if fate.Lost {
+			bad.Lose()
+			w.retransmit(id, func() { w.sendAnswer(m, id, resp, how) })
+			return
+		}
+		at += fate.Late
+		w.loop.At(at, func() {
+			if l.cuts == 0 {
+				bad.Arrive(fate, w.Now())
+			}
+		})
+	}
 	l.distance.Record(w.Now(), at)
 	it, _ := w.loop.Push(at, kindAnswer)
 	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, resp, how

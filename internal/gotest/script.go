@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -24,7 +26,15 @@ func Workload(name string) Option { return func(o *options) { o.workload = name 
 // scriptTest is one call of Script.
 type scriptTest struct {
 	test
-	script func(*script.Session)
+	script  func(*script.Session)
+	notices *sync.Map // that were printed
+}
+
+// notice prints a remark once. Unlike a log, it is shown without -v when go test runs in the package's directory.
+func (k *scriptTest) notice(text string) {
+	if _, printed := k.notices.LoadOrStore(text, true); !printed {
+		fmt.Printf("assay: %s: %s\n", k.Name(), textfmt.Terminal(text))
+	}
 }
 
 // scriptRun is one seed of a script. Its Spec replays the steps.
@@ -32,6 +42,8 @@ type scriptRun struct {
 	planner.Result
 	calls   string
 	failure error // of the script itself
+	// records is the verdict on the calls of Cluster.Record, or nil if there were none.
+	records *checkers.Result
 }
 
 // Script is assay.Script.
@@ -43,7 +55,7 @@ func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts .
 	}
 	workload := o.workload
 	base, worlds := begin(t, s, workload, opts)
-	k := scriptTest{base, body}
+	k := scriptTest{base, body, new(sync.Map)}
 	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
@@ -93,6 +105,10 @@ func (k *scriptTest) runSeeds() {
 				k.SkipNow()
 			}
 		}
+		if last.records != nil && last.records.Verdict == checkers.Broken && len(last.Findings) == 0 {
+			k.reportRecords(&last)
+			return
+		}
 		if last.failure != nil || len(last.Findings) > 0 {
 			k.reportScript(&last)
 			return
@@ -103,7 +119,14 @@ func (k *scriptTest) runSeeds() {
 		l.Add(last.Run)
 		all.add(last.Result)
 	}
-	planner.OmitSuspended(&l, k.base)
+	if last.Spec.UsesOwnClients() {
+		l.Omit("the claims about data, because only the test's own clients were used")
+	} else {
+		planner.OmitSuspended(&l, k.base)
+	}
+	if last.records != nil {
+		k.Logf("the recorded calls are linearizable: %s", last.records.Reason)
+	}
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}
@@ -123,13 +146,16 @@ func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
 		if !simulated { // it cannot be saved afterwards
 			r.Dir = k.directory(&s)
 		}
-		session := script.New(k.T, s.Nodes, simulated, k.script)
-		o := k.with(experiment.Options{Dir: r.Dir, Replay: k.command(&s)})
+		session := script.New(k.T, s.Nodes, simulated, k.notice, k.script)
+		o := k.with(experiment.Options{Dir: r.Dir, Replay: k.command(&s), Notice: k.notice})
 		r.Spec, r.Outcome, r.Err = experiment.ExecuteScript(k.Context(), r.Spec, session, o)
 		if errors.Is(r.Err, harness.ErrStandstill) { // the script may never end
 			return r
 		}
 		r.calls, r.failure = session.Close()
+		if r.failure == nil && r.Err == nil {
+			r.records, r.failure = checkRecords(session, r.Dir)
+		}
 		violated := r.Outcome != nil && r.Outcome.Verdict == checkers.Broken && k.opts.breaks == ""
 		if !errors.Is(r.Err, experiment.ErrUnprepared) || r.failure != nil || violated {
 			return r

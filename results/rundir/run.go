@@ -465,6 +465,7 @@ func Load(path string) (*Run, error) {
 	if run.History, err = d.readHistory(); err != nil {
 		return nil, err
 	}
+	run.Test.NameValues(run.History)
 	if run.Replicas, err = d.readReplicas(); err != nil {
 		return nil, err
 	}

@@ -23,7 +23,8 @@ type Container interface {
 	GetContainerID() string
 }
 
-// Config describes the clients and the promises of a store. It needs either Driver or Connect.
+// Config describes the clients and the promises of a store. A script that uses only the test's own clients needs
+// just Port. Anything else needs either Driver or Connect.
 type Config struct {
 	// Name is one word for reports. The default is "containers".
 	Name string
@@ -87,6 +88,8 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 		return nil, err
 	}
 
+	_, adopted.NoClients = d.(noDriver)
+
 	name := cmp.Or(cfg.Name, "containers")
 	plain := &system{name: name, driver: d, info: info, adopted: adopted}
 	var sys harness.System = plain
@@ -105,10 +108,14 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 
 func (c Config) driver() (driver.Driver, error) {
 	switch {
-	case (c.Driver == nil) == (c.Connect == nil):
+	case c.Driver != nil && c.Connect != nil:
 		return nil, errors.New("set exactly one of Config.Driver and Config.Connect")
 	case c.Driver != nil:
 		return c.Driver, nil
+	case c.Connect == nil && c.Promises != nil:
+		return nil, errors.New("promises cannot be checked without a client: set Config.Driver or Config.Connect")
+	case c.Connect == nil:
+		return noDriver{}, nil
 	}
 	return connector{connect: c.Connect, cas: c.CAS, deletes: c.Deletes}, nil
 }

@@ -68,7 +68,7 @@ func (s *system) Image(context.Context, string) (node.Image, error) {
 }
 
 func (s *system) Container(int, []node.Peer) node.Container {
-	return node.Container{Ports: []int{s.adopted.Port}}
+	return node.Container{Ports: append([]int{s.adopted.Port}, s.adopted.Others...)}
 }
 
 func (s *system) Ready(ctx context.Context, addr string) error {

@@ -10,9 +10,11 @@ import (
 
 // A script chooses its operations and faults, so the quotas of a random load do not apply to it. It has tested
 // something if it ran to its end, a write was acknowledged, and all of its faults were verified, one of them with
-// data to act on.
+// data to act on. Requests of the test's own clients can replace the write.
 
 func scripted(in verdict.Input) bool { return in.Account != nil && in.Account.Script != nil }
+
+func usesOwnClients(in verdict.Input) bool { return scripted(in) && in.Account.Script.Own != nil }
 
 func scriptFailed(in verdict.Input) []string {
 	if in.Account.Script.Failed {
@@ -43,7 +45,15 @@ func scriptWrites(h *history.History) (writes []*history.Op) {
 	return writes
 }
 
-func scriptWroteNothing(h *history.History) []string {
+func scriptWroteNothing(in verdict.Input) []string {
+	switch own := in.Account.Script.Own; {
+	case own != nil && own.Requests > 0:
+		return nil
+	case own != nil:
+		return []string{"the script performed no operation, and no request of the test's own clients was seen: " +
+			"connect them through Cluster.Client"}
+	}
+	h := in.History
 	stored := func(o *history.Op) bool { return o.F != history.Delete && changesData(h, o) }
 	if slices.ContainsFunc(scriptWrites(h), stored) {
 		return nil
@@ -52,7 +62,8 @@ func scriptWroteNothing(h *history.History) []string {
 }
 
 // missingInScript is [injected.missing] for a script.
-func (i *injected) missingInScript(h *history.History) (why []string) {
+func (i *injected) missingInScript(in verdict.Input) (why []string) {
+	h, own := in.History, usesOwnClients(in)
 	if i.outside != "" {
 		why = append(why, i.outside)
 	}
@@ -62,14 +73,14 @@ func (i *injected) missingInScript(h *history.History) (why []string) {
 		}
 	}
 	writes := scriptWrites(h)
-	if why != nil || len(h.Faults) == 0 || len(writes) == 0 {
+	if why != nil || len(h.Faults) == 0 || (len(writes) == 0 && !own) {
 		return why
 	}
 	if !slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.proved > 0 }) {
 		return []string{fmt.Sprintf("no fault affected the system: %s", i.kinds[0].why)}
 	}
 	metData := func(f history.Fault) bool { return f.InForce.OK && writes[0].Call < f.End }
-	if !slices.ContainsFunc(h.Faults, metData) {
+	if !own && !slices.ContainsFunc(h.Faults, metData) {
 		return []string{"every fault that affected the system was healed before the first write"}
 	}
 	return nil

@@ -81,8 +81,8 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		if scripted(in) {
 			note(verdict.IncompleteRun, scriptFailed(in), absent(in), cutShort(in))
-			note(verdict.TooFewOperations, scriptWroteNothing(h))
-			note(verdict.UnverifiedFaults, faults.missingInScript(h))
+			note(verdict.TooFewOperations, scriptWroteNothing(in))
+			note(verdict.UnverifiedFaults, faults.missingInScript(in))
 			note(verdict.IdleClients, deadAnswers(in))
 		} else {
 			note(verdict.IncompleteRun, absent(in), cutShort(in))
@@ -147,7 +147,7 @@ func absent(in verdict.Input) []string {
 	if in.History.Cut != nil {
 		why = append(why, fmt.Sprintf("the history is truncated: %v", in.History.Cut))
 	}
-	if len(in.History.Ops) == 0 {
+	if len(in.History.Ops) == 0 && !usesOwnClients(in) {
 		why = append(why, "the history has no operations")
 	}
 	if a := in.Account; a != nil && a.Invoked > 0 && a.Invoked != len(in.History.Ops) && in.History.Cut == nil {

@@ -35,3 +35,7 @@ type ImpairArgs struct {
 // which they come directly or through a proxy. Through a published port they may keep an
 // address of their own, so TCP from and to any address outside of the network is taken for theirs too.
 func ClientsAddr(network netip.Prefix) netip.Addr { return network.Masked().Addr().Next() }
+
+// RepliesAddr stands for the sender of the link from a node to the clients, which that node's own agent impairs. It
+// is the network's address, which no host has.
+func RepliesAddr(network netip.Prefix) netip.Addr { return network.Masked().Addr() }

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -155,7 +156,8 @@ func (s *links) set(a ImpairArgs) (err error) {
 // divert leads a link's packets to the mechanism that suits it, and away from the other.
 func (s *links) divert(a ImpairArgs, l *link) (err error) {
 	// The clients have many addresses, and netem is found by one.
-	if s.netem != nil && suitsNetem(a.Impairment) && a.From != ClientsAddr(s.network) {
+	ofClients := a.From == ClientsAddr(s.network) || a.From == RepliesAddr(s.network)
+	if s.netem != nil && suitsNetem(a.Impairment) && !ofClients {
 		err = errors.Join(s.netem.delay(a.From, a.Impairment, a.Lease), s.queue.divert(a.From, 0))
 		l.Mechanism, l.began, l.entered = byNetem, time.Now().UnixNano(), map[header][]int64{}
 		return err
@@ -220,7 +222,7 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 
 // take applies the link's impairment to a queued packet.
 func (s *links) take(p held) error {
-	l, came := s.from[endOf(s.network, p.source())], s.now()
+	l, came := s.from[senderOf(s.network, p)], s.now()
 	if l == nil {
 		return p.accept()
 	}
@@ -252,9 +254,18 @@ func (s *links) take(p held) error {
 	return arrive()
 }
 
+// senderOf returns the address that stands for the sender of a packet's link.
+func senderOf(network netip.Prefix, p held) netip.Addr {
+	if p.reply {
+		return RepliesAddr(network)
+	}
+	return endOf(network, p.source())
+}
+
 // endOf returns the address that stands for one end of a packet's link.
 func endOf(network netip.Prefix, addr netip.Addr) netip.Addr {
-	if network.Contains(addr) {
+	otherContainer := adoptedNodes() != nil && !slices.Contains(adoptedNodes(), addr)
+	if network.Contains(addr) && !otherContainer {
 		return addr
 	}
 	return ClientsAddr(network)

@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
@@ -70,12 +73,50 @@ func onLinks(network netip.Prefix, action rule) []rule {
 		return rule{&expr.Immediate{Register: unix.NFT_REG32_00 + word, Data: ClientsAddr(network).AsSlice()}}
 	}
 	const inside, outside = expr.CmpOpEq, expr.CmpOpNeq
-	return []rule{
+	rules := []rule{
 		slices.Concat(isIPv4, ends(inside, inside), action),
 		slices.Concat(isIPv4, isTCP, ends(outside, inside), clients(0), action),
 		slices.Concat(isIPv4, isTCP, ends(inside, outside), clients(1), action),
 	}
+	if adoptedNodes() == nil {
+		return rules
+	}
+	otherContainer := func(at int) rule {
+		r := loadHeader(at, 4)
+		for _, addr := range append([]netip.Addr{ClientsAddr(network)}, adoptedNodes()...) {
+			r = append(r, &expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: addr.AsSlice()})
+		}
+		return r
+	}
+	return append(rules,
+		slices.Concat(isIPv4, isTCP, otherContainer(sourceAt), ends(inside, inside), clients(0), action),
+		slices.Concat(isIPv4, isTCP, otherContainer(destinationAt), ends(inside, inside), clients(1), action))
 }
+
+// adoptedNodes returns the addresses of [EnvNodes], or nil.
+var adoptedNodes = sync.OnceValue(func() (nodes []netip.Addr) {
+	for _, text := range strings.Fields(os.Getenv(EnvNodes)) {
+		if addr, err := netip.ParseAddr(text); err == nil {
+			nodes = append(nodes, addr)
+		}
+	}
+	return nodes
+})
+
+// endIsClients matches, in an action of [onLinks], if the clients are the source (0) or the destination (1).
+func endIsClients(network netip.Prefix, end uint32) rule {
+	return rule{&expr.Cmp{Op: expr.CmpOpEq, Register: unix.NFT_REG32_00 + end, Data: ClientsAddr(network).AsSlice()}}
+}
+
+// carriesNothing matches a TCP segment that neither opens a connection nor ends a message, such as a late
+// acknowledgement. It overwrites register 1.
+var carriesNothing = slices.Concat(isTCP, rule{
+	&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 13, Len: 1},
+	&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 1, Mask: []byte{flagSYN | flagPSH}, Xor: []byte{0}},
+	&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{0}},
+})
+
+const flagSYN, flagPSH = 0x02, 0x08
 
 // addChains adds a chain with the same rules at each of the hooks.
 func addChains(conn *nftables.Conn, table *nftables.Table, name string, priority nftables.ChainPriority, rules []rule, hooks ...*nftables.ChainHook) {

@@ -41,11 +41,15 @@ func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string
 	if err != nil {
 		return err
 	}
-	m.sent, err = count(conn, table, prefix, "sent", l.sent.priority, nil, l.sent.hooks...)
+	// Only requests and replies show that clients use a link.
+	leftovers := slices.Concat(
+		onLinks(prefix, slices.Concat(endIsClients(prefix, 0), carriesNothing, skip)),
+		onLinks(prefix, slices.Concat(endIsClients(prefix, 1), carriesNothing, skip)))
+	m.sent, err = count(conn, table, prefix, "sent", l.sent.priority, leftovers, l.sent.hooks...)
 	if err != nil {
 		return err
 	}
-	m.delivered, err = count(conn, table, prefix, "delivered", l.delivered.priority, nil, l.delivered.hooks...)
+	m.delivered, err = count(conn, table, prefix, "delivered", l.delivered.priority, leftovers, l.delivered.hooks...)
 	if err != nil {
 		return err
 	}

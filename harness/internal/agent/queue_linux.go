@@ -39,6 +39,7 @@ import (
 //	        ip saddr NET ip daddr NET  update @passed { ip saddr . ip daddr counter }
 //	    }
 //	    chain admitted { … priority -349 … @admitted … }
+//	    chain replies  { … hook output … (to the clients) (@bad has RepliesAddr) queue to REPLIES bypass }
 //	    chain injected { … priority -349 … iif != lo return … @injected … }
 //	}
 //
@@ -59,6 +60,7 @@ const (
 	// segment, and is taken whole, which is much faster. One of datagrams has to be split. So
 	// there are two queues, with numbers that the node is unlikely to use itself.
 	queueTCP, queueRest = 0xa55a, 0xa55b
+	queueReplies        = 0xa55c // of the node's own packets to the clients
 	// The kernel drops packets beyond these numbers of held packets and unread bytes, like a router with a
 	// full buffer.
 	queueLength = 1 << 16
@@ -73,7 +75,9 @@ func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (e
 	if q.raw, err = openRawSocket(); err != nil {
 		return err
 	}
-	if err := cmp.Or(listen(queueTCP, nfqueue.NfQaCfgFlagGSO, take, fail), listen(queueRest, 0, take, fail)); err != nil {
+	err = cmp.Or(listen(queueTCP, nfqueue.NfQaCfgFlagGSO, take, fail), listen(queueRest, 0, take, fail),
+		listen(queueReplies, nfqueue.NfQaCfgFlagGSO, take, fail))
+	if err != nil {
 		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
 	}
 	if err := q.build(network); err != nil {
@@ -100,7 +104,7 @@ func listen(number uint16, flags uint32, take func(held), fail func(error)) erro
 	return in.RegisterWithErrorFunc(context.Background(),
 		func(a nfqueue.Attribute) int {
 			if a.PacketID != nil && a.Payload != nil {
-				take(held{*a.Payload, in, *a.PacketID})
+				take(held{*a.Payload, in, *a.PacketID, number == queueReplies})
 			}
 			return goOn
 		},
@@ -144,6 +148,9 @@ func (q *queue) build(network netip.Prefix) error {
 	if q.injected, err = count(q.rules, table, network, "injected", queuePriority+1, []rule{originals}, nftables.ChainHookPrerouting); err != nil {
 		return err
 	}
+	sender := rule{&expr.Immediate{Register: 1, Data: RepliesAddr(network).AsSlice()}}
+	replies := slices.Concat(endIsClients(network, 1), sender, inSet(q.bad), isTCP, enqueue(queueReplies))
+	addChains(q.rules, table, "replies", queuePriority, onLinks(network, replies), nftables.ChainHookOutput)
 	return q.rules.Flush()
 }
 
@@ -183,8 +190,9 @@ func leaseSender(rules *nftables.Conn, set *nftables.Set, from netip.Addr, value
 // held is a packet that waits in the kernel.
 type held struct {
 	packet
-	in *nfqueue.Nfqueue
-	id uint32
+	in    *nfqueue.Nfqueue
+	id    uint32
+	reply bool // the node is sending it to the clients
 }
 
 func (h held) accept() error { return h.in.SetVerdict(h.id, nfqueue.NfAccept) }

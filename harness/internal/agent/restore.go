@@ -21,6 +21,10 @@ const (
 // EnvAdopted is set for a link agent whose network namespace outlives the run.
 const EnvAdopted = "ASSAY_ADOPTED"
 
+// EnvNodes lists the addresses of adopted nodes, separated by spaces. The other containers of their network are
+// clients.
+const EnvNodes = "ASSAY_NODES"
+
 type listedVolume struct {
 	Name   string
 	Labels map[string]string

@@ -110,7 +110,10 @@ func labels(run, role string) map[string]string {
 func (ag *agents) startHost(ctx context.Context) (hello agent.HostHello, err error) {
 	ag.host, _, err = ag.startAgent(ctx, backend.Spec{
 		Name: ag.prefix + "-host", Image: ag.image, Labels: labels(ag.run, agent.RoleHost),
-		Env:     map[string]string{agent.EnvTable: "assay_" + ag.run, agent.EnvNetwork: ag.bridge.Subnet.String()},
+		Env: map[string]string{
+			agent.EnvTable: "assay_" + ag.run, agent.EnvNetwork: ag.bridge.Subnet.String(),
+			agent.EnvNodes: ag.adoptedAddrs(),
+		},
 		Network: backend.Host, PID: backend.Host, HostUsers: true, Caps: []string{"NET_ADMIN"},
 	}, agent.RoleHost, &hello)
 	if err == nil {

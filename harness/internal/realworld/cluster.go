@@ -66,6 +66,16 @@ func (cl *cluster) PortAddr(node, port int) string { return cl.nodes[node].clien
 // NodeAddr returns the address at which other nodes reach a node on the cluster's network.
 func (cl *cluster) NodeAddr(node int) netip.Addr { return cl.nodes[node].addr }
 
+// adoptedAddrs returns the value of [agent.EnvNodes], which is "" unless the nodes are adopted.
+func (cl *cluster) adoptedAddrs() (list string) {
+	for _, n := range cl.nodes {
+		if cl.adopter != nil {
+			list += n.addr.String() + " "
+		}
+	}
+	return list
+}
+
 // findPorts determines where clients reach a node, given the container that publishes its ports.
 func (cl *cluster) findPorts(ctx context.Context, n *member, publisher string) error {
 	ports := map[int]string{}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -81,7 +82,7 @@ func (nw *network) attachLink(ctx context.Context, n *member) error {
 		}
 		s.Name = fmt.Sprintf("%s-%x", s.Name, status.Incarnation)
 		s.Network, s.AutoRemove = backend.Namespace(n.id()), true
-		s.Env[agent.EnvAdopted] = "true"
+		s.Env[agent.EnvAdopted], s.Env[agent.EnvNodes] = "true", nw.adoptedAddrs()
 	}
 	start := func() (*channel, error) { return nw.startLink(ctx, s) }
 	err := nw.links.byNode[n.number].replace(ctx, s.Name, start, nw.exec.Now)
@@ -100,9 +101,21 @@ func (nw *network) startLink(ctx context.Context, s backend.Spec) (*channel, err
 	return c, nil
 }
 
-// receiver returns the agent at the end of a link.
+// senderAddr is the address by which its agent knows a link.
+func (nw *network) senderAddr(l harness.Link) netip.Addr {
+	if l.To == harness.Clients {
+		return agent.RepliesAddr(nw.bridge.Subnet)
+	}
+	return nw.endAddr(l.From)
+}
+
+// receiver returns the agent at the end of a link. The clients have none, so their replies belong to the sender's.
 func (nw *network) receiver(l harness.Link) (*linkAgent, error) {
-	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(l.To), nw.checkClientLink(l)); err != nil {
+	node := l.To
+	if node == harness.Clients {
+		node = l.From
+	}
+	if err := cmp.Or(refuse.Link(l, len(nw.nodes)), nw.check(node), nw.checkClientLink(l)); err != nil {
 		return nil, err
 	}
 	if nw.closing.Load() {
@@ -111,7 +124,7 @@ func (nw *network) receiver(l harness.Link) (*linkAgent, error) {
 	if err := nw.startLinks(); err != nil {
 		return nil, err
 	}
-	return &nw.links.byNode[l.To], nil
+	return &nw.links.byNode[node], nil
 }
 
 // lastingReceiver returns the agent at the end of a link, provided that it is never replaced.
@@ -135,7 +148,7 @@ func (nw *network) SetLink(ctx context.Context, l harness.Link, i harness.Impair
 	if err != nil {
 		return err
 	}
-	args := agent.ImpairArgs{From: nw.endAddr(l.From), Impairment: i, Now: nw.exec.Now(), Lease: lease}
+	args := agent.ImpairArgs{From: nw.senderAddr(l), Impairment: i, Now: nw.exec.Now(), Lease: lease}
 	return c.impair(ctx, args)
 }
 
@@ -147,5 +160,5 @@ func (nw *network) Carried(ctx context.Context, l harness.Link) (carried harness
 	if err != nil {
 		return carried, err
 	}
-	return c.carried(ctx, nw.endAddr(l.From))
+	return c.carried(ctx, nw.senderAddr(l))
 }

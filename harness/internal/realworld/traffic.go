@@ -12,7 +12,8 @@ import (
 )
 
 // Traffic implements [harness.World]. It counts the IPv4 packets that enter and leave the bridge between
-// the nodes, including TCP control packets and retransmissions over a cut link.
+// the nodes, including TCP control packets and retransmissions over a cut link. On the clients' links it
+// counts only the packets that open a connection or end a message.
 func (nw *network) Traffic(ctx context.Context, links []harness.Link) ([]harness.Traffic, error) {
 	if nw.countErr != nil {
 		return nil, nw.countErr

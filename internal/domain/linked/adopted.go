@@ -16,6 +16,10 @@ type Adopted struct {
 	Containers []AdoptedContainer // by node
 	// Port is the containers' port for clients.
 	Port int
+	// Others are the further TCP ports that every container publishes.
+	Others []int
+	// NoClients means that only the test has clients.
+	NoClients bool
 	// Network is the network on which links are cut, or "" if that is not possible.
 	Network string
 	// Shared lists the networks on which a restarted container must keep its address.

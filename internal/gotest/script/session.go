@@ -3,6 +3,9 @@
 // The script runs on a goroutine of its own, so a failed assertion or a panic ends only that goroutine, and the run
 // still heals, checks and closes its world. For a simulated world it runs in a bubble of testing/synctest, whose
 // clock is kept equal to the world's. Package time therefore waits on the world's time.
+//
+// Goroutines of the script only queue their calls. One scheduler passes them to the run as concurrent steps, and
+// returns each result when the step has ended; see scheduler.go.
 package script
 
 import (
@@ -26,27 +29,33 @@ type Session struct {
 	script    func(*Session)
 	simulated bool
 	nodes     int
+	notice    func(string)
 	values    values
+	records   records
 	loads     atomic.Int32 // calls of Background that have not been stopped
 
-	// A bubble's time stands still while the script waits on these channels, because they are created outside it.
+	// A bubble's time stands still while the scheduler waits on these channels, because they are created outside it.
 	steps   chan harness.Step
 	results chan harness.StepResult
 	closed  chan struct{} // the run takes no more steps
 	exited  chan struct{} // nil until the script has started
 
-	mu       sync.Mutex // held during a step
-	began    time.Time
-	ended    bool
-	injected int
-	err      error
-	calls    transcript
+	began  time.Time
+	called chan struct{} // wakes the scheduler
+
+	mu     sync.Mutex
+	queue  []*call
+	ended  bool
+	err    error
+	faulty map[int]int // by node, the faults in force that name it
+	calls  transcript
 }
 
-// New returns a session whose script starts when the run asks for its first step.
-func New(t *testing.T, nodes int, simulated bool, script func(*Session)) *Session {
+// New returns a session whose script starts when the run asks for its first step. notice receives remarks that do
+// not fail the script.
+func New(t *testing.T, nodes int, simulated bool, notice func(string), script func(*Session)) *Session {
 	return &Session{
-		t: t, script: script, simulated: simulated, nodes: nodes,
+		t: t, script: script, simulated: simulated, nodes: nodes, notice: notice, faulty: map[int]int{},
 		steps: make(chan harness.Step), results: make(chan harness.StepResult), closed: make(chan struct{}),
 	}
 }
@@ -99,9 +108,9 @@ func (s *Session) start() {
 	})
 }
 
-// run calls the script, and sends the last step.
+// run calls the script, performs its calls, and sends the last step.
 func (s *Session) run() {
-	s.began = time.Now()
+	s.began, s.called = time.Now(), make(chan struct{}, 1)
 	failedBefore, returned := s.t.Failed(), false
 	done := make(chan struct{})
 	go func() {
@@ -114,14 +123,19 @@ func (s *Session) run() {
 		s.script(s)
 		returned = true
 	}()
+	k := scheduler{Session: s, pending: map[int]*call{}}
+	k.serve(done)
 	<-done
 	if (s.t.Failed() && !failedBefore) || (!returned && !s.isClosed()) {
 		s.noteFailure(errors.New("an assertion of the script failed"))
 	}
+	s.send(harness.Step{Kind: harness.StepEnd, Failed: s.failure() != nil})
+}
+
+func (s *Session) failure() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ended = true
-	s.send(harness.Step{Kind: harness.StepEnd, Failed: s.err != nil})
+	return s.err
 }
 
 // noteFailure keeps the first reason for which the script failed.
@@ -150,40 +164,35 @@ func (s *Session) send(step harness.Step) {
 	}
 }
 
-// do performs a step. It also returns the number of faults before that step. If the step fails or the run is over,
-// it ends the calling goroutine, as t.FailNow does.
-func (s *Session) do(what string, step harness.Step) (result harness.StepResult, faults int) {
-	result, faults, ok := s.exchange(what, step)
-	if !ok {
-		runtime.Goexit()
+// do queues a call and waits for its result. If the step fails or the run is over, it ends the calling goroutine, as
+// t.FailNow does.
+func (s *Session) do(c *call) harness.StepResult {
+	c.where, c.goroutine, c.done = caller(), goroutineID(), make(chan struct{})
+	s.mu.Lock()
+	accepted := !s.ended && s.err == nil
+	if accepted {
+		s.queue = append(s.queue, c)
 	}
-	if s.simulated {
-		time.Sleep(time.Until(s.began.Add(result.At)))
+	s.mu.Unlock()
+	if accepted {
+		select {
+		case s.called <- struct{}{}:
+		default:
+		}
+		<-c.done
 	}
-	return result, faults
+	if !c.ok {
+		s.exit()
+	}
+	return c.result
 }
 
-func (s *Session) exchange(what string, step harness.Step) (result harness.StepResult, faults int, ok bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.ended || s.err != nil {
-		return result, 0, false
+// exit ends the calling goroutine. Package testing panics if that of a subtest ends without a failure.
+func (s *Session) exit() {
+	if inSubtest() {
+		s.noteFailure(errors.New("the run ended during a subtest; if a fault needs faulty disks or a spare node, " +
+			"inject it once before t.Run"))
+		s.t.FailNow()
 	}
-	s.send(step)
-	select {
-	case result = <-s.results:
-	case <-s.closed:
-		return result, 0, false
-	}
-	where := caller()
-	if result.Err != nil {
-		s.err = fmt.Errorf("%s: %s: %w", where, what, result.Err)
-		return result, 0, false
-	}
-	s.calls.add(where + ": " + what + s.describe(step, result))
-	faults = s.injected
-	if step.Kind == harness.StepInject {
-		s.injected++
-	}
-	return result, faults, true
+	runtime.Goexit()
 }

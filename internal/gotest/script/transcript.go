@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"path"
 	"runtime"
+	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
@@ -83,3 +85,13 @@ func caller() string {
 		}
 	}
 }
+
+// goroutineID orders goroutines whose calls are the same. The runtime numbers them mostly in the order of their starts.
+func goroutineID() int {
+	var header [64]byte
+	id, _ := strconv.Atoi(strings.Fields(string(header[:runtime.Stack(header[:], false)]))[1]) // "goroutine 7 ["
+	return id
+}
+
+// inSubtest reports whether t.Run has started the calling goroutine.
+func inSubtest() bool { return strings.Contains(string(debug.Stack()), "\ntesting.tRunner(") }

@@ -8,12 +8,16 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// values maps the texts of a script to the numbers that clients store. Every write gets a number of its own, from
-// 1 on, so that a read identifies the write that it observed. It is safe for concurrent use.
+// values maps the texts of a script to the numbers that clients store. Every write gets a number of its own, so
+// that a read identifies the write that it observed. It is safe for concurrent use.
 type values struct {
 	mu      sync.Mutex
 	written []write
 }
+
+// firstValue is above those of the workload, so that reports can name the script's values. No write has the number
+// below it.
+const firstValue history.Value = 1_000_001
 
 type write struct {
 	key, text string
@@ -24,14 +28,14 @@ func (v *values) add(key, text string) history.Value {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.written = append(v.written, write{key: key, text: text})
-	return history.Value(len(v.written))
+	return firstValue + history.Value(len(v.written)-1)
 }
 
 // retire records that the store has rejected a write.
 func (v *values) retire(number history.Value) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.written[number-1].rejected = true
+	v.written[number-firstValue].rejected = true
 }
 
 // numbers returns the numbers that a key may hold if it has a text, the latest first. There is at least one.
@@ -42,12 +46,12 @@ func (v *values) numbers(key, text string) (all []history.Value) {
 	v.mu.Lock()
 	for i, w := range slices.Backward(v.written) {
 		if w == (write{key: key, text: text}) {
-			all = append(all, history.Value(i+1))
+			all = append(all, firstValue+history.Value(i))
 		}
 	}
 	v.mu.Unlock()
 	if all == nil {
-		all = append(all, v.add(key, text))
+		all = append(all, firstValue-1)
 	}
 	return all
 }
@@ -58,16 +62,15 @@ func (v *values) text(number history.Value) string {
 	switch {
 	case number == history.Nil:
 		return ""
-	case number < 1 || number > history.Value(len(v.written)):
+	case number < firstValue || number >= firstValue+history.Value(len(v.written)):
 		return fmt.Sprintf("<%v, which the script did not write>", number)
 	}
-	return v.written[number-1].text
+	return v.written[number-firstValue].text
 }
 
-// quote returns a value with the number by which reports refer to it.
 func (v *values) quote(number history.Value) string {
 	if number == history.Nil {
 		return "nothing"
 	}
-	return fmt.Sprintf("%.60q (value %v)", v.text(number), number)
+	return fmt.Sprintf("%.60q", v.text(number))
 }

@@ -54,6 +54,9 @@ func (d *deployment) selectClaims() []checkers.Claim {
 	if d.given.Claims != nil {
 		return d.given.Claims
 	}
+	if d.given.UsesOwnClients() {
+		return append(d.watchedClaims(), checkers.NoCrash)
+	}
 	candidates := d.matrixClaims()
 	if d.workload.CanJudge(checkers.ServesBySide) && d.hasPredictableSides() {
 		candidates = append(candidates, checkers.ServesBySide)

@@ -85,7 +85,7 @@ func (r *Run) clientPlan() (plan clientcheck.Plan, ok bool) {
 // Programs are checked at once in a separate world, because any request would change the history of a seed.
 func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (harness.Preflight, error) {
 	s := &r.spec
-	if s.clientChecks == nil || r.world.StateMachines || o.Calls != nil {
+	if s.clientChecks == nil || r.world.StateMachines || o.Calls != nil || r.lacksClients() {
 		return nil, nil
 	}
 	plan, ok := r.clientPlan()

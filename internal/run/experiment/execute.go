@@ -30,6 +30,8 @@ type Options struct {
 	Again func(done float64)
 	// Logf receives notices for the user, such as a slow image build.
 	Logf func(format string, args ...any)
+	// Notice receives what a passing script's author should know.
+	Notice func(text string)
 	// Building reports the progress of building programs for the simulator.
 	Building func(doing string)
 	// Built is called in every world just before it starts, when any programs for the simulator are ready.
@@ -234,6 +236,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	}
 	if o.player != nil {
 		o.player.direct(&test, &options)
+		defer o.player.own.close()
 	}
 	return trial.Run(ctx, test, options)
 }
@@ -261,6 +264,9 @@ func (r *Run) standalone(dir *results.Dir) []string {
 
 // harnessTest returns the run as the runner needs it.
 func (r *Run) harnessTest() (harness.Test, error) {
+	if r.lacksClients() && !r.spec.scripted() {
+		return harness.Test{}, errNoClients
+	}
 	w, err := r.makeWorkload()
 	if err != nil {
 		return harness.Test{}, err

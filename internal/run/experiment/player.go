@@ -22,15 +22,25 @@ type player struct {
 	sequence *nemesis.Sequence
 	steps    []harness.Step
 	faults   []nemesis.Spec // distinct
+	own      *ownClients
+	coverage coverage
+	wait     harness.Step // the latest StepWait
 }
 
 func newPlayer(r *Run, script harness.Script) *player {
-	return &player{run: r, script: script, sequence: r.newSequence()}
+	return &player{run: r, script: script, sequence: r.newSequence(), own: new(ownClients)}
 }
+
+// concurrentOperations is how many operations a script can have pending, besides one at each node.
+const concurrentOperations = 100
 
 // direct makes the player the script of a trial.
 func (p *player) direct(test *harness.Test, o *trial.Options) {
-	test.Script, test.Faults = p, nil
+	test.Script, test.Faults, test.NoClients = p, nil, p.run.lacksClients()
+	stored, isStored := p.script.(*storedScript)
+	if !isStored || slices.ContainsFunc(stored.steps, func(s harness.Step) bool { return s.Call > 0 }) {
+		test.ScriptClients = concurrentOperations
+	}
 	o.Revise = p.revise
 	start := o.Start
 	o.Start = func(ctx context.Context) (harness.World, error) {
@@ -42,37 +52,70 @@ func (p *player) direct(test *harness.Test, o *trial.Options) {
 
 // Next implements [harness.Script].
 func (p *player) Next(ctx context.Context, previous harness.StepResult) (harness.Step, error) {
+	if previous.Call > 0 { // A replay needs only the waits that returned a result.
+		p.steps = append(p.steps, p.wait)
+		p.coverage.ended(previous.Call)
+	}
 	for {
-		step, err := p.script.Next(ctx, previous)
+		step, err := p.ask(ctx, previous)
 		if err != nil {
 			return step, err
 		}
-		err = p.accept(&step)
-		if err == nil || errors.Is(err, ErrUnprepared) {
-			return step, err
+		step.At = max(step.At, previous.At)
+		previous = harness.StepResult{At: previous.At}
+		previous.Addr, previous.Err = p.accept(&step)
+		answered := previous.Err != nil || step.Kind == harness.StepConnect
+		if !answered || errors.Is(previous.Err, ErrUnprepared) {
+			return step, previous.Err
 		}
-		previous = harness.StepResult{At: previous.At, Err: err}
 	}
 }
 
-func (p *player) accept(step *harness.Step) error {
+// ask returns the script's next step. If no client of ours can be active, it counts the requests meanwhile.
+func (p *player) ask(ctx context.Context, previous harness.StepResult) (harness.Step, error) {
+	if !p.run.world.Simulated && p.coverage.idle() {
+		defer p.own.watch(ctx, p.world)()
+	}
+	return p.script.Next(ctx, previous)
+}
+
+// accept records a step, unless it returns an error. addr is the result of a StepConnect.
+func (p *player) accept(step *harness.Step) (addr string, err error) {
 	switch step.Kind {
+	case harness.StepWait:
+		p.wait = *step
+		return "", nil
 	case harness.StepInject:
-		return p.acceptFault(step)
+		err = p.acceptFault(step)
 	case harness.StepHeal:
 		p.sequence.Healed(step.Heals)
 	case harness.StepOperation:
-		if err := p.run.checkOperation(step.F); err != nil {
-			return err
+		err = p.run.checkOperation(step.F)
+	case harness.StepStartLoad:
+		if p.run.lacksClients() {
+			err = errNoClients
+		}
+	case harness.StepConnect:
+		addr, err = p.own.connect(p.world, step)
+	case harness.StepEnd:
+		step.Own = nil
+		if !p.run.world.Simulated && !p.coverage.operated {
+			step.Own = &harness.OwnTraffic{Requests: p.own.requests()}
 		}
 	}
-	p.steps = append(p.steps, *step)
-	return nil
+	if err != nil {
+		return "", err
+	}
+	p.coverage.note(step, p.own.requests())
+	if step.Kind != harness.StepInject { // acceptFault has recorded it
+		p.steps = append(p.steps, *step)
+	}
+	return addr, nil
 }
 
 // acceptFault validates the run with one more fault, and sets the step's episode.
 func (p *player) acceptFault(step *harness.Step) error {
-	f, err := p.run.spec.scriptFault(step.Fault)
+	f, err := p.run.spec.scriptFault(step)
 	if err != nil {
 		return err
 	}
@@ -96,6 +139,12 @@ func (p *player) acceptFault(step *harness.Step) error {
 	*p = extended
 	episode, err := p.sequence.Next(f)
 	step.Episode = &episode
+	if 0 < step.Client && step.Client <= len(p.own.relays) {
+		step.Via = p.own.relays[step.Client-1]
+	}
+	if err == nil && (step.Via != nil || p.run.lacksClients()) {
+		nemesis.ForOwnClients(episode)
+	}
 	return err
 }
 
@@ -129,6 +178,8 @@ func (p *player) revise(test *harness.Test, record *results.Test, o *trial.Optio
 // checkOperation returns an error if a script cannot use a function.
 func (r *Run) checkOperation(f history.F) error {
 	switch {
+	case r.lacksClients():
+		return errNoClients
 	case !hasRegisters(&r.workload):
 		return fmt.Errorf("single operations need the workload register or cas-register, not %s", r.workload.Name)
 	case f == history.CAS && !r.deployed.CAS:

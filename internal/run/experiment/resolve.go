@@ -65,6 +65,7 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.deployed, err = s.Subject.Deployed(d.choice()); err != nil {
 		return nil, err
 	}
+	d.preferStandardClients()
 	if d.faults, err = d.given.Plan.FaultList(); err != nil {
 		return nil, err
 	}
@@ -86,6 +87,17 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	}
 	d.drawSchedule = sync.OnceValues(d.newSchedule)
 	return d, nil
+}
+
+// preferStandardClients spares a build of the running program, unless that has invariants to evaluate.
+func (d *deployment) preferStandardClients() {
+	system, ok := d.deployed.System.(interface{ WithStandardClients() harness.System })
+	if !ok || !d.world.Compiled || len(d.setting.Invariants) > 0 {
+		return
+	}
+	if standard := system.WithStandardClients(); standard != nil {
+		d.deployed.System = standard
+	}
 }
 
 // choice returns what the spec asks of its subject.

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -33,6 +34,9 @@ func ExecuteScript(ctx context.Context, s Spec, script harness.Script, o Options
 	}
 	o.player = newPlayer(r, &warmUp{run: r, script: script})
 	out, err := r.Execute(ctx, o)
+	if unused := o.player.coverage.unused; err == nil && unused != nil && o.Notice != nil {
+		o.Notice("no operation of the script overlapped or followed " + textfmt.List(unused))
+	}
 	return o.player.played(), out, err
 }
 
@@ -45,8 +49,8 @@ func needsSteadyLoad(c checkers.Claim) bool {
 }
 
 // scriptFault parses the fault of a step.
-func (s *Spec) scriptFault(entry string) (nemesis.Spec, error) {
-	alone := *s
+func (s *Spec) scriptFault(step *harness.Step) (nemesis.Spec, error) {
+	alone, entry := *s, step.Fault
 	alone.Nemesis = entry
 	faults, err := alone.FaultList()
 	if err != nil {
@@ -55,7 +59,20 @@ func (s *Spec) scriptFault(entry string) (nemesis.Spec, error) {
 	if len(faults) != 1 {
 		return nemesis.Spec{}, fmt.Errorf("%q has %d faults: inject one at a time", entry, len(faults))
 	}
-	return nemesis.OnNodes(faults, s.Nodes)[0], nil
+	f := faults[0]
+	// Earlier releases replaced a shape that one node cannot have, and their steps have no Call.
+	if step.Call == 0 || (s.Nodes > 1 && step.Client == 0) {
+		return nemesis.OnNodes(faults, s.Nodes)[0], nil
+	}
+	f, err = f.OnClientLinks()
+	if err != nil || step.Client == 0 {
+		return f, err
+	}
+	f, targeted := f.With(fmt.Sprintf("n%d", step.Node))
+	if !targeted || !f.StrikesClients() {
+		return f, fmt.Errorf("one client cannot have %s: use partition or link, without a target", entry)
+	}
+	return f, nil
 }
 
 // newSequence returns the source of a script's faults.
@@ -74,7 +91,7 @@ func (d *deployment) scriptSchedule() (schedule []harness.Episode, err error) {
 		if step.Kind != harness.StepInject {
 			continue
 		}
-		f, err := d.given.scriptFault(step.Fault)
+		f, err := d.given.scriptFault(&step)
 		if err != nil {
 			return nil, err
 		}

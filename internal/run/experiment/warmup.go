@@ -29,7 +29,7 @@ func (w *warmUp) Next(ctx context.Context, previous harness.StepResult) (harness
 		return w.script.Next(ctx, previous)
 	case previous.Err != nil:
 		return harness.Step{}, previous.Err
-	case served || !hasRegisters(&w.run.workload):
+	case served || !hasRegisters(&w.run.workload) || w.run.lacksClients():
 		w.begun = true
 		return harness.Step{Kind: harness.StepBegin}, nil
 	case previous.At > limit:

@@ -234,6 +234,7 @@ func (t *trial) run() (*Outcome, error) {
 	if err := t.revise(); err != nil {
 		return nil, errors.Join(runErr, err)
 	}
+	t.record.NameValues(run.History)
 	out := t.outcome(run)
 	if t.opts.Record == nil || t.opts.Dir != nil {
 		out.Phases = phaseStats(run.History)

@@ -16,7 +16,7 @@ import (
 // answer summarizes the verdict, its claims and the amount of evidence in a sentence or two.
 func answer(run *rundir.Run) string {
 	says := strings.ToUpper(VerdictText(run))
-	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
+	if v := run.Verdicts; v != nil && len(v.Results) > 0 && !onlyScriptFailed(run) {
 		says += ": " + claimsInShort(&run.Test, v) + lostInShort(v)
 	}
 	if h := run.History; h != nil {

@@ -46,7 +46,7 @@ func In(run *rundir.Run, width int) string {
 		b.wrap("", "  ", line)
 	}
 	storyVersions(&b, run)
-	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
+	if v := run.Verdicts; v != nil && len(v.Results) > 0 && !onlyScriptFailed(run) {
 		b.WriteString("\nClaims\n")
 		storyClaims(&b, run)
 	}
@@ -132,10 +132,18 @@ func VerdictText(run *rundir.Run) string {
 		return rundir.Interrupted
 	case run.Verdicts.Error != "" && run.Verdicts.Verdict != checkers.Broken:
 		return "run failed"
+	case onlyScriptFailed(run):
+		return "script failed"
 	case unpromised(run):
 		return "held, not promised"
 	}
 	return run.Verdicts.Verdict.String()
+}
+
+// onlyScriptFailed reports whether a checked run has a failed script, and no broken claim. All claims are then unknown.
+func onlyScriptFailed(run *rundir.Run) bool {
+	failed := run.Account != nil && run.Account.Script != nil && run.Account.Script.Failed
+	return failed && run.Verdicts.Verdict != checkers.Broken
 }
 
 // Title is what was tested, in a line.
@@ -266,6 +274,9 @@ func Facts(run *rundir.Run) []string {
 
 // load describes the size and the phases of a run.
 func load(t *rundir.Test, h *history.History) string {
+	if len(t.Script) > 0 && t.Script[len(t.Script)-1].Own != nil {
+		return fmt.Sprintf("The script used only its own clients, on %s.", textfmt.Plural(t.Nodes, "node"))
+	}
 	if len(h.Ops) == 0 {
 		return "The run ended before its first operation."
 	}

@@ -261,3 +261,12 @@
     - [power:torn:n2:20ms@1.6s-2.2s, power:padded:n2:20ms@1.6s-2.2s]
     - [power:all:20ms@2.9s-3.1s]
   load: {duration: 5s, rate: 100, keys: 20, reads: 0.2, write-once: 0.3}
+
+- name: lost-replies
+  doc: Writes are applied, and their replies are lost. A client that retries them applies them twice.
+  exposes: [linearizable]
+  worlds: [program, docker, local]
+  optional: true
+  faults:
+    - [link:reset:replies:majority:5%@1s, partition:replies:one@1s]
+  load: {duration: 4s, rate: 200, keys: 2, clients: 12, reads: 0.5}

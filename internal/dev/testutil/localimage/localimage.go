@@ -3,6 +3,7 @@ package localimage
 
 import (
 	"net/netip"
+	"os"
 	"runtime"
 	"testing"
 
@@ -15,13 +16,22 @@ import (
 	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
+// Ryuk, the reaper of testcontainers, would have to be pulled.
+func init() { _ = os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true") }
+
 // Of returns the name of an image that has a program of this machine. It skips the test if that is not installed.
 func Of(t testing.TB, program string) string {
 	t.Helper()
-	need.Linux(t)
 	need.Program(t, program)
+	return From(t, images.Source{Programs: []string{program}})
+}
+
+// From returns the name of an image that has some files of this machine.
+func From(t testing.TB, source images.Source) string {
+	t.Helper()
+	need.Linux(t)
 	need.Engine(t)
-	root, err := images.Source{Programs: []string{program}}.Image(t.Context(), runtime.GOARCH)
+	root, err := source.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	dockerfile := docker.File{Path: "/Dockerfile", Data: []byte("FROM scratch\nCOPY . /\n")}
 	build := docker.Build{Context: append(root.Files, dockerfile), Dockerfile: "Dockerfile"}

@@ -1,0 +1,142 @@
+// Package relay gives one of a test's own clients a stable address, and links of its own.
+//
+// The kernel sees all clients on the host as one endpoint. A [Relay] forwards one client's TCP connections to a node,
+// and is a [harness.World] in which the links of [harness.Clients] are those of that client alone. The ordinary
+// partition and link faults therefore act on it, and verify themselves by its traffic.
+package relay
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A Relay is safe for concurrent use. Its faults have no leases, because they end with this process.
+type Relay struct {
+	harness.World
+	target   func() string // the node's current host:port
+	listener net.Listener
+	ctx      context.Context // done when the relay stops
+	cancel   context.CancelFunc
+	tasks    sync.WaitGroup
+
+	mu                sync.Mutex
+	restored          *sync.Cond
+	cuts              map[string][]harness.Link
+	requests, replies direction
+}
+
+// direction is one of the relay's two links. A message is a new connection, or the result of one read.
+type direction struct {
+	link    harness.Link
+	traffic harness.Traffic
+	carried *harness.Carried
+}
+
+// Start listens on the loopback interface, and forwards connections to a node until [Relay.Stop].
+func Start(w harness.World, node int, target func() string) (*Relay, error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	r := &Relay{World: w, target: target, listener: listener, cuts: map[string][]harness.Link{}}
+	r.requests = direction{link: harness.Link{From: harness.Clients, To: node}, carried: new(harness.Carried)}
+	r.replies = direction{link: harness.Link{From: node, To: harness.Clients}, carried: new(harness.Carried)}
+	r.restored = sync.NewCond(&r.mu)
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	r.tasks.Go(r.accept)
+	return r, nil
+}
+
+// Address returns the host:port to which the client connects.
+func (r *Relay) Address() string { return r.listener.Addr().String() }
+
+// Requests returns how many messages the client has sent.
+func (r *Relay) Requests() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.requests.traffic.Sent
+}
+
+// Stop closes all connections, and leaves the world running.
+func (r *Relay) Stop() {
+	r.mu.Lock()
+	r.cancel()
+	r.restored.Broadcast()
+	r.mu.Unlock()
+	_ = r.listener.Close() // it has nothing to flush
+	r.tasks.Wait()
+}
+
+// directionOf returns nil for a link that the client does not use.
+func (r *Relay) directionOf(l harness.Link) *direction {
+	switch l {
+	case r.requests.link:
+		return &r.requests
+	case r.replies.link:
+		return &r.replies
+	}
+	return nil
+}
+
+func (r *Relay) isCut(d *direction) bool {
+	return slices.Contains(slices.Concat(slices.Collect(maps.Values(r.cuts))...), d.link)
+}
+
+// Cut implements [harness.World]. Messages wait until the link is restored, as TCP's retransmissions would.
+func (r *Relay) Cut(_ context.Context, id string, links []harness.Link, _ time.Duration) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cuts[id] = links
+	return nil
+}
+
+// Restore implements [harness.World].
+func (r *Relay) Restore(_ context.Context, id string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.cuts, id)
+	r.restored.Broadcast()
+	return nil
+}
+
+// Traffic implements [harness.World].
+func (r *Relay) Traffic(_ context.Context, links []harness.Link) ([]harness.Traffic, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	counts := make([]harness.Traffic, len(links))
+	for i, l := range links {
+		if d := r.directionOf(l); d != nil {
+			counts[i] = d.traffic
+		}
+	}
+	return counts, nil
+}
+
+// SetLink implements [harness.World].
+func (r *Relay) SetLink(_ context.Context, l harness.Link, i harness.Impairment, _ time.Duration) error {
+	d := r.directionOf(l)
+	if d == nil || !slices.Contains([]harness.LinkEffect{"", harness.LinkDelay, harness.LinkReset}, i.Effect) {
+		return fmt.Errorf("one client cannot have %s on %s: use partition, link:delay or link:reset", i.Effect, l)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	d.carried = &harness.Carried{Impairment: i, Since: r.Now()}
+	return nil
+}
+
+// Carried implements [harness.World].
+func (r *Relay) Carried(_ context.Context, l harness.Link) (harness.Carried, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if d := r.directionOf(l); d != nil {
+		return *d.carried, nil
+	}
+	return harness.Carried{}, nil
+}
