@@ -67,8 +67,10 @@ func (c *Cluster) Client(node, port int) Client {
 // must be linearizable.
 //
 // model is a built-in model such as "register" or "mutex", or one from package checkers/model, which also accepts
-// those of Porcupine. f, key, input and the output are as in a JSON history; see docs/reference/formats.md. A nil
-// output repeats the input. An error is an unknown outcome unless it is harness.Definite.
+// those of Porcupine. f, key, input and the output are as in a JSON history; see docs/reference/formats.md. The
+// output of a change or of an absent key is nil. A script uses one model.
+//
+// An error is an unknown outcome unless it is harness.Definite.
 func (c *Cluster) Record(model, f, key string, input any, call func() (output any, err error)) error {
 	return c.session.Record(model, f, key, input, call)
 }

@@ -206,6 +206,13 @@ var scriptCases = map[string]scriptCase{
 			require.NoError(t, c.Record("mutex", "acquire", "lock", nil, func() (any, error) { return nil, nil }))
 		}
 	}},
+	"unanswered calls": {option: assay.Breaks("linearizable"), want: "the recorded calls show nothing",
+		script: func(t *testing.T, c *assay.Cluster) {
+			put(t, c)
+			require.NoError(t, c.Record("register", "write", "k", []byte("v"), func() (any, error) { return nil, nil }))
+			c.Crash(1)()
+			require.Error(t, c.Record("register", "read", "k", nil, func() (any, error) { return nil, os.ErrNotExist }))
+		}},
 	"concurrent calls": {passes: true, want: "2 faults (kill:n1)", script: racing},
 	"replayed calls": {want: "SCRIPT FAILED", script: func(t *testing.T, c *assay.Cluster) {
 		racing(t, c)

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/results"
@@ -19,9 +21,12 @@ const recordsFile = "recorded.jsonl"
 // checkRecords checks the calls that a script has recorded, and saves them if dir is not nil. The result is nil if
 // there are none. An unknown verdict is an error.
 func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, error) {
-	model, lines := session.Records()
+	model, lines, doubt := session.Records()
 	if len(lines) == 0 {
 		return nil, nil
+	}
+	if !slices.Contains(checkers.Models(), model) && openmodel.Named(model) == nil {
+		return nil, fmt.Errorf("the recorded calls: %w", textfmt.Unknown("model", model, checkers.Models()))
 	}
 	if dir != nil {
 		if err := os.WriteFile(filepath.Join(dir.Path(), recordsFile), lines, 0o644); err != nil {
@@ -36,7 +41,8 @@ func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, 
 	}
 	h, err := importer.Import(bytes.NewReader(lines), recordsFile)
 	if err != nil {
-		return nil, fmt.Errorf("the recorded calls: %w", err)
+		return nil, fmt.Errorf("the recorded calls do not fit the model %s (return nil for a change, and a "+
+			"harness.Definite error for a rejected one): %w", model, err)
 	}
 	var options checkers.JudgeOptions
 	options.Linearizable.Model = model
@@ -45,7 +51,10 @@ func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, 
 	if result.Verdict == checkers.Unknown {
 		return nil, fmt.Errorf("the recorded calls could not be decided: %s", result.Reason)
 	}
-	return &result, nil
+	if result.Verdict == checkers.Broken {
+		return &result, nil
+	}
+	return &result, doubt
 }
 
 // reportRecords fails the test for a violation among the recorded calls, unless it expects one.

@@ -148,7 +148,9 @@ func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
 		}
 		session := script.New(k.T, s.Nodes, simulated, k.notice, k.script)
 		o := k.with(experiment.Options{Dir: r.Dir, Replay: k.command(&s), Notice: k.notice})
+		stop := k.reportBeforeTimeout(session)
 		r.Spec, r.Outcome, r.Err = experiment.ExecuteScript(k.Context(), r.Spec, session, o)
+		stop()
 		if errors.Is(r.Err, harness.ErrStandstill) { // the script may never end
 			return r
 		}
@@ -165,6 +167,18 @@ func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
 		}
 	}
 	return r
+}
+
+// reportBeforeTimeout prints the script's calls just before go test ends the process, as it does if a client of the
+// test waits forever under a fault.
+func (k *scriptTest) reportBeforeTimeout(session *script.Session) (stop func() bool) {
+	deadline, ok := k.Deadline()
+	if !ok {
+		return func() bool { return false }
+	}
+	return time.AfterFunc(time.Until(deadline)-time.Second, func() {
+		k.notice("the test is about to time out; the script's calls so far:\n" + session.Calls())
+	}).Stop
 }
 
 // checkDeterminism implements -assay.twice.
@@ -204,9 +218,11 @@ func (k *scriptTest) reportScript(r *scriptRun) {
 		headline += "\n\nScript\n" + r.calls
 	}
 	var report string
-	if r.Err == nil && experiment.Simulated(r.Spec.World) {
+	switch {
+	case r.Outcome != nil && r.Outcome.Verdict == checkers.Held: // Only the recorded calls have failed.
+	case r.Err == nil && experiment.Simulated(r.Spec.World):
 		report = k.report(r.Spec, k.command(&r.Spec))
-	} else if r.Outcome != nil {
+	case r.Outcome != nil:
 		report = r.Outcome.Story()
 	}
 	k.Fatalf("%s\n%s", headline, report)

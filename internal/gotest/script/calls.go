@@ -27,6 +27,7 @@ func (s *Session) inject(name string, step harness.Step) (heal func()) {
 	s.do(injection)
 	return once(func() {
 		s.do(&call{what: "heal " + name, step: harness.Step{Kind: harness.StepHeal, Heals: injection.number}})
+		s.records.noteHealing()
 	})
 }
 

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Session is one execution of a script.
@@ -85,9 +86,14 @@ func (s *Session) Close() (calls string, err error) {
 	if s.exited != nil {
 		<-s.exited
 	}
+	return s.Calls(), s.failure()
+}
+
+// Calls describes the calls so far.
+func (s *Session) Calls() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.calls.String(), s.err
+	return s.calls.String()
 }
 
 func (s *Session) start() {
@@ -190,8 +196,9 @@ func (s *Session) do(c *call) harness.StepResult {
 // exit ends the calling goroutine. Package testing panics if that of a subtest ends without a failure.
 func (s *Session) exit() {
 	if inSubtest() {
-		s.noteFailure(errors.New("the run ended during a subtest; if a fault needs faulty disks or a spare node, " +
-			"inject it once before t.Run"))
+		s.noteFailure(errors.New("the run ended before a subtest did: do not call t.Parallel in a script, " +
+			"and inject a fault that needs faulty disks or a spare node outside t.Run"))
+		s.t.Error("assay:", textfmt.Terminal(s.failure().Error()))
 		s.t.FailNow()
 	}
 	runtime.Goexit()
