@@ -23,7 +23,6 @@ type costNotes []costNote
 // noteMarks has a character for each possible note.
 const noteMarks = "*^#&+=@$~:"
 
-// The notes fit one line of a terminal.
 const (
 	failsWhenHealthy = "over 5% of reads or writes fail even without a fault"
 	writesNeedR      = "writes failed on a side with W replicas but not R, as when a write reads first"
@@ -32,7 +31,7 @@ const (
 	noQuorum         = "no side of any split has R or W replicas"
 	clientsCut       = "the nodes exchange no messages, so all clients were cut from the smaller side"
 	quorumNotNeeded  = "a side served with too few nodes: R or W had no effect, or clients left it"
-	quorumsMiss      = "stale although R+W>N: both sides of a split served, as with sloppy quorums"
+	quorumsMiss      = "R+W>N, but both sides of a split served, as with sloppy quorums"
 	readsOfUnknown   = "many reads returned an unacknowledged write, which does not count as stale"
 	sidesNeverMeet   = "quorums need not overlap, but no side served reads while the other took writes"
 )
@@ -67,13 +66,6 @@ func (notes costNotes) mark(row string, f figure) string {
 		}
 	}
 	return ""
-}
-
-func (notes costNotes) lines() (lines []string) {
-	for _, n := range notes {
-		lines = append(lines, n.Mark+" "+n.Text)
-	}
-	return lines
 }
 
 func explainServed(s Setup, r PriceRow) string {

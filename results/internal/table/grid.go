@@ -20,7 +20,7 @@ type Grid struct {
 }
 
 // defaultWidth is used for output that is not a terminal.
-const defaultWidth = 80
+const defaultWidth = 100
 
 // Grid prints the title, and returns the printer for the rest.
 func (m *Matrix) Grid(w io.Writer, o TableOptions) *Grid {
@@ -60,9 +60,9 @@ func (g *Grid) End(dir string) error {
 
 // layout is one way to fit the table to the screen.
 type layout struct {
-	letters bool // in place of the names of mixes
-	stairs  bool // each claim's name has its own line, so that its column can be narrower
-	gap     int
+	signs  bool // the cells have only signs, and the faults are listed below the table
+	stairs bool // each claim's name has its own line, so that its column can be narrower
+	gap    int
 }
 
 // layouts are ordered from the most readable to the narrowest.
@@ -71,9 +71,13 @@ var layouts = []layout{{false, false, 2}, {false, true, 2}, {true, false, 2}, {t
 // table prints the first layout that fits. If none does, the columns continue in further tables.
 func (g *Grid) table(b *strings.Builder) {
 	var l layout
-	var v *overview
+	var faults []string
+	v := g.m.overview(g.o)
 	for _, l = range layouts {
-		if v = g.m.overview(g.o, l.letters); l.width(slices.Concat(v.names, v.claims, v.costs)) <= g.o.Width {
+		if l.signs {
+			faults = append(faults, v.removeFaults()...)
+		}
+		if l.width(slices.Concat(v.names, v.claims, v.costs)) <= g.o.Width {
 			break
 		}
 	}
@@ -92,6 +96,12 @@ func (g *Grid) table(b *strings.Builder) {
 	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes))
 	if v.figures != nil {
 		b.WriteString(flow(g.o.Width, v.figures))
+	}
+	if faults != nil {
+		b.WriteString("\nResults that depend on the faults\n")
+	}
+	for _, line := range faults {
+		b.WriteString(textfmt.Wrap(g.o.Width, "  ", "      ", line))
 	}
 }
 
@@ -146,7 +156,7 @@ func (l layout) print(b *strings.Builder, o TableOptions, columns []column) {
 			b.WriteString("\n")
 		}
 	}
-	bar := entry{"│", "2"}
+	bar := entry{text: "│", color: "2"}
 	if o.ASCII {
 		bar.text = "|"
 	}
@@ -163,9 +173,9 @@ func (l layout) print(b *strings.Builder, o TableOptions, columns []column) {
 			case step >= 0 && step < i:
 				return bar
 			case step == i, i == last:
-				return entry{c.head, "1"}
+				return entry{text: c.head, color: "1"}
 			case i == last-1:
-				return entry{c.above, "1"}
+				return entry{text: c.above, color: "1"}
 			}
 			return entry{}
 		})

@@ -13,25 +13,26 @@ func TestSummaryOfARow(t *testing.T) {
 	broken, alarm := Cell{Expected: Breaks, Runs: 4, Broken: 1}, Cell{Expected: Holds, Runs: 4, Broken: 1}
 	unknown, failed, silent := Cell{Runs: 4, Unknown: 4}, Cell{Failed: 1}, Cell{Expected: Breaks, Runs: 4, Enough: 4}
 	for want, cells := range map[string][]Cell{
-		"✓":      {held, held, held, held},
-		"○":      {unseen, unseen, unseen, unseen},
-		"✓ ○p":   {held, unseen, held, unseen},
-		"✗p ○":   {unseen, broken, unseen, unseen},
-		"✗p":     {held, broken, held, unseen},
-		"✗":      {broken, broken, unseen, broken},
-		"✗po":    {held, broken, broken, broken},
-		"✗a ○o":  {held, held, unseen, broken},
-		"✗!o ✗p": {held, broken, alarm, broken},
-		"?p":     {held, unknown, held, held},
-		"Eo ?!p": {held, silent, failed, held},
-		"✓ -oa":  {held, held},
-		"-":      nil,
+		"✓":                    {held, held, held, held},
+		"○":                    {unseen, unseen, unseen, unseen},
+		"✓ ○ partition":        {held, unseen, held, unseen},
+		"✗ partition ○":        {unseen, broken, unseen, unseen},
+		"✗ partition":          {held, broken, held, unseen},
+		"✗":                    {broken, broken, unseen, broken},
+		"✗ partition, power":   {held, broken, broken, broken},
+		"✗ all ○ power":        {held, held, unseen, broken},
+		"✗! power ✗ partition": {held, broken, alarm, broken},
+		"? partition":          {held, unknown, held, held},
+		"E power ?! partition": {held, silent, failed, held},
+		"✓ - power, all":       {held, held},
+		"-":                    nil,
 	} {
-		n := newNotation(TableOptions{}, []string{"none", "partition", "power", "all"}, true)
-		require.Equal(t, want, n.summarize(&Row{Cells: cells}).text)
+		n := newNotation(TableOptions{}, []string{"none", "partition", "power", "all"})
+		got := n.summarize(&Row{Cells: cells})
+		require.Equal(t, want, got.text)
 		legend, _ := n.legend()
-		for part := range strings.FieldsSeq(want) {
-			require.Contains(t, "\n"+strings.Join(legend, "\n"), "\n"+strings.TrimRight(part, "poa")+" ")
+		for part := range strings.FieldsSeq(got.signs) {
+			require.Contains(t, "\n"+strings.Join(legend, "\n"), "\n"+part+" ")
 		}
 	}
 }
@@ -42,17 +43,19 @@ func TestPercentNeverRoundsToNoneOrAll(t *testing.T) {
 	}
 }
 
-func TestDefaultMatrixFitsOneScreen(t *testing.T) {
+func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	m := readMatrix(t, "../../reference/"+savedJSON)
 	m.Simulated, m.Rows[0].Cells[0].Path = true, "results/runs/matrix/read-repair-only-3-1-1-none-1"
 	var text, md strings.Builder
 	require.NoError(t, m.Grid(&text, TableOptions{}).End("results/runs/matrix"))
 	lines := strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
-	require.LessOrEqual(t, len(lines), 50, text.String())
+	table, _, _ := strings.Cut(text.String(), "Results that depend on the faults")
+	require.LessOrEqual(t, strings.Count(table, "\n"), 50, text.String())
+	require.LessOrEqual(t, len(lines), 70, text.String())
 	for _, line := range lines {
-		require.LessOrEqual(t, utf8.RuneCountInString(line), 80, line)
+		require.LessOrEqual(t, utf8.RuneCountInString(line), 100, line)
 	}
-	require.Contains(t, text.String(), "p partition")
+	require.Contains(t, text.String(), "converges: ✗ partition, power, pause (read-repair-only, caspaxos)")
 	require.NoError(t, m.Markdown(&md))
 	require.Less(t, len(strings.Fields(md.String())), 1200)
 }

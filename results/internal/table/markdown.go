@@ -33,7 +33,7 @@ func (m *Matrix) markdown(dir string) string {
 			r.Lead = append(r.Lead, report.Paragraph{Label: headings[s]}, list)
 		}
 	}
-	v := m.overview(TableOptions{}, false)
+	v := m.overview(TableOptions{})
 	notes := []string{strings.Join(v.marks, "; "), strings.Join(v.mixes, " "), strings.Join(v.figures, "; "),
 		about, m.Tested}
 	if m.CrossCheck.Keys > 0 {

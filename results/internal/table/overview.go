@@ -26,16 +26,20 @@ type column struct {
 	cells []entry
 }
 
-type entry struct{ text, color string }
+// An entry is a cell of the overview. The text of a claim's entry names the faults after each sign.
+type entry struct {
+	text, color string
+	signs       string // the text without the faults
+}
 
-// The mixes that cells abbreviate.
+// The mixes with special meanings.
 const (
 	noFaults  = "none"
 	allFaults = "all"
 )
 
-// overview builds the table. Its cells name mixes by letters if short is set, and else in words.
-func (m *Matrix) overview(o TableOptions, short bool) *overview {
+// overview builds the table.
+func (m *Matrix) overview(o TableOptions) *overview {
 	var setups []Setup
 	for _, name := range m.settings() {
 		tried := func(r Row) bool { return r.Name == name && slices.ContainsFunc(r.Cells, Cell.Tried) }
@@ -43,7 +47,7 @@ func (m *Matrix) overview(o TableOptions, short bool) *overview {
 			setups = append(setups, m.setup(name))
 		}
 	}
-	n := newNotation(o, m.Columns, short)
+	n := newNotation(o, m.Columns)
 	v := &overview{names: nameColumns(o, setups), lines: len(setups)}
 	claims := slices.Clone(m.claims())
 	for _, group := range m.groups() { // such as no-crash, which has a row only where it was broken
@@ -62,15 +66,52 @@ func (m *Matrix) overview(o TableOptions, short bool) *overview {
 	}
 	v.marks, v.mixes = n.legend()
 	if slices.ContainsFunc(setups, func(s Setup) bool { return s.Cost != Cost{} }) {
-		notes := m.costNotes()
-		v.costs = costColumns(setups, notes)
-		v.figures = append([]string{"avail, stale: requests served and stale reads, over partitions of each size",
-			"r/w ms: median read/write latency without faults", "-: nothing to measure"}, notes.lines()...)
+		v.costs = costColumns(setups)
+		v.figures = []string{"avail, stale: requests served and stale reads, over partitions of each size",
+			"r/w ms: median read/write latency without faults", "-: nothing to measure"}
+		for _, note := range m.costNotes() {
+			rows := v.nameRows(func(i int) bool { return slices.Contains(note.Rows, setups[i].Row) })
+			v.figures = append(v.figures, fmt.Sprintf("%s of %s: %s", note.Figure, rows, note.Text))
+		}
 	}
 	for _, line := range m.zones() {
 		v.figures = append(v.figures, o.clean(line))
 	}
 	return v
+}
+
+// nameRows lists some lines of the table. It omits the quorums of a setting whose lines are all selected.
+func (v *overview) nameRows(selected func(line int) bool) string {
+	var names []string
+	for i, setting := range v.names[0].cells {
+		name := setting.text
+		for k, other := range v.names[0].cells {
+			if other.text == setting.text && !selected(k) && len(v.names) > 1 {
+				name = setting.text + " " + v.names[1].cells[i].text
+			}
+		}
+		if selected(i) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// removeFaults leaves only the signs in the claims' columns. It returns a line for each text that it has shortened.
+func (v *overview) removeFaults() (lines []string) {
+	for _, c := range v.claims {
+		for i, e := range c.cells {
+			same := func(other entry) bool { return other.text == e.text }
+			if e.text != e.signs && slices.IndexFunc(c.cells, same) == i {
+				rows := v.nameRows(func(line int) bool { return same(c.cells[line]) })
+				lines = append(lines, fmt.Sprintf("%s: %s (%s)", c.head, e.text, rows))
+			}
+		}
+		for i := range c.cells {
+			c.cells[i].text = c.cells[i].signs
+		}
+	}
+	return lines
 }
 
 func nameColumns(o TableOptions, setups []Setup) []column {
@@ -92,12 +133,10 @@ func nameColumns(o TableOptions, setups []Setup) []column {
 	return []column{name, sizes, overlap}
 }
 
-func costColumns(setups []Setup, notes costNotes) []column {
+func costColumns(setups []Setup) []column {
 	columns := []column{{head: "avail", right: true}, {head: "r/w ms", right: true}, {head: "stale", right: true}}
 	for _, s := range setups {
-		served := notes.mark(s.Row, servedFigure) + s.Cost.servedText()
-		stale := notes.mark(s.Row, staleFigure) + s.Cost.staleText()
-		for j, text := range []string{served, s.Cost.latencyText(), stale} {
+		for j, text := range []string{s.Cost.servedText(), s.Cost.latencyText(), s.Cost.staleText()} {
 			columns[j].cells = append(columns[j].cells, entry{text: text})
 		}
 	}
@@ -130,37 +169,14 @@ func latency(d time.Duration) string {
 
 // notation writes the cells of a row, one per mix, as one entry, and records what the legend must explain.
 type notation struct {
-	o       TableOptions
-	mixes   []string
-	letters map[string]string // by mix; nil if mixes are spelled out
-	used    map[*mark]bool
+	o     TableOptions
+	mixes []string
+	used  map[*mark]bool
 }
 
-func newNotation(o TableOptions, mixes []string, short bool) *notation {
+func newNotation(o TableOptions, mixes []string) *notation {
 	// The legend always contrasts the two ways of being broken.
-	n := &notation{o: o, mixes: mixes, used: map[*mark]bool{heldMark: true, brokenMark: true, alarmMark: true}}
-	if short && len(mixes) > 1 {
-		n.letters = lettersOf(mixes)
-	}
-	return n
-}
-
-// lettersOf gives each mix the first unused letter of its name, or of the alphabet. It returns nil if
-// there are too many mixes.
-func lettersOf(mixes []string) map[string]string {
-	letters, taken := map[string]string{noFaults: "n", allFaults: "a"}, map[rune]bool{'n': true, 'a': true}
-	for _, mix := range mixes {
-		if letters[mix] != "" {
-			continue
-		}
-		candidates := mix + "abcdefghijklmnopqrstuvwxyz"
-		i := strings.IndexFunc(candidates, func(r rune) bool { return 'a' <= r && r <= 'z' && !taken[r] })
-		if i < 0 {
-			return nil
-		}
-		letters[mix], taken[rune(candidates[i])] = candidates[i:i+1], true
-	}
-	return letters
+	return &notation{o: o, mixes: mixes, used: map[*mark]bool{heldMark: true, brokenMark: true, alarmMark: true}}
 }
 
 // summarize returns the marks of a row, the most urgent first. A mix that it does not name either
@@ -172,10 +188,10 @@ func (n *notation) summarize(r *Row) (e entry) {
 		under[k] = append(under[k], mix)
 	}
 	add := func(k *mark, mixes []string) {
-		if n.used[k] = true; e.text == "" {
-			e.color = k.color
-		}
-		e.text = strings.TrimSpace(e.text + " " + n.sign(k) + n.list(mixes))
+		n.used[k] = true
+		e.color = cmp.Or(e.color, k.color)
+		e.text = strings.TrimSpace(e.text + " " + n.sign(k) + " " + n.o.clean(strings.Join(mixes, ", ")))
+		e.signs = strings.TrimSpace(e.signs + " " + n.sign(k))
 	}
 	for _, k := range []*mark{alarmMark, marks[RunFailed], marks[Silent], marks[Undecided], brokenMark} {
 		if mixes := under[k]; mixes != nil {
@@ -241,16 +257,6 @@ func (n *notation) sign(k *mark) string {
 	return k.sign
 }
 
-func (n *notation) list(mixes []string) (text string) {
-	if n.letters == nil {
-		return " " + n.o.clean(strings.Join(mixes, ", "))
-	}
-	for _, mix := range mixes {
-		text += n.letters[mix]
-	}
-	return text
-}
-
 func (n *notation) legend() (signs, mixes []string) {
 	for _, k := range []*mark{heldMark, marks[NotSeen], brokenMark, alarmMark,
 		marks[Undecided], marks[Silent], marks[RunFailed], marks[NotTried]} {
@@ -259,18 +265,10 @@ func (n *notation) legend() (signs, mixes []string) {
 		}
 	}
 	mixes = []string{"Faults: " + n.o.clean(strings.Join(n.mixes, ", ")) + "."}
-	if n.letters != nil {
-		mixes = []string{"Under:"}
-		for _, mix := range n.mixes {
-			if mix != noFaults || n.used[marks[NotTried]] {
-				mixes = append(mixes, n.letters[mix]+" "+n.o.clean(mix))
-			}
-		}
-	}
 	if len(n.mixes) > 1 && slices.Contains(n.mixes, noFaults) {
-		mixes = append(mixes, n.sign(brokenMark)+" alone: no fault needed")
+		mixes = append(mixes, "Where no fault is named, "+n.sign(brokenMark)+" occurs without faults.")
 		if k := marks[NotSeen]; n.used[k] {
-			mixes = append(mixes, n.sign(k)+" alone: may break without faults")
+			mixes = append(mixes, "Likewise, "+n.sign(k)+" may break without faults.")
 		}
 	}
 	return signs, mixes
