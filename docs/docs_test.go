@@ -103,13 +103,9 @@ func TestLinksLeadToFiles(t *testing.T) {
 		if strings.Contains(pageName(page), "/testdata/") && filepath.Base(page) != "README.md" {
 			continue // a golden file, whose links are made up
 		}
-		var prose string // in code, a call of a generic function looks like a link
-		for _, b := range readBlocks(t, page) {
-			if b.fence == "" {
-				prose += b.body
-			}
-		}
-		for _, m := range link.FindAllStringSubmatch(prose, -1) {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
 			_, err := os.Stat(filepath.Join(filepath.Dir(page), m[1]))
 			require.NoError(t, err, "a link in %s", page)
 		}
