@@ -109,14 +109,14 @@ func TestSurprisingCostsAreExplained(t *testing.T) {
 		{"majority-lww", 3, 3, "no side of any split"},
 		{"majority-lww", 1, 2, "unacknowledged write"},
 		{"abd", 1, 3, "a read writes back"},
-		{"sloppy-majority", 2, 2, "stale although"},
+		{"sloppy-majority", 2, 2, "both sides of a split served"},
 	} {
 		_, table := tableOf(t, pricedConfig(x.setting, Quorums{N: 3, R: x.r, W: x.w}))
 		if x.note == "" {
-			require.NotContains(t, table, "*")
+			require.NotRegexp(t, `(avail|stale) of `, table)
 			continue
 		}
-		require.Regexp(t, `(?s)\*<?\d+%.*`+x.note, table)
+		require.Regexp(t, `(avail|stale) of `+x.setting+`: .*`+x.note, table)
 	}
 }
 

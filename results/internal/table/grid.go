@@ -60,7 +60,7 @@ func (g *Grid) End(dir string) error {
 
 // layout is one way to fit the table to the screen.
 type layout struct {
-	signs  bool // the cells have only signs, and the faults are listed below the table
+	signs  bool // each cell has only one sign, and the faults are listed below the table
 	stairs bool // each claim's name has its own line, so that its column can be narrower
 	gap    int
 }
@@ -74,8 +74,8 @@ func (g *Grid) table(b *strings.Builder) {
 	var faults []string
 	v := g.m.overview(g.o)
 	for _, l = range layouts {
-		if l.signs {
-			faults = append(faults, v.removeFaults()...)
+		if l.signs && faults == nil {
+			faults = v.removeFaults()
 		}
 		if l.width(slices.Concat(v.names, v.claims, v.costs)) <= g.o.Width {
 			break
@@ -98,7 +98,7 @@ func (g *Grid) table(b *strings.Builder) {
 		b.WriteString(flow(g.o.Width, v.figures))
 	}
 	if faults != nil {
-		b.WriteString("\nResults that depend on the faults\n")
+		b.WriteString("\n" + footnoteMark + " Results that depend on the faults\n")
 	}
 	for _, line := range faults {
 		b.WriteString(textfmt.Wrap(g.o.Width, "  ", "      ", line))

@@ -31,8 +31,10 @@ func TestSummaryOfARow(t *testing.T) {
 		got := n.summarize(&Row{Cells: cells})
 		require.Equal(t, want, got.text)
 		legend, _ := n.legend()
-		for part := range strings.FieldsSeq(got.signs) {
-			require.Contains(t, "\n"+strings.Join(legend, "\n"), "\n"+part+" ")
+		require.Equal(t, strings.Fields(want)[0], got.sign)
+		for phrase := range strings.SplitSeq(got.explanation, "; ") {
+			sign, _, _ := strings.Cut(phrase, " ")
+			require.Contains(t, "\n"+strings.Join(legend, "\n"), "\n"+sign+" ")
 		}
 	}
 }
@@ -55,7 +57,7 @@ func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	for _, line := range lines {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 100, line)
 	}
-	require.Contains(t, text.String(), "converges: ✗ partition, power, pause (read-repair-only, caspaxos)")
+	require.Contains(t, text.String(), "converges: ✗ under partition, power, pause (read-repair-only, caspaxos)")
 	require.NoError(t, m.Markdown(&md))
 	require.Less(t, len(strings.Fields(md.String())), 1200)
 }

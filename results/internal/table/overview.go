@@ -29,7 +29,8 @@ type column struct {
 // An entry is a cell of the overview. The text of a claim's entry names the faults after each sign.
 type entry struct {
 	text, color string
-	signs       string // the text without the faults
+	sign        string // the first sign of the text, which is the most urgent
+	explanation string // the text as a phrase
 }
 
 // The mixes with special meanings.
@@ -97,21 +98,27 @@ func (v *overview) nameRows(selected func(line int) bool) string {
 	return strings.Join(names, ", ")
 }
 
-// removeFaults leaves only the signs in the claims' columns. It returns a line for each text that it has shortened.
-func (v *overview) removeFaults() (lines []string) {
+// footnoteMark follows the sign of a cell whose faults are listed below the table.
+const footnoteMark = "*"
+
+// removeFaults leaves one sign in each cell of the claims' columns. It returns a footnote for each text that it has
+// shortened.
+func (v *overview) removeFaults() (footnotes []string) {
 	for _, c := range v.claims {
 		for i, e := range c.cells {
 			same := func(other entry) bool { return other.text == e.text }
-			if e.text != e.signs && slices.IndexFunc(c.cells, same) == i {
+			if e.text != e.sign && slices.IndexFunc(c.cells, same) == i {
 				rows := v.nameRows(func(line int) bool { return same(c.cells[line]) })
-				lines = append(lines, fmt.Sprintf("%s: %s (%s)", c.head, e.text, rows))
+				footnotes = append(footnotes, fmt.Sprintf("%s: %s (%s)", c.head, e.explanation, rows))
 			}
 		}
-		for i := range c.cells {
-			c.cells[i].text = c.cells[i].signs
+		for i, e := range c.cells {
+			if e.text != e.sign {
+				c.cells[i].text = e.sign + footnoteMark
+			}
 		}
 	}
-	return lines
+	return footnotes
 }
 
 func nameColumns(o TableOptions, setups []Setup) []column {
@@ -187,11 +194,13 @@ func (n *notation) summarize(r *Row) (e entry) {
 		k := r.cell(j).mark()
 		under[k] = append(under[k], mix)
 	}
+	var phrases []string
 	add := func(k *mark, mixes []string) {
 		n.used[k] = true
 		e.color = cmp.Or(e.color, k.color)
 		e.text = strings.TrimSpace(e.text + " " + n.sign(k) + " " + n.o.clean(strings.Join(mixes, ", ")))
-		e.signs = strings.TrimSpace(e.signs + " " + n.sign(k))
+		e.sign = cmp.Or(e.sign, n.sign(k))
+		phrases = append(phrases, n.phrase(k, mixes))
 	}
 	for _, k := range []*mark{alarmMark, marks[RunFailed], marks[Silent], marks[Undecided], brokenMark} {
 		if mixes := under[k]; mixes != nil {
@@ -210,7 +219,19 @@ func (n *notation) summarize(r *Row) (e entry) {
 	} else if under[k] != nil {
 		add(k, under[k])
 	}
+	e.explanation = strings.Join(phrases, "; ")
 	return e
+}
+
+// phrase says when a mark applies.
+func (n *notation) phrase(k *mark, mixes []string) string {
+	switch {
+	case len(mixes) > 0:
+		return n.sign(k) + " under " + n.o.clean(strings.Join(mixes, ", "))
+	case k == heldMark:
+		return n.sign(k) + " where promised"
+	}
+	return n.sign(k) + " even without faults"
 }
 
 // causes drops the mixes that add nothing: every mix if no fault was needed, and a mix of several faults
@@ -266,10 +287,11 @@ func (n *notation) legend() (signs, mixes []string) {
 	}
 	mixes = []string{"Faults: " + n.o.clean(strings.Join(n.mixes, ", ")) + "."}
 	if len(n.mixes) > 1 && slices.Contains(n.mixes, noFaults) {
-		mixes = append(mixes, "Where no fault is named, "+n.sign(brokenMark)+" occurs without faults.")
+		bare := "A plain " + n.sign(brokenMark)
 		if k := marks[NotSeen]; n.used[k] {
-			mixes = append(mixes, "Likewise, "+n.sign(k)+" may break without faults.")
+			bare += " or " + n.sign(k)
 		}
+		mixes = append(mixes, bare+" applies even without faults.")
 	}
 	return signs, mixes
 }
