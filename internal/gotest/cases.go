@@ -127,7 +127,7 @@ func (k *test) knownCases() {
 			k.Fatalf(stale, err)
 		}
 		if !campaign.Promised(&s) {
-			k.Logf("skipped, because the claim is no longer promised: %s", c.File)
+			k.Logf("skipped, because the claim is no longer promised under the faults of this case, which you can delete: %s", c.File)
 			continue
 		}
 		if !experiment.Simulated(s.World) && experiment.Simulated(k.base.World) {
