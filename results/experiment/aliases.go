@@ -189,6 +189,8 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		Again func(done float64)
 //		// Logf receives notices for the user, such as a slow image build.
 //		Logf func(format string, args ...any)
+//		// Notice receives what a passing script's author should know.
+//		Notice func(text string)
 //		// Building reports the progress of building programs for the simulator.
 //		Building func(doing string)
 //		// Built is called in every world just before it starts, when any programs for the simulator are ready.
@@ -389,6 +391,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) Told() bool
 //	func (s *Spec) Unfit() bool
 //	func (s *Spec) UseDefaults(pinned ...string) []string
+//	func (s *Spec) UsesOwnClients() bool
 //	func (s *Spec) Usual(list string) string
 //	func (s *Spec) UsualClients() int
 //	func (s *Spec) Validate() error

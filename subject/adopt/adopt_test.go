@@ -24,11 +24,13 @@ func (id containerID) GetContainerID() string { return string(id) }
 func TestNewRejectsBadInput(t *testing.T) {
 	valid, a := Config{Driver: redis.Driver{}}, containerID("a")
 	blind := Config{Driver: http.Driver{}, Port: 80, Promises: []subject.Promise{{Claim: "converges"}}}
+	both := Config{Driver: redis.Driver{}, Connect: func(context.Context, string) (workloads.KV, error) { return nil, nil }}
 	for want, c := range map[string]struct {
 		cfg        Config
 		containers []Container
 	}{
-		"exactly one of":       {Config{Port: 1}, []Container{a}},
+		"exactly one of":       {both, []Container{a}},
+		"without a client":     {Config{Port: 1, Promises: blind.Promises}, []Container{a}},
 		"set Config.Port":      {Config{Driver: http.Driver{}}, []Container{a}},
 		"converges cannot be":  {blind, []Container{a}},
 		"no containers":        {valid, nil},

@@ -35,6 +35,7 @@ var variants = []variant{
 	{spec: "partition:ring", body: of(partition), nodes: 4},
 	{spec: "partition:one-way", body: of(partition)},
 	{spec: "partition:clients:one", body: of(clientsCut)},
+	{spec: "partition:replies:one", body: of(clientsCut)}, // the tests of scripts check that requests still arrive
 
 	{spec: "kill:one", body: of(kill)},
 	{spec: "kill:minority", body: of(kill)},

@@ -9,7 +9,7 @@ var inRunner = []bug{
 	{"a write that timed out is recorded as failed", truthful.saying("the outcome is not what the client knew"),
 		in("harness/invoke.go", "case IsDefinite(err), f.ReadOnly():", "case IsDefinite(err), f.ReadOnly(), errors.Is(err, context.DeadlineExceeded):")},
 	{"a process goes on after an unknown outcome", guard{pkg: "harness", test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
-		in("harness/invoke.go", "s.process += int32(len(cs.slots))", "")},
+		in("harness/invoke.go", "cs.renew(s)", "")},
 	{"a connection is used again after a read without an answer", guard{pkg: "harness", test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
 		in("harness/reopen.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
 	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
