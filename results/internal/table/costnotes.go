@@ -1,6 +1,9 @@
 package table
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
 // figure names a cost column of the overview.
 type figure string
@@ -19,9 +22,6 @@ type costNote struct {
 }
 
 type costNotes []costNote
-
-// noteMarks has a character for each possible note.
-const noteMarks = "*^#&+=@$~:"
 
 const (
 	failsWhenHealthy = "over 5% of reads or writes fail even without a fault"
@@ -45,7 +45,7 @@ func (m *Matrix) costNotes() (notes costNotes) {
 		at := slices.IndexFunc(notes, func(n costNote) bool { return n.Text == text })
 		if at < 0 {
 			at = len(notes)
-			notes = append(notes, costNote{Mark: noteMarks[at : at+1], Figure: f, Text: text})
+			notes = append(notes, costNote{Mark: strconv.Itoa(at + 1), Figure: f, Text: text})
 		}
 		notes[at].Rows = append(notes[at].Rows, row)
 	}
@@ -58,7 +58,7 @@ func (m *Matrix) costNotes() (notes costNotes) {
 	return notes
 }
 
-// mark returns the footnote mark of a figure, or "".
+// mark returns the number of the footnote to a figure, or "".
 func (notes costNotes) mark(row string, f figure) string {
 	for _, n := range notes {
 		if n.Figure == f && slices.Contains(n.Rows, row) {
