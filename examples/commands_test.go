@@ -108,7 +108,7 @@ func TestEveryCommandOverASimulatedStore(t *testing.T) {
 
 	table := p.call(t, results.ExitBroken, "matrix -q --runs 3 --nodes 3")
 	require.Contains(t, table, "linearizable, no-stale-read: failover under partition, power, pause, all: ")
-	require.Regexp(t, `\nfailover +✗!(pou| partition, power, pause) `, table, "without clocks, which do not apply")
+	require.Regexp(t, `linearizable: ✗! under partition, power, pause \(failover\)`, table, "without clocks, which do not apply")
 	night := p.call(t, results.ExitBroken, "nightly -q --budget 10s --date 2026-12-17")
 	require.Contains(t, night, "Nightly run of 2026-12-17: broken")
 	require.Contains(t, p.serve(t), "failover")
