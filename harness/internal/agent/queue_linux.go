@@ -55,12 +55,19 @@ type queue struct {
 	passed, admitted, injected *nftables.Set // see kernelCounts
 }
 
+// The numbers of the agent's queues, which the node is unlikely to use itself.
 const (
 	// The kernel moves packets in batches of up to 64 KiB. One of TCP is as good as a large
 	// segment, and is taken whole, which is much faster. One of datagrams has to be split. So
-	// there are two queues, with numbers that the node is unlikely to use itself.
-	queueTCP, queueRest = 0xa55a, 0xa55b
-	queueReplies        = 0xa55c // of the node's own packets to the clients
+	// they have separate queues.
+	queueTCP = 0xa55a + iota
+	queueRest
+	queueZoneIn
+	queueZoneReplies
+	queueReplies // of the node's own packets to the clients
+)
+
+const (
 	// The kernel drops packets beyond these numbers of held packets and unread bytes, like a router with a
 	// full buffer.
 	queueLength = 1 << 16

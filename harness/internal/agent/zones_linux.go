@@ -50,9 +50,8 @@ func routeKeyOf(from, to netip.Addr) routeKey {
 }
 
 const (
-	queueZoneIn, queueZoneReplies = 0xa55c, 0xa55d
-	zonePriority                  = queuePriority - 10
-	resentMark                    = 0x255a0000
+	zonePriority = queuePriority - 10
+	resentMark   = 0x255a0000
 )
 
 // openZoneStage delays the routes until the process exits.
