@@ -82,7 +82,7 @@ func binaries(t *testing.T, r release, old, now *tree) (oldBin, nowBin string) {
 	return oldBin, nowBin
 }
 
-// accepted returns the names in the first column of the tables under "Go programs" in a release's
+// accepted returns the names in the first column of the tables under "From release 1" in a release's
 // upgrade page. A name that begins with a dot or colon replaces the last part of
 // the name before it.
 func accepted(t *testing.T, r release, now *tree) map[string]bool {
@@ -92,7 +92,7 @@ func accepted(t *testing.T, r release, now *tree) map[string]bool {
 	}
 	text, err := os.ReadFile(filepath.Join(now.dir, r.upgrade))
 	must(t, err)
-	_, section, _ := strings.Cut(string(text), "\n## Go programs\n")
+	_, section, _ := strings.Cut(string(text), "\n## From release 1\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(section, -1) {
 		last := ""
