@@ -1,5 +1,5 @@
 // Command track-record reproduces the published bugs that the directory bugs describes, and writes
-// docs/track-record.md from the results. README.md says how to add a row.
+// docs/track-record.md and its tables from the results. README.md says how to add a row.
 package main
 
 import (

@@ -1,12 +1,12 @@
-// Package trackrecord reproduces published bugs of real systems and generates the page that lists
-// them. It is the command examples/track-record.
+// Package trackrecord reproduces published bugs of real systems and generates the pages that count
+// and list them. It is the command examples/track-record.
 //
 // The subjects are separate modules, so the package builds each one and runs its command line, as a
-// reader of the page would. It reads the JSON output and the run directories.
+// reader of the pages would. It reads the JSON output and the run directories.
 //
-// Each row of the page is a directory. Its only handwritten part is bug.yaml, a [Row]. Measuring adds
+// Each row of the tables is a directory. Its only handwritten part is bug.yaml, a [Row]. Measuring adds
 // result.json (a [Result]), hunts.json (a list of [HuntResult]) and, in a simulator, a regression case.
-// The page and each evidence.yaml are generated from those files.
+// The pages and each evidence.yaml are generated from those files.
 //
 // # Times
 //

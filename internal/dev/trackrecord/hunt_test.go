@@ -29,7 +29,7 @@ func TestAFindNeedsItsClaimAndAllEvidence(t *testing.T) {
 func TestHeadlineOfHuntsCountsEveryBugOnce(t *testing.T) {
 	found := func(cpu time.Duration) HuntResult { return HuntResult{Found: true, CPU: cpu} }
 	var b markdown
-	b.hunts([]*Row{
+	b.huntTotals([]*Row{
 		{ID: "always", Hunt: &Hunt{}, Hunts: []HuntResult{found(10 * time.Second), found(20 * time.Second)}},
 		{ID: "once", Hunt: &Hunt{}, Hunts: []HuntResult{found(time.Minute), {CPU: findLimit}}},
 		{ID: "late", Hunt: &Hunt{}, Hunts: []HuntResult{found(2 * findLimit)}},
@@ -44,7 +44,7 @@ func TestHeldOutBugsAreReportedSeparately(t *testing.T) {
 	heldOut := &Row{ID: "new", Tags: []string{tagHeldOut}, Hunt: &Hunt{}}
 	page := func() string {
 		var b markdown
-		b.hunts([]*Row{known, heldOut})
+		b.huntTotals([]*Row{known, heldOut})
 		require.Contains(t, b.String(), "**1 of the 1 simulator bug**. The median find takes 10 CPU seconds.")
 		return b.String()
 	}

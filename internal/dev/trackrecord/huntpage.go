@@ -15,23 +15,32 @@ const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jo
 // findLimit is the CPU time within which a find counts for the headline.
 const findLimit = 5 * time.Minute
 
-// hunts adds the section on default hunts, unless no row has been hunted.
-func (b *markdown) hunts(bugs []*Row) {
+// huntGroups returns the bugs that the default hunt should find, or nothing if no row has been hunted.
+func huntGroups(bugs []*Row) (inView, heldOut []*Row) {
 	rows := where(bugs, func(r *Row) bool { return r.Hunt != nil })
 	if !slices.ContainsFunc(rows, (*Row).hunted) {
-		return
+		return nil, nil
 	}
-	b.block("## Found by the default hunt")
-	b.huntTable(where(rows, func(r *Row) bool { return !r.heldOut() }), "simulator bug",
-		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
-	b.huntTable(where(rows, (*Row).heldOut), "held-out bug", "They were not in view when the search was developed.")
-	b.block("%s", huntMethod)
+	return where(rows, func(r *Row) bool { return !r.heldOut() }), where(rows, (*Row).heldOut)
 }
 
 func (r *Row) hunted() bool { return len(r.Hunts) > 0 }
 
-// huntTable adds the summary and the table of one group of bugs, unless it is empty.
-func (b *markdown) huntTable(rows []*Row, noun, note string) {
+// huntTotals adds the overview's section on default hunts.
+func (b *markdown) huntTotals(bugs []*Row) {
+	inView, heldOut := huntGroups(bugs)
+	if len(inView)+len(heldOut) == 0 {
+		return
+	}
+	b.block("## Found by the default hunt")
+	b.huntTotal(inView, "simulator bug",
+		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
+	b.huntTotal(heldOut, "held-out bug", "The search was not tuned on them, but their titles were in view.")
+	b.block("%s", huntMethod)
+}
+
+// huntTotal adds the summary of one group of bugs, unless it is empty.
+func (b *markdown) huntTotal(rows []*Row, noun, note string) {
 	if len(rows) == 0 {
 		return
 	}
@@ -50,11 +59,26 @@ func (b *markdown) huntTable(rows []*Row, noun, note string) {
 	}
 	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
 		expected, textfmt.Plural(len(rows), noun))
-	if slices.Sort(times); times != nil {
+	slices.Sort(times)
+	if times != nil {
 		median := (times[(len(times)-1)/2] + times[len(times)/2]) / 2
 		summary += fmt.Sprintf(" The median find takes %.0f CPU seconds.", median.Seconds())
 	}
 	b.block("%s\n%s", summary, note)
+}
+
+// huntTables adds the outcome of every default hunt.
+func (b *markdown) huntTables(bugs []*Row) {
+	inView, heldOut := huntGroups(bugs)
+	b.huntTable("Default hunts of the bugs that were in view", inView)
+	b.huntTable("Default hunts of the held-out bugs", heldOut)
+}
+
+func (b *markdown) huntTable(heading string, rows []*Row) {
+	if !slices.ContainsFunc(rows, (*Row).hunted) {
+		return
+	}
+	b.block("## %s", heading)
 	b.table([]string{"bug", "CPU time to the first find, per hunt"}, rows, func(r *Row) []string {
 		cells := []string{}
 		for _, h := range r.Hunts {

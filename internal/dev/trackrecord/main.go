@@ -79,7 +79,7 @@ func (t *tool) main(ctx context.Context, args []string) int {
 func (t *tool) parse(args []string) (rows []*Row, err error) {
 	f := pflag.NewFlagSet("track-record [ID...]", pflag.ContinueOnError)
 	f.SetOutput(t.stderr)
-	f.BoolVar(&t.pageOnly, "page", false, "only generate the page and the evidence files from the stored results")
+	f.BoolVar(&t.pageOnly, "page", false, "only generate the pages and the evidence files from the stored results")
 	f.BoolVar(&t.check, "check", false,
 		"find each bug once, within three times the row's runs, check its fix, and write nothing")
 	f.IntVar(&t.day, "day", 0, "run only this day's row")

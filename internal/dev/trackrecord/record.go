@@ -17,9 +17,11 @@ import (
 
 // The files of the record, from the repository's root and within a row's directory.
 const (
-	toolDir  = "examples/track-record"
-	rowsDir  = toolDir + "/bugs"
-	pageFile = "docs/track-record.md"
+	toolDir = "examples/track-record"
+	rowsDir = toolDir + "/bugs"
+
+	overviewFile = "docs/track-record.md"
+	tablesFile   = rowsDir + "/README.md"
 
 	rowFile     = "bug.yaml"
 	resultFile  = "result.json"
@@ -165,14 +167,18 @@ func (rec *record) store(row *Row, result *Result, caseFile string) error {
 	return results.WriteJSON(rec.path(row.ID, resultFile), result)
 }
 
-// generate writes the page and the summaries to which it links.
+// generate writes the pages and the summaries to which they link.
 func (rec *record) generate() error {
 	for _, row := range rec.rows {
 		if err := rec.writeSummary(row); err != nil {
 			return fmt.Errorf("%s: %w", row.ID, err)
 		}
 	}
-	return atomicfile.Write(filepath.Join(rec.root, pageFile), atomicfile.Bytes([]byte(rec.page())))
+	return errors.Join(rec.writePage(overviewFile, rec.overview()), rec.writePage(tablesFile, rec.tables()))
+}
+
+func (rec *record) writePage(file, text string) error {
+	return atomicfile.Write(filepath.Join(rec.root, file), atomicfile.Bytes([]byte(text)))
 }
 
 // writeSummary writes the summary of a row that counts, and removes that of any other row.

@@ -70,7 +70,7 @@ func thisOrigin(ctx context.Context, root string) Origin {
 	commit := git("rev-parse", "--short", "HEAD")
 	if commit == "" {
 		commit = "unknown"
-	} else if git("status", "--porcelain", "--", ".", ":!"+rowsDir, ":!"+pageFile) != "" {
+	} else if git("status", "--porcelain", "--", ".", ":!"+rowsDir, ":!"+overviewFile) != "" {
 		commit += "+"
 	}
 	model := runtime.GOARCH

@@ -136,7 +136,8 @@ func FuzzRow(f *testing.F) {
 			require.NoError(t, err)
 		}
 		cells := 0
-		for line := range strings.Lines((&record{rows: []*Row{row}}).page()) {
+		rec := &record{rows: []*Row{row}}
+		for line := range strings.Lines(rec.overview() + rec.tables()) {
 			require.NotRegexp(t, `^#+ [^A-Z]`, line)
 			if !strings.HasPrefix(line, "|") {
 				cells = 0

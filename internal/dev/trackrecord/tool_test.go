@@ -36,11 +36,12 @@ func TestStoredRecordIsCurrent(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, string(want), storedSummary(t, rec, r.ID), "run: go run ./%s --page", toolDir)
 	}
-	page, err := os.ReadFile(filepath.Join(root, pageFile))
-	require.NoError(t, err)
-	require.Equal(t, rec.page(), string(page), "run: go run ./%s --page", toolDir)
+	overview, tables := storedPage(t, rec, overviewFile), storedPage(t, rec, tablesFile)
+	require.Equal(t, rec.overview(), overview, "run: go run ./%s --page", toolDir)
+	require.Equal(t, rec.tables(), tables, "run: go run ./%s --page", toolDir)
+	require.Contains(t, overview, exampleRow)
 	for _, r := range rec.rows {
-		require.LessOrEqual(t, strings.Count(string(page), "/"+r.ID+"/"+summaryFile), 1, "%s is listed twice", r.ID)
+		require.LessOrEqual(t, strings.Count(tables, "("+r.ID+"/"+summaryFile), 1, "%s is listed twice", r.ID)
 	}
 }
 
@@ -61,7 +62,7 @@ func newScratch(t *testing.T, rows map[string]string) *scratch {
 	sources, err := findRoot()
 	require.NoError(t, err)
 	s := &scratch{t, record{root: t.TempDir()}, sources}
-	require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(s.root, pageFile)), 0o755))
+	require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(s.root, overviewFile)), 0o755))
 	for id, text := range rows {
 		s.write(id, text)
 	}
@@ -80,9 +81,9 @@ func (s *scratch) call(status int, args ...string) string {
 	return out.String()
 }
 
-func (s *scratch) storedPage() string {
-	page, err := os.ReadFile(filepath.Join(s.root, pageFile))
-	require.NoError(s, err)
+func storedPage(t *testing.T, rec *record, file string) string {
+	page, err := os.ReadFile(filepath.Join(rec.root, file))
+	require.NoError(t, err)
 	return string(page)
 }
 
@@ -116,11 +117,13 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 	require.Positive(t, r.FirstFind)
 	require.True(t, r.Case.Shrunk)
 	require.FileExists(t, s.path("found", r.Case.File))
-	page := s.storedPage()
-	for _, want := range []string{"**1 published bug in 1 system**", "0 watch bugs, 1 that needs a power or disk fault and 1 that runs in the simulator",
-		"([command](../" + rowsDir + "/found/evidence.yaml))", "([obstacle](../" + rowsDir + "/resisted/bug.yaml))",
-		"| [fix-broken]("} {
-		require.Contains(t, page, want)
+	overview := storedPage(t, &s.record, overviewFile)
+	require.Contains(t, overview, "**1 published bug in 1 system**")
+	require.Contains(t, overview, "0 watch bugs, 1 that needs a power or disk fault and 1 that runs in the simulator")
+	require.Contains(t, overview, "1 published problem that it could not reproduce")
+	tables := storedPage(t, &s.record, tablesFile)
+	for _, want := range []string{"([command](found/evidence.yaml))", "([obstacle](resisted/bug.yaml))", "| [fix-broken]("} {
+		require.Contains(t, tables, want)
 	}
 	found := storedSummary(t, &s.record, "found")
 	require.Regexp(t, `(?m)^ +go -C cmd/assay run \. run .* --claims linearizable --runs 4 --keep-going$`, found)
@@ -133,8 +136,8 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 	// A changed recipe takes its row out of the count.
 	s.write("found", edited(t, storeRow, "runs: 4", "runs: 5"))
 	s.call(exitPassed, "--page")
-	require.Contains(t, s.storedPage(), "No published bug has a current result.")
-	require.Contains(t, s.storedPage(), "Its recipe has changed")
+	require.Contains(t, storedPage(t, &s.record, overviewFile), "No published bug has a current result.")
+	require.Contains(t, storedPage(t, &s.record, tablesFile), "Its recipe has changed")
 	require.NoFileExists(t, s.path("found", summaryFile))
 }
 
@@ -146,7 +149,7 @@ func TestCheckStopsAtAFindAndWritesNothing(t *testing.T) {
 	require.Contains(t, out, "found: found in 1 of ")
 	require.Contains(t, out, "other-reason: no find in 3 runs")
 	require.NoFileExists(t, s.path("found", resultFile))
-	require.NoFileExists(t, filepath.Join(s.root, pageFile))
+	require.NoFileExists(t, filepath.Join(s.root, overviewFile))
 }
 
 func TestBadArguments(t *testing.T) {
