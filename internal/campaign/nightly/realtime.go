@@ -15,6 +15,18 @@ import (
 // shortestRealHunt is the least time that the hunt of a setting gets in real time.
 const shortestRealHunt = 3 * time.Minute
 
+// realHuntBudget returns the least budget whose share for hunts in real time is long enough for one.
+func (n *night) realHuntBudget() time.Duration {
+	if n.simulated() == "" {
+		return 2 * shortestRealHunt
+	}
+	return 8 * shortestRealHunt
+}
+
+func (n *night) omitRealHunts() {
+	n.ledger.Omit("hunts %s, which need --for %.0fm", experiment.Where(n.realTime()), n.realHuntBudget().Minutes())
+}
+
 // huntInRealTime hunts in as many settings as the time allows.
 func (n *night) huntInRealTime(ctx context.Context, until time.Time) error {
 	world := n.realTime()

@@ -43,15 +43,16 @@ func (n *night) runStages(parent context.Context) error {
 	// The first round of simulate needs no share of its own.
 	steps := []step{{n.simulate, 0}, {n.aim, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
-	case n.simulated() == "" && n.cfg.Budget >= 2*shortestRealHunt:
+	case n.simulated() == "" && n.cfg.Budget >= n.realHuntBudget():
 		steps = []step{{n.runInRealTime, 30}, {n.huntInRealTime, 100}}
 	case n.simulated() == "":
 		steps = []step{{n.runInRealTime, 100}}
-		n.ledger.Omit("hunts, which need --for %.0fm", (2 * shortestRealHunt).Minutes())
-	case n.realTime() != "" && n.cfg.Budget >= 8*shortestRealHunt:
+		n.omitRealHunts()
+	case n.realTime() != "" && n.cfg.Budget >= n.realHuntBudget():
 		steps = slices.Insert(steps, 0, step{n.runInRealTime, 25}, step{n.huntInRealTime, 20})
 	case n.realTime() != "":
 		steps = slices.Insert(steps, 0, step{n.runInRealTime, 35})
+		n.omitRealHunts()
 	}
 	ctx, cancel := n.withDeadline(parent, n.deadline())
 	defer cancel()
