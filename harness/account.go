@@ -76,6 +76,10 @@ type Account struct {
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
 	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
+	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
+	ClientWarning string `json:"client_warning,omitempty"`
+	// InspectError is why the final state of a replica could not be read, or "".
+	InspectError string `json:"inspect_error,omitempty"`
 	// Versions are those of the nodes that answered, in order, if the system is [Versioned].
 	Versions []NodeVersion `json:"versions,omitempty"`
 	// Logs is what the nodes' logs contained, if the run had log patterns.

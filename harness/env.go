@@ -27,8 +27,9 @@ type env struct {
 	keyNames atomic.Pointer[[]string]
 
 	// Only the goroutine of Run, and a task that it awaits, may add to these.
-	warnings []string
-	stalls   []Loss // of the harness itself
+	warnings     []string
+	stalls       []Loss // of the harness itself
+	inspectError string
 }
 
 func newEnv(t Test, w World, o Options) *env {
@@ -77,6 +78,14 @@ func (e *env) sleepUntil(ctx context.Context, at int64) error {
 func (e *env) warn(format string, args ...any) {
 	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join separates errors by newlines
 	e.warnings = append(e.warnings, text)
+}
+
+// clientWarning returns [Account.ClientWarning].
+func (e *env) clientWarning() string {
+	if s, ok := e.world.System().(interface{ ClientWarning() string }); ok {
+		return s.ClientWarning()
+	}
+	return ""
 }
 
 // lost returns an error for the world's first fatal loss, or nil.

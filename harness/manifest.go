@@ -45,6 +45,8 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Rejoins:       m.ready.all(),
 		Interrupted:   interrupted || m.stopping.stopped,
 		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
+		ClientWarning: m.clientWarning(),
+		InspectError:  m.inspectError,
 		Aborted:       m.stopping.aborted,
 		EndedEarly:    m.stopping.reason,
 		Overloads:     m.overloads.intervals,

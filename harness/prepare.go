@@ -37,8 +37,8 @@ func (s *startup) await(ctx context.Context) error {
 // simulated system without a setup step is left alone, so that its seeds keep their histories,
 // unless a fault reorders names: that would often remove the directories that the start has created.
 func (s *startup) prepare(ctx context.Context) error {
-	if w, ok := s.world.System().(interface{ ClientWarning() string }); ok && w.ClientWarning() != "" {
-		s.warn("%s", w.ClientWarning())
+	if warning := s.clientWarning(); warning != "" {
+		s.warn("%s", warning)
 	}
 	system, needsSetup := s.world.System().(Preparer)
 	if needsSetup {

@@ -498,6 +498,7 @@ func TestSettle(t *testing.T) {
 		require.Negative(t, r.Settled)
 		require.Equal(t, [][]harness.Replica{row(1), nil}, r.Replicas)
 		require.Contains(t, r.Account.Warnings[0], "inspect node 1: disk on fire")
+		require.Equal(t, "inspect node 1: disk on fire", r.Account.InspectError)
 	})
 	t.Run("not possible", func(t *testing.T) {
 		s := &memSystem{inspect: func(int, []string) ([]harness.Replica, error) { return nil, errors.ErrUnsupported }}

@@ -6,7 +6,7 @@ func (e *env) errorText(err error) string { return errorText(e.secrets.Error(err
 
 // redactAccount removes the secrets from the texts that the system or the world put in a manifest.
 func (m *manifest) redactAccount(a *Account) {
-	texts := []*string{&a.Unwatched}
+	texts := []*string{&a.Unwatched, &a.ClientWarning}
 	for i := range a.Crashes {
 		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -100,6 +101,7 @@ func (se *settler) watch(ctx context.Context, from int64) (last [][]Replica, set
 		if over || se.failFast.ends(ctx, WaitReplicas, settled >= 0) {
 			if err != nil {
 				se.warn("some keys could not be read back: %v", err)
+				se.inspectError, _, _ = strings.Cut(se.errorText(err), "\n") // that of the first node
 			}
 			return last, settled, nil
 		}

@@ -58,12 +58,20 @@ func CheckConvergesWhenRead(in verdict.Input, _ verdict.Budget) verdict.Result {
 const localReadRemedy = "a local read (the driver's `local`, or System.Inspect) must return the value as it was " +
 	"written, without metadata"
 
+// inspectFailure ends the reason of a verdict about replicas that were not read.
+func inspectFailure(a *harness.Account) string {
+	if a == nil || a.InspectError == "" {
+		return ""
+	}
+	return ": " + textfmt.Printable(a.InspectError)
+}
+
 // converged judges final states, taken some time after something.
 func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Replica, settled time.Duration, since string) verdict.Result {
 	res := verdict.Result{Claim: claim, Key: -1}
 	silent := view.Unread(replicas)
 	if silent == len(replicas) {
-		res.Code, res.Reason = code.NoEvidence, "no replica was read"
+		res.Code, res.Reason = code.NoEvidence, "no replica was read"+inspectFailure(in.Account)
 		return res
 	}
 	if harness.AllGarbled(replicas) {
@@ -90,7 +98,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Verdict, res.Code = verdict.Broken, code.DivergedReplicas
 		res.Reason = fmt.Sprintf("replicas differ on %s of %s, first on %s: %s", textfmt.Count(res.Violations), used, nameOf(in.History, res.Key), c.why)
 	case silent > 0:
-		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
+		res.Code, res.Reason = code.NoEvidence, textfmt.Plural(silent, "replica")+" could not be read"+inspectFailure(in.Account)
 	case len(c.garbled) > 0:
 		res.Code = code.NoEvidence
 		res.Reason = fmt.Sprintf("the values of %s could not be parsed, first of %s: the data may be corrupt; %s",

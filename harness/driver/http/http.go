@@ -176,7 +176,7 @@ func (d Driver) Describe() (driver.Info, error) {
 		info.Workloads = []string{"siblings"}
 	}
 	if d.Siblings == "" && firstElement.MatchString(d.Value) {
-		info.Warning = fmt.Sprintf("driver.%[1]s.value (%[2]s) reads only the first element of an array, so this run "+
+		info.Warning = fmt.Sprintf("driver.%[1]s.value (%[2]s) reads only the first element of an array, so assay "+
 			"cannot detect a lost sibling: set driver.%[1]s.siblings to the path of all values, or to none", d.name(), d.Value)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.SecretHeaders)) {

@@ -59,6 +59,9 @@ func Classify(e Ending) Run {
 	if e.Recorded != nil {
 		r.Activity = failure.ActivityOf(e.Recorded.History, e.Recorded.Account, tested)
 	}
+	if e.Recorded != nil && e.Recorded.Account != nil {
+		r.ClientWarning = e.Recorded.Account.ClientWarning
+	}
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
 	return r
 }

@@ -17,6 +17,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
@@ -86,6 +87,9 @@ func (l *Ledger) Add(r Run) {
 	for _, f := range r.Findings {
 		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason}
 		l.Failures.add(KeyOf(r.Series.Setting, f.Kind), Failure{Runs: 1, First: first})
+	}
+	if r.ClientWarning != "" { // A campaign does not print the reports of the runs that held.
+		l.Omit("a blind spot of the client: %s", textfmt.Printable(r.ClientWarning))
 	}
 	count := Count{Tally: tally.Tally{Runs: 1}}
 	switch r.Status() {

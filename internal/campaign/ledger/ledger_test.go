@@ -78,6 +78,16 @@ func TestOnlyEvidenceMeetsAnObligation(t *testing.T) {
 	}
 }
 
+func TestTheWarningOfAClientIsNamedOnce(t *testing.T) {
+	e := ending("kill", true, checkers.Held)
+	e.Recorded.Account.ClientWarning = "it reads one sibling"
+	var l Ledger
+	l.Require(Obligation{scope, checkers.Linearizable, "kill"}, Required)
+	l.Add(e.run(0))
+	l.Add(e.run(1))
+	require.Equal(t, []string{"Not tested: a blind spot of the client: it reads one sibling."}, l.Remarks())
+}
+
 func TestMergingIgnoresOrderAndGrouping(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 200 {

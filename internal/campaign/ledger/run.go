@@ -23,6 +23,8 @@ type Run struct {
 	Verified, Unverified []string
 	// Untested is why the run tested too little, or "".
 	Untested string
+	// ClientWarning is harness.Account.ClientWarning.
+	ClientWarning string
 	// Stopped means that a deadline or an interrupt ended the run. Only its findings count then.
 	Stopped bool
 	// Activity is for [Run.AsRepetition].

@@ -197,6 +197,23 @@ func TestConvergenceWithoutInspect(t *testing.T) {
 	require.Equal(t, "no replica was read", out.Result(checkers.Converges).Reason)
 }
 
+// misdirected is a system whose nodes reject local reads.
+type misdirected struct{ harness.System }
+
+func (misdirected) Inspect(context.Context, harness.World, int, []string) ([]harness.Replica, error) {
+	return nil, errors.New("421 Misdirected Request")
+}
+
+func TestUnknownConvergenceQuotesTheFailedRead(t *testing.T) {
+	tst, o := test(t, "abd", "kill")
+	tst.System = misdirected{tst.System}
+	o.Claims = append(o.Claims, checkers.Converges)
+	out, err := trial.Run(t.Context(), tst, o)
+	require.NoError(t, err)
+	require.Equal(t, checkers.Unknown, out.Verdict)
+	require.Equal(t, "no replica was read: inspect node 0: 421 Misdirected Request", out.Result(checkers.Converges).Reason)
+}
+
 // What was broken when a run is interrupted stays broken; nothing has held.
 func TestInterruptedAfterAViolation(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
