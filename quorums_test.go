@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -56,6 +57,27 @@ func TestQuorumsReachTheStore(t *testing.T) {
 	store := quorumStore()
 	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"))
 	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
+}
+
+func TestRegressionCasesFollowOnlyDefaultQuorums(t *testing.T) {
+	for name, c := range map[string]struct{ chosen, want int }{
+		"the default":           {0, 2},
+		"the default, replayed": {1, 2},
+		"another choice":        {3, 3},
+	} {
+		before := quorumStore()
+		before.Settings[0].Quorums = "3/1/2"
+		s := experiment.Default(before, experiment.Sim)
+		s.Setting, s.R = "lww", c.chosen
+		s.Claims = []checkers.Claim{checkers.FreshReads}
+		s.SetDuration(time.Second)
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		known := campaign.Known{Test: campaign.CaseOf(out)}
+		again, err := known.Spec(quorumStore(), s.Budget)
+		require.NoError(t, err)
+		require.Equal(t, c.want, again.R, name)
+	}
 }
 
 func TestMatrixCatchesFalseRule(t *testing.T) {

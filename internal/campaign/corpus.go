@@ -62,9 +62,22 @@ type Known struct {
 
 // Spec returns the run, for the subject as it is built now.
 func (k *Known) Spec(of *subject.Subject, budget checkers.Budget) (experiment.Spec, error) {
-	s, err := experiment.FromFailure(k.Test, of)
+	s, err := currentSpec(k.Test, of)
 	s.Budget = budget
 	return s, rangecheck.InFile(k.File, err)
+}
+
+// currentSpec returns the spec of a stored failure. A run that had its setting's R and W gets those that the setting
+// has now, because changing them may be the fix.
+func currentSpec(t results.Test, of *subject.Subject) (experiment.Spec, error) {
+	s, err := experiment.FromFailure(t, of)
+	if err != nil || !t.DefaultQuorums {
+		return s, err
+	}
+	if r, w, ok := experiment.DefaultQuorums(s); ok && (s.R != 0 || s.W != 0) {
+		s.R, s.W = r, w
+	}
+	return s, nil
 }
 
 // Change describes how a new history differs from the recorded one. It is "" if they are the same,

@@ -120,7 +120,7 @@ func (k *Known) specToVary(s experiment.Spec) (_ experiment.Spec, measured bool)
 		t.Plan, t.Schedule = *rate.Plan, rate.Schedule
 		t.Claims, t.Checker, t.Release = s.Claims, s.Checker, s.Release
 		// This plan may have faults that the subject no longer supports, or that its promise now excepts.
-		spec, err := experiment.FromFailure(t, s.Subject)
+		spec, err := currentSpec(t, s.Subject)
 		if err == nil && (Promised(&spec) || !Promised(&s)) {
 			spec.Budget = s.Budget
 			return spec, true

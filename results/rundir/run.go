@@ -179,6 +179,9 @@ type Test struct {
 	// SubjectFile is the name of the subject file in [SubjectDir]; "" if there is none.
 	SubjectFile string `json:"subject_file,omitempty"`
 	Plan
+	// DefaultQuorums reports that R and W are the defaults that the setting declared in its Quorums. A regression case
+	// then follows a change of those defaults.
+	DefaultQuorums bool `json:"default_quorums,omitempty"`
 	// Emulated is set if clients built the workload's data structure from other requests.
 	Emulated Emulation `json:"emulated,omitempty"`
 	// Theory is what is expected of the claims; nil where nobody knows the setting.

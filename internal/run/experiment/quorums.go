@@ -41,6 +41,13 @@ func WithNumericQuorums(s Spec) Spec {
 	return s
 }
 
+// DefaultQuorums returns the R and W that a spec would have if it chose neither. It fails if they do not fit its N.
+func DefaultQuorums(s Spec) (r, w int, ok bool) {
+	s.R, s.W = 0, 0
+	d, err := s.Deployed()
+	return d.R, d.W, err == nil
+}
+
 // QuorumSettings returns the default settings of a campaign that chooses R or W: the subject's Grid, or else those that
 // have quorums. If none has, it returns all, whose validation explains that.
 func QuorumSettings(of *subject.Subject) []string {

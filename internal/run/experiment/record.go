@@ -21,7 +21,17 @@ func (r *Run) record(test *harness.Test) results.Test {
 		Plan: r.spec.Plan, Theory: r.theory(), Survives: d.Survives}
 	t.SubjectFile, t.Emulated = r.spec.Subject.File, r.emulation()
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, r.Claims()
+	t.DefaultQuorums = r.setting.Quorums != "" && r.hasDefaultQuorums()
 	return t
+}
+
+// hasDefaultQuorums reports whether the setting would have the run's R and W if the spec chose neither.
+func (r *Run) hasDefaultQuorums() bool {
+	if r.spec.R == 0 && r.spec.W == 0 {
+		return true
+	}
+	reads, writes, ok := DefaultQuorums(r.spec)
+	return ok && reads == r.deployed.R && writes == r.deployed.W
 }
 
 // promiser returns rundir.Theory.By.
@@ -91,10 +101,8 @@ func (s *Spec) unsetDerivedQuorums() {
 	if s.With == "" || cmp.Or(s.checkRanges(), CheckWorld(s.World)) != nil {
 		return
 	}
-	unset := *s
-	unset.R, unset.W = 0, 0
-	if d, err := unset.Deployed(); err == nil && d.R == s.R && d.W == s.W {
-		*s = unset
+	if r, w, ok := DefaultQuorums(*s); ok && r == s.R && w == s.W {
+		s.R, s.W = 0, 0
 	}
 }
 
