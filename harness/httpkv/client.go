@@ -134,8 +134,13 @@ type localClient struct{ *client }
 
 func (c localClient) Get(ctx context.Context, key string) (string, error) {
 	read, err := c.Fetch(ctx, key)
-	if status, ok := errors.AsType[*StatusError](err); ok && slices.Contains(c.api.NotAReplica, status.Code) {
-		return "", kv.ErrNotAReplica
+	if status, ok := errors.AsType[*StatusError](err); ok {
+		switch {
+		case slices.Contains(c.api.NotAReplica, status.Code):
+			return "", kv.ErrNotAReplica
+		case status.Code < http.StatusInternalServerError:
+			return "", fmt.Errorf("%w (if the key belongs to other nodes, declare %d as not-a-replica)", err, status.Code)
+		}
 	}
 	if len(read.Values) > 1 {
 		return "[" + strings.Join(read.Values, ",") + "]", err

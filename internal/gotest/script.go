@@ -11,7 +11,6 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -30,10 +29,10 @@ type scriptTest struct {
 	notices *sync.Map // that were printed
 }
 
-// notice prints a remark once. Unlike a log, it is shown without -v when go test runs in the package's directory.
+// notice prints a remark once.
 func (k *scriptTest) notice(text string) {
 	if _, printed := k.notices.LoadOrStore(text, true); !printed {
-		fmt.Printf("assay: %s: %s\n", k.Name(), textfmt.Terminal(text))
+		k.print(text)
 	}
 }
 

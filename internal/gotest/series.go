@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -153,11 +154,19 @@ func (k *test) conclude(l *ledger.Ledger, all *series) {
 	if note := k.base.EmulationNote(); note != "" {
 		k.Log(note)
 	}
-	if all.undecided == nil {
-		k.Log(total.Tally)
-	} else {
+	if all.undecided != nil {
 		k.Logf("%s (%s); the first has seed %d", total.Tally, tally.Policy, all.undecided.Spec.Seed)
 	}
+	if !testing.Verbose() { // The log of a passing test is not shown.
+		for _, remark := range l.Remarks() {
+			k.print(remark)
+		}
+	}
+}
+
+// print writes a line that, unlike a log, is shown without -v when go test runs in the package's directory.
+func (k *test) print(text string) {
+	fmt.Printf("assay: %s: %s\n", k.Name(), textfmt.Terminal(text))
 }
 
 // suspendedPromises returns a line for each fault that suspends claims which were checked under other faults.

@@ -195,8 +195,11 @@ func TestLocalRecords(t *testing.T) {
 		assert.Equal(t, want == nil, err != nil, err)
 		assert.Equal(t, want, held, status)
 	}
+	cluster, _ := serve(t, 410, "")
+	_, err := d.Inspect(t.Context(), cluster, 1, []string{"k"})
+	assert.ErrorContains(t, err, "declare 410 as not-a-replica")
 	d.Status.NotAReplica = []int{404}
-	_, err := d.Describe()
+	_, err = d.Describe()
 	assert.ErrorContains(t, err, "404 cannot mean not-a-replica")
 	_, err = Driver{LocalValue: "v"}.Describe()
 	assert.ErrorContains(t, err, "no effect without local")

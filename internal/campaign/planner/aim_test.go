@@ -143,3 +143,16 @@ func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
 		require.Equal(t, !want, strings.Contains(strings.Join(l.Omitted, " "), "more nodes than N"))
 	}
 }
+
+func TestAClusterThatCannotGrowIsNamed(t *testing.T) {
+	profile, err := sut.ProfileByName("abd")
+	require.NoError(t, err)
+	s := exceptClock(t, "abd", "kill")
+	setting := &s.Subject.Settings[0]
+	setting.Quorums, setting.Nodes = "3/2/2", 3
+	setting.Configure = func(subject.Configuration) (harness.System, error) { return sut.New(profile.For(3)), nil }
+	var l ledger.Ledger
+	r := Request{Spec: s}
+	require.False(t, r.Probe(t.Context(), &l).ExtraNodes)
+	require.Regexp(t, "more nodes than N, because the cluster has a fixed size", l.Omitted)
+}

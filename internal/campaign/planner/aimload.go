@@ -108,18 +108,24 @@ func (a *aimer) permits(flag string) bool {
 	return true
 }
 
+// replicatesEverywhere reports whether a cluster has exactly N nodes, although the user has not chosen its size.
+func (r *Request) replicatesEverywhere(s experiment.Spec) bool {
+	d, err := s.Deployed()
+	return err == nil && d.N > 0 && s.Nodes == d.N && !r.pins("nodes")
+}
+
+func hasFixedSize(s experiment.Spec) bool {
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	return setting.Nodes > 0 && setting.MinNodes == 0
+}
+
 // grown returns a spec with two nodes more than a key has replicas. It fails unless the store has an N, and
 // neither the user nor the setting has fixed the size of the cluster.
 func (r *Request) grown(s experiment.Spec) (experiment.Spec, bool) {
-	d, err := s.Deployed()
-	if err != nil || d.N == 0 || s.Nodes != d.N || r.pins("nodes") {
+	if !r.replicatesEverywhere(s) || hasFixedSize(s) {
 		return s, false
 	}
-	setting, _ := s.Subject.Setting(s.Setting) // it was deployed
-	if setting.Nodes > 0 && setting.MinNodes == 0 {
-		return s, false
-	}
-	s.N, s.Nodes = d.N, d.N+2
+	s.N, s.Nodes = s.Nodes, s.Nodes+2
 	if !r.pins("clients") {
 		s.Clients = max(s.Clients, s.Nodes)
 	}

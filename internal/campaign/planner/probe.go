@@ -51,6 +51,8 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 		if why != "" {
 			l.Omit("%s: more nodes than N, because a run on %d nodes %s", r.scope(), larger.Nodes, why)
 		}
+	} else if setting.Quorums != "" && hasFixedSize(calm) && r.replicatesEverywhere(calm) {
+		l.Omit("more nodes than N, because the cluster has a fixed size (if it can grow, set scales or MinNodes)")
 	}
 	return can
 }
