@@ -145,7 +145,7 @@ func (f *Failure) item() report.Item {
 		facts = append(facts, "needs "+textfmt.List(f.Needs))
 	}
 	if r := f.Test.Recurrence; r != nil && r.Runs > 0 {
-		facts = append(facts, fmt.Sprintf("recurs in %d of %s", r.Failed, textfmt.Plural(r.Runs, "run")))
+		facts = append(facts, fmt.Sprintf("recurs in %d of %s with other seeds", r.Failed, textfmt.Plural(r.Runs, "run")))
 	}
 	it := report.Item{Title: f.where(), Text: f.Reason, Command: f.Command, Path: f.Path}
 	if f.Name != "" {

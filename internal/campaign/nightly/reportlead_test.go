@@ -41,7 +41,7 @@ Not tested: 1 part for lack of time (raise --for); a and b: disk cannot be appli
 New failures
   ✗ b in abd
     stale read
-    Seen in 2 runs; needs power; recurs in 3 of 20 runs.
+    Seen in 2 runs; needs power; recurs in 3 of 20 runs with other seeds.
     assay replay b
 
 Accepted failures

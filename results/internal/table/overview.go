@@ -285,7 +285,11 @@ func (n *notation) legend() (signs, mixes []string) {
 			signs = append(signs, n.sign(k)+" "+k.word)
 		}
 	}
-	mixes = []string{"Faults: " + n.o.clean(strings.Join(n.mixes, ", ")) + "."}
+	names := slices.Clone(n.mixes)
+	if i := slices.Index(names, allFaults); i >= 0 {
+		names[i] += " (a mix of many kinds)"
+	}
+	mixes = []string{"Faults: " + n.o.clean(strings.Join(names, ", ")) + "."}
 	if len(n.mixes) > 1 && slices.Contains(n.mixes, noFaults) {
 		bare := "A plain " + n.sign(brokenMark)
 		if k := marks[NotSeen]; n.used[k] {
