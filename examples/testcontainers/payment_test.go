@@ -5,7 +5,6 @@ package testcontainers_test
 import (
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
@@ -22,18 +21,17 @@ func TestRetriedPayment(t *testing.T) {
 	} {
 		assay.Script(t, db, func(c *assay.Cluster) {
 			app, ctx := c.Client(0, 5432), t.Context()
-			pool, err := pgxpool.New(ctx, "postgres://postgres@"+app.Addr+"?sslmode=disable&pool_max_conns=1")
-			require.NoError(t, err)
-			defer pool.Close()
-			_, err = pool.Exec(ctx, "drop table if exists payments; create table payments (id int)")
+			conn := dialPostgres(t, app.Addr) // A pool might ping first, and lose that reply instead.
+			_, err := conn.Exec(ctx, "drop table if exists payments; create table payments (id int)")
 			require.NoError(t, err)
 			heal := app.Inject("link:reset:100%:replies")
-			_, err = pool.Exec(ctx, pay)
+			_, err = conn.Exec(ctx, pay)
 			require.Error(t, err)
 			heal()
-			_, err = pool.Exec(ctx, pay)
+			conn = dialPostgres(t, app.Addr)
+			_, err = conn.Exec(ctx, pay)
 			require.NoError(t, err)
-			paid, err := pool.Exec(ctx, "select from payments")
+			paid, err := conn.Exec(ctx, "select from payments")
 			require.NoError(t, err)
 			require.EqualValues(t, want, paid.RowsAffected())
 		})

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gomodule/redigo/redis"
+	"github.com/jackc/pgx/v5"
 	"github.com/moby/moby/api/types/container"
 	"github.com/stretchr/testify/require"
 	"github.com/testcontainers/testcontainers-go"
@@ -48,6 +49,14 @@ func startPostgres(t *testing.T) testcontainers.Container {
 	return start(t, image, "5432/tcp", testcontainers.WithCmd("sh", "-c", script),
 		testcontainers.WithConfigModifier(func(c *container.Config) { c.User = "postgres" }),
 		testcontainers.WithWaitStrategy(wait.ForLog("ready to accept connections")))
+}
+
+// dialPostgres opens a connection to PostgreSQL for the rest of the test.
+func dialPostgres(t *testing.T, addr string) *pgx.Conn {
+	conn, err := pgx.Connect(t.Context(), "postgres://postgres@"+addr+"?sslmode=disable")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close(t.Context()) })
+	return conn
 }
 
 // command sends one command to Redis on a new connection, and returns the reply or the error.
