@@ -18,6 +18,7 @@ import (
 var lawBudget = checkers.Budget{Work: 20_000}
 
 func TestLawsHoldForRandomHistories(t *testing.T) {
+	t.Parallel() // The isolation levels alone take as long as all oracles, because repeated values exhaust the budget.
 	for _, f := range families {
 		if d, _ := checkers.Define(f.claims()[0]); d.Models == nil {
 			continue

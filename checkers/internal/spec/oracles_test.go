@@ -21,6 +21,7 @@ const decidedSize = 12
 
 func TestCheckersAgreeWithOracles(t *testing.T) {
 	testsize.Long(t)
+	t.Parallel()
 	for _, f := range families {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
