@@ -46,6 +46,12 @@ func TestPlanted(t *testing.T) {
 	gotest.Run(t, store(t, setting), "register", gotest.Nemesis("clock"))
 }
 
+func TestOmissionsArePrintedWithoutVerbose(t *testing.T) {
+	out, passed := planted(t, t.TempDir(), "abd", "-test.v=false", "-assay.runs=1")
+	require.True(t, passed, out)
+	require.Regexp(t, "assay: TestPlanted: Not tested: the aimed runs .* because of -assay.runs=1", out)
+}
+
 // planted runs TestPlanted in dir.
 func planted(t *testing.T, dir, setting string, flags ...string) (output string, passed bool) {
 	t.Helper()
