@@ -35,6 +35,11 @@ type family struct {
 	untimed bool
 	// vacuous, if not nil, is the family's own rule for [family.nothingToCheck].
 	vacuous func(checkers.Claim, checkers.Input) bool
+	// correct, if not nil, reports whether an input violates no claim. It replaces the oracles in
+	// [family.nothingToCheck], which also receives inputs that are too large for them.
+	correct func(checkers.Input) bool
+	// phantom is the oracle of no-phantoms, for a family that does not compare that claim itself.
+	phantom oracle
 	// inconclusive, if not nil, accepts the inputs whose ending fits both a correct and a faulty system.
 	inconclusive func(checkers.Input) bool
 }

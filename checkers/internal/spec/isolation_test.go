@@ -40,6 +40,7 @@ func init() {
 		randomSize:  4,
 		untimed:     true,
 		vacuous:     nothingShared,
+		correct:     func(in checkers.Input) bool { return txnoracle.StrictlySerial(withDistinctCalls(in.History)) },
 	}
 	var cache txnCache
 	for _, claim := range checkers.ClaimsWhere(func(d checkers.Definition) bool { return checkers.IsLevel(d.Claim) }) {

@@ -126,9 +126,22 @@ type objectFamily struct {
 	alphabet *history.History
 }
 
-// violated is the oracle for the history of one object.
+// violated is the oracle. Each key is a separate object, except that transactions span keys.
 func (f objectFamily) violated(in checkers.Input) bool {
-	return !checktest.ObjectOf(f.options, in.History).Linearizable(in.History.Ops, precedes)
+	object := checktest.ObjectOf(f.options, in.History)
+	byKey := map[int32][]history.Op{}
+	for _, o := range in.History.Ops {
+		if o.F == history.Transact {
+			o.Key = 0
+		}
+		byKey[o.Key] = append(byKey[o.Key], o)
+	}
+	for _, ops := range byKey {
+		if !object.Linearizable(ops, precedes) {
+			return true
+		}
+	}
+	return false
 }
 
 // random executes operations of the alphabet, of which about one need not be legal.

@@ -99,10 +99,14 @@ func (c comparison) agrees(r checkers.Result, in checkers.Input) bool {
 	if !broken || !strings.HasPrefix(r.Reason, "every order") {
 		return violates(in) == broken
 	}
+	phantom := c.family.phantom
+	if phantom == nil {
+		phantom = c.family.oracles[checkers.NoPhantoms]
+	}
 	for order := range view.TiesOf(in.History).Orders() {
 		in.History = order.History
-		phantom := c.family.oracles[checkers.NoPhantoms]
-		if !violates(in) && (phantom == nil || !phantom(in)) {
+		possible := phantom == nil || !phantom(in)
+		if possible && !violates(in) {
 			return false
 		}
 	}

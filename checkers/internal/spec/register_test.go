@@ -123,6 +123,7 @@ func overtaken(initial history.Value) []history.Op {
 func dependencyFamily() family {
 	spaces := []space{{overtaken(history.Nil), 5, 2, serial}}
 	f := registerKind{"two-keys", checkers.Options{Model: checkers.ModelRegister}, spaces}.family()
+	f.phantom = f.oracles[checkers.NoPhantoms]
 	maps.DeleteFunc(f.oracles, func(c checkers.Claim, _ oracle) bool {
 		return c != checkers.MonotonicWrites && c != checkers.WritesFollowReads
 	})

@@ -32,6 +32,9 @@ func (f *family) excuses(r checkers.Result, in checkers.Input) bool {
 // wrong answer would change that, or the claim is about an ending that was not observed.
 func (f *family) nothingToCheck(c checkers.Claim, in checkers.Input) bool {
 	violated := f.oracles[c]
+	if f.correct != nil {
+		violated = func(in checkers.Input) bool { return !f.correct(in) }
+	}
 	switch {
 	case f.inconclusive != nil && f.inconclusive(in):
 		return true

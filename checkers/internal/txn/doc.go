@@ -58,6 +58,9 @@
 //	forward-consistent-view  parallel-snapshot-isolation       snapshot-isolation
 //	update-serializable      parallel-snapshot-isolation       serializable
 //
+// A lost update is a pair of transactions that both write a key, and each read it without the other's write.
+// Only some are found, so a history without one does not show that the level holds.
+//
 // # Assumptions about registers
 //
 // A register hides its earlier versions, so rules order them. Under each rule, a version is no older

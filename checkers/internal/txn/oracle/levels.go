@@ -32,6 +32,13 @@ type levels [3]int
 
 func always(level int) levels { return levels{level, level, level} }
 
+// raise takes the stronger level in each form.
+func (l *levels) raise(other levels) {
+	for form := range l {
+		l[form] = max(l[form], other[form])
+	}
+}
+
 type claim struct {
 	name        verdict.Claim
 	level, form int

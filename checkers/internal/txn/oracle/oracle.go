@@ -244,6 +244,9 @@ func serial(left txns, state [keys]history.List, form int) bool {
 			switch m.F {
 			case history.Write:
 				next[m.Key] = history.List{m.Value}
+				if m.Value == history.Nil { // a delete
+					next[m.Key] = nil
+				}
 			case history.Append:
 				next[m.Key] = append(slices.Clip(next[m.Key]), m.Value)
 			default:

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -10,41 +11,71 @@ import (
 // Parse returns the history that a text describes, such as "x=1 y+2; info x=2; x?1 y:2"; see parse.
 func Parse(text string) *history.History { return parse(text).history() }
 
+// maxTxns is the number of transactions that a relation can hold.
+const maxTxns = 8
+
 // Satisfied decides each isolation level for up to eight transactions on three keys. A level holds if it
 // does for some choice of the write that each read observed. The second result also forbids lost updates.
 func Satisfied(h *history.History) (held, withoutLostUpdates map[verdict.Claim]bool) {
-	var all txns
+	if len(h.Ops) > maxTxns {
+		panic(fmt.Sprintf("the oracle decides up to %d transactions, and was given %d", maxTxns, len(h.Ops)))
+	}
+	var best, bestWithoutLoss levels
+	unique, choices := txnsOf(h).withUniqueWrites()
+	choose(choices, func() (proceed bool) {
+		o := newOracle(unique, "")
+		found := o.levels()
+		best.raise(found)
+		if !o.losesUpdate() {
+			bestWithoutLoss.raise(found)
+		}
+		return bestWithoutLoss != always(ser)
+	})
+	held, withoutLostUpdates = make(map[verdict.Claim]bool), make(map[verdict.Claim]bool)
+	for _, c := range claims {
+		held[c.name] = best.hold(c)
+		withoutLostUpdates[c.name] = bestWithoutLoss.hold(c)
+	}
+	return held, withoutLostUpdates
+}
+
+// StrictlySerial reports whether the transactions can run one at a time in an order that respects real time,
+// so that every level holds. It stops at the first such order, and therefore suits more transactions than [Satisfied].
+func StrictlySerial(h *history.History) bool {
+	return serial(txnsOf(h), [keys]history.List{}, strict)
+}
+
+func txnsOf(h *history.History) (all txns) {
 	for i, o := range h.Ops {
 		all = append(all, txn{o.Process, o.Call, o.Return, o.Outcome, h.TxnOf(&h.Ops[i])})
 	}
-	held, withoutLostUpdates = make(map[verdict.Claim]bool), make(map[verdict.Claim]bool)
-	unique, choices := all.withUniqueWrites()
-	choose(choices, func() {
-		o := newOracle(unique, "")
-		best, lost := o.levels(), o.losesUpdate()
-		for _, c := range claims {
-			held[c.name] = held[c.name] || best.hold(c)
-			withoutLostUpdates[c.name] = withoutLostUpdates[c.name] || (best.hold(c) && !lost)
-		}
-	})
-	return held, withoutLostUpdates
+	return all
 }
 
 // A choice is a value that was read, and the writes that it can stand for.
 type choice struct {
-	value  *history.Value
-	writes history.List
+	value   *history.Value
+	writes  history.List
+	earlier history.List // the elements before the value, if it was read in a list
 }
 
-// choose calls visit for every combination of the choices.
-func choose(choices []choice, visit func()) {
+// choose calls visit for the combinations of the choices, until it returns false. It omits the combinations in which
+// a list shows one write twice, because they satisfy no level and outnumber the others by far.
+func choose(choices []choice, visit func() bool) (proceed bool) {
 	if len(choices) == 0 {
-		visit()
-		return
+		return visit()
 	}
-	for _, *choices[0].value = range choices[0].writes {
-		choose(choices[1:], visit)
+	c := choices[0]
+	for _, write := range c.writes {
+		if slices.Contains(c.earlier, write) {
+			continue
+		}
+		*c.value = write
+		if !choose(choices[1:], visit) {
+			return false
+		}
 	}
+	return true
 }
 
 // writeID is the unique value of a micro-operation. It is negative, unlike those of histories.
@@ -56,22 +87,22 @@ func (all txns) withUniqueWrites() (unique txns, choices []choice) {
 	for i, t := range all {
 		t.mops = t.mops.Clone()
 		unique = append(unique, t)
-		addChoice := func(key int32, value *history.Value) {
+		addChoice := func(key int32, value *history.Value, earlier history.List) {
 			writes, later := all.sources(t, key, *value)
 			if writes == nil {
 				writes = later
 			}
 			if writes != nil && t.outcome == history.OK {
-				choices = append(choices, choice{value, writes})
+				choices = append(choices, choice{value, writes, earlier})
 			}
 		}
 		for j := range t.mops {
 			switch m := &t.mops[j]; m.F {
 			case history.Read:
-				addChoice(m.Key, &m.Value)
+				addChoice(m.Key, &m.Value, nil)
 			case history.ReadAll:
 				for k := range m.List {
-					addChoice(m.Key, &m.List[k])
+					addChoice(m.Key, &m.List[k], m.List[:k])
 				}
 			default:
 				m.Value = writeID(i, j)
@@ -100,21 +131,32 @@ func (all txns) sources(reader txn, key int32, v history.Value) (begun, later hi
 	return begun, later
 }
 
-// losesUpdate reports whether two transactions both wrote a key, and both saw the same earlier version of it.
+// losesUpdate reports whether two transactions both wrote a key, and each read it without the other's write.
+// Whichever write came second then replaced or extended a version that its transaction had not seen (Adya's G-cursor).
 func (o *oracle) losesUpdate() bool {
 	updates := func(r read) bool {
 		return (r.own == nil || r.F == history.ReadAll) && written(o.txns[r.txn].mops, r.Key) != nil
 	}
-	version := func(r read) history.List {
-		values := shown(r.Mop)
-		return values[:max(0, len(values)-len(r.own))]
-	}
 	for _, r := range o.reads {
 		for _, s := range o.reads {
-			if r.txn != s.txn && r.Key == s.Key && updates(r) && updates(s) && slices.Equal(version(r), version(s)) {
+			conflicting := r.txn != s.txn && r.Key == s.Key && updates(r) && updates(s)
+			if conflicting && o.missEachOther(r, s) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// missEachOther reports whether each of two reads of a key lacks the writes of the other's transaction. A register
+// hides its earlier versions, so it shows that only if both reads returned the same one.
+func (o *oracle) missEachOther(r, s read) bool {
+	if r.F == history.Read {
+		return r.Value == s.Value
+	}
+	shows := func(r read, writer int) bool {
+		appended := written(o.txns[writer].mops, r.Key)
+		return slices.ContainsFunc(r.List, func(v history.Value) bool { return slices.Contains(appended, v) })
+	}
+	return !shows(r, s.txn) && !shows(s, r.txn)
 }
