@@ -125,8 +125,9 @@ func (st *Stage) add(r *executed) {
 // addHunt shows the hunt of a setting as one cell.
 func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration) {
 	t := report.Total()
+	count := report.Ledger().Total()
 	c := st.cell(Scope{Setting: setting, Faults: randomFaults})
-	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, report.Ledger().Total().Undecided
+	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, count.Undecided
 	undecided := func(cause string, runs int, reason string) {
 		st.Undecided = append(st.Undecided, Undecided{Cell: c.Name, Cause: cause, Runs: runs, Reason: reason})
 		c.Why = cmp.Or(c.Why, reason)
@@ -143,6 +144,7 @@ func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration
 			undecided(string(claim), a.Unknown, string(claim)+": "+a.Why)
 		}
 	}
+	c.Why = cmp.Or(c.Why, count.FirstUndecided.Reason) // The tally omits the unknown answers of aimed runs.
 	for _, f := range t.Failures {
 		c.Why = f.String()
 		if f.Claim == "" {

@@ -93,6 +93,17 @@ func TestSuspectCrashStateIsAGap(t *testing.T) {
 	require.Contains(t, strings.Join(n.report().Doubts, "\n"), suspect.Suspect)
 }
 
+func TestUndecidedAimedRunOfAHuntHasItsReason(t *testing.T) {
+	var l ledger.Ledger
+	unknown := ledger.Answer{Claim: checkers.Converges, Verdict: checkers.Unknown, Reason: "no replica was read"}
+	l.Add(ledger.Run{Series: ledger.Series{Name: "long-outage", Extra: true}, Answers: []ledger.Answer{unknown}})
+	var stage Stage
+	stage.addHunt("abd", &hunt.Report{Blocks: []*hunt.Tally{{Runs: 1, Tested: 1, Ledger: &l}}}, 0)
+	listed := stage.undecidedOf(stage.Cells[0])
+	require.Len(t, listed, 1)
+	require.Contains(t, listed[0].Reason, unknown.Reason)
+}
+
 func TestHuntThatCannotStartIsAGap(t *testing.T) {
 	n := newNight(config(t))
 	n.cfg.Overrides.Nemesis = "meteor"
