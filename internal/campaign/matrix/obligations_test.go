@@ -87,3 +87,17 @@ func TestBrokenPromiseIsSavedAtOnceHoweverTheRunEnds(t *testing.T) {
 		require.NotEmpty(t, results.Broken(saved))
 	}
 }
+
+func TestAnnouncementNamesAnEnlargedCluster(t *testing.T) {
+	ordinary := Base(sut.Subject())
+	ordinary.Nodes = 3
+	cl := &cell{row: row{label: "abd", spec: ordinary}, mix: MixOf("partition")}
+	for nodes, want := range map[int]string{3: ": abd under partition", 5: ": abd on 5 nodes under partition"} {
+		var announced string
+		w := sweep{Config: &Config{Announce: func(line string) { announced = line }}}
+		x := witness{run: new(judged), spec: ordinary}
+		x.spec.Nodes = nodes
+		w.announce(t.Context(), cl, x, []checkers.Claim{checkers.Linearizable})
+		require.Contains(t, announced, want)
+	}
+}

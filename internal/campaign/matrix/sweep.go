@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -215,8 +216,12 @@ func (w *sweep) announce(ctx context.Context, cl *cell, x witness, promises []ch
 		run.dir, err = w.saveRun(context.WithoutCancel(ctx), cl, x)
 		w.err = cmp.Or(w.err, err)
 	}
+	where := cl.row.label
+	if x.spec.Nodes > cl.row.spec.Nodes { // an aimed run has enlarged the cluster
+		where += " on " + textfmt.Plural(x.spec.Nodes, "node")
+	}
 	line := fmt.Sprintf("BROKEN  %s: %s under %s, seed %d",
-		checkers.ListClaims(promises), cl.row.label, cl.mix.Name, x.spec.Seed)
+		checkers.ListClaims(promises), where, cl.mix.Name, x.spec.Seed)
 	if run.dir != nil {
 		line += "; see " + run.dir.Path()
 	}
