@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -30,6 +29,8 @@ func (k *test) request() planner.Request {
 	return r
 }
 
+const forLackOfTime = "for lack of time (use a longer -timeout)"
+
 // reportOmittedRuns names the runs that a flag or the timeout has left out.
 func (k *test) reportOmittedRuns(plan *planner.Series) {
 	switch {
@@ -40,10 +41,10 @@ func (k *test) reportOmittedRuns(plan *planner.Series) {
 	case !plan.CutShort():
 	case testing.Short():
 		planner.OmitAimed("because of -short", plan.Planner)
+	case plan.InFirstRound():
+		planner.OmitAimed(forLackOfTime, plan.Planner)
 	default:
-		planner.OmitAimed("for lack of time", plan.Planner)
-		// Unlike a log, this is shown without -v when go test runs in the package's directory.
-		fmt.Printf("assay: %s left out some runs to fit the timeout: use a longer -timeout\n", k.Name())
+		plan.Ledger.Omit("further seeds, %s", forLackOfTime)
 	}
 }
 
