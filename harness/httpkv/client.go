@@ -138,6 +138,8 @@ func (c localClient) Get(ctx context.Context, key string) (string, error) {
 		switch {
 		case slices.Contains(c.api.NotAReplica, status.Code):
 			return "", kv.ErrNotAReplica
+		case status.Code == http.StatusUnauthorized, status.Code == http.StatusTooManyRequests:
+			// These have the same meaning for every key.
 		case status.Code < http.StatusInternalServerError:
 			return "", fmt.Errorf("%w (if the key belongs to other nodes, declare %d as not-a-replica)", err, status.Code)
 		}

@@ -198,6 +198,10 @@ func TestLocalRecords(t *testing.T) {
 	cluster, _ := serve(t, 410, "")
 	_, err := d.Inspect(t.Context(), cluster, 1, []string{"k"})
 	assert.ErrorContains(t, err, "declare 410 as not-a-replica")
+	cluster, _ = serve(t, 401, "")
+	_, err = d.Inspect(t.Context(), cluster, 1, []string{"k"})
+	require.Error(t, err)
+	assert.NotContains(t, err.Error(), "not-a-replica")
 	d.Status.NotAReplica = []int{404}
 	_, err = d.Describe()
 	assert.ErrorContains(t, err, "404 cannot mean not-a-replica")
