@@ -27,13 +27,12 @@ type Changes struct {
 func (c *Changes) apply(s experiment.Spec) experiment.Spec {
 	if c.Setting != "" || c.Subject != nil {
 		// A stored run has its setting's quorums filled in. Those are not the user's choice.
-		usual := s
-		usual.R, usual.W = 0, 0
-		if d, err := usual.Deployed(); err == nil && d.R == s.R && d.W == s.W {
-			s = usual
-			usual.N = 0
-			if d, err := usual.Deployed(); err == nil && d.N == s.N {
-				s = usual
+		if r, w, ok := experiment.DefaultQuorums(s); ok && r == s.R && w == s.W {
+			s.R, s.W = 0, 0
+			unsized := s
+			unsized.N = 0
+			if d, err := unsized.Deployed(); err == nil && d.N == s.N {
+				s = unsized
 			}
 		}
 		s.Setting, s.Subject = cmp.Or(c.Setting, s.Setting), cmp.Or(c.Subject, s.Subject)

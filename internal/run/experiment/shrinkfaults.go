@@ -211,14 +211,13 @@ const fewestNodes = 3
 // withFewerNodes returns the spec on each smaller cluster, the smallest first. It returns none if the
 // quorums are not the setting's defaults.
 func withFewerNodes(was Spec) (smaller []Spec) {
-	usual := was
-	usual.R, usual.W = 0, 0
-	d, err := usual.Deployed()
-	if err != nil || cmp.Or(was.R, d.R) != d.R || cmp.Or(was.W, d.W) != d.W {
+	r, w, ok := DefaultQuorums(was)
+	if !ok || cmp.Or(was.R, r) != r || cmp.Or(was.W, w) != w {
 		return nil
 	}
 	for nodes := fewestNodes; nodes < was.Nodes; nodes++ {
-		s := usual
+		s := was
+		s.R, s.W = 0, 0
 		s.Nodes = nodes
 		if set, _ := s.setting(); !declaresN(set) { // otherwise the promises may depend on N
 			s.N = min(s.N, nodes)
