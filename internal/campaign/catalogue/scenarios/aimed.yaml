@@ -270,3 +270,34 @@
   faults:
     - [link:reset:replies:majority:5%@1s, partition:replies:one@1s]
   load: {duration: 4s, rate: 200, keys: 2, clients: 12, reads: 0.5}
+
+# A compaction may leave a node's data unprotected for a few milliseconds, and the other replicas would repair the loss.
+# So n2 misses the writes, n0 crashes in that window, and n1 is down when they return. A correct n0 still has the data.
+# The crash is armed late and keys are many, so that some of those writes have left the log for a snapshot.
+- &unsynced-replacement
+  name: unsynced-replacement
+  doc: A node loses power when it has replaced a file. It then has the only reachable copy of some writes.
+  exposes: *everything
+  shape: cluster
+  worlds: [program]
+  faults:
+    - [power:prefix:n0:site=after-re*:1.7s@1.2s-2.8s] # rename or remove
+    - &away-before [kill:n2@0s-2.8s, power:n2@0s-2.8s]
+    - &away-after [kill:n1@2.7s-5s, power:n1@2.7s-5s]
+  load: {duration: 8s, rate: 300, keys: 300, reads: 0.3}
+
+- <<: *unsynced-replacement
+  name: interrupted-rewrite
+  doc: A node crashes when it has truncated a file. It then has the only reachable copy of some writes.
+  faults:
+    - [kill:n0:site=after-truncate/*:1.7s@1.2s-2.8s]
+    - *away-before
+    - *away-after
+
+- <<: *unsynced-replacement
+  name: early-removal
+  doc: A node crashes when it has removed a file. It then has the only reachable copy of some writes.
+  faults:
+    - [kill:n0:site=after-remove/*:1.7s@1.2s-2.8s]
+    - *away-before
+    - *away-after

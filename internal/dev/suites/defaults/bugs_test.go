@@ -40,6 +40,18 @@ func TestDefaultTestFindsTheBugs(t *testing.T) {
 	}
 }
 
+// Each of these variants leaves one node's data unprotected for a moment, and the other replicas hide most such losses.
+func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
+	testsize.Long(t)
+	variants := []string{"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first"}
+	for _, variant := range testsize.Pick(variants[:1], variants) {
+		t.Run(variant, func(t *testing.T) {
+			broken, output := goTest(t, "TestStore", "BUG="+variant)
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
+
 // The HTTP driver assumes a DELETE route. These variants of the store lack one, and are correct.
 func TestStoreWithoutDeletesPasses(t *testing.T) {
 	testsize.Long(t)

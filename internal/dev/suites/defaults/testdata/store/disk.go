@@ -148,12 +148,34 @@ func compact() {
 	for _, rec := range data {
 		lines = append(lines, entry(rec)...)
 	}
+	if bug == "new-log-not-synced" {
+		replaceLog(lines)
+		return
+	}
 	writeSnapshot(lines)
 	must(wal.Truncate(0))
 	must(wal.Sync())
 }
 
+// replaceLog compacts without a snapshot. Only the next append syncs the new log.
+func replaceLog(lines []byte) { // bug:new-log-not-synced
+	f, err := os.OpenFile(dir+"/log.new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_APPEND, 0o644)
+	must(err)
+	_, err = f.Write(lines)
+	must(err)
+	must(os.Rename(dir+"/log.new", dir+"/log"))
+	syncPath(dir)
+	must(wal.Close())
+	wal = f
+}
+
 func writeSnapshot(lines []byte) {
+	if bug == "snapshot-overwritten" {
+		must(os.WriteFile(dir+"/snapshot", lines, 0o644))
+		syncPath(dir + "/snapshot")
+		syncPath(dir)
+		return
+	}
 	if bug == "leftover-blocks-start" {
 		f, err := os.OpenFile(dir+"/snapshot.new", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 		must(err)
@@ -166,6 +188,9 @@ func writeSnapshot(lines []byte) {
 		return
 	}
 	syncPath(dir + "/snapshot.new")
+	if bug == "snapshot-removed-first" {
+		must(os.RemoveAll(dir + "/snapshot"))
+	}
 	must(os.Rename(dir+"/snapshot.new", dir+"/snapshot"))
 	syncPath(dir)
 }
