@@ -120,7 +120,11 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, f re
 		says += "; two runs of this build also differ, which is a bug in assay, first in " + divergence
 		return ended(results.ExitFailed, conclude(says, anew))
 	case sameBuild:
-		return ended(results.ExitFailed, conclude(says+" from the build that recorded it", anew))
+		says += " from the build that recorded it"
+		if before.Test.SubjectFile != "" {
+			says += ". If the subject file reads environment variables, give them the values that they had in that run."
+		}
+		return ended(results.ExitFailed, conclude(says, anew))
 	}
 	says += fmt.Sprintf(": it was recorded by another build (%s; this is %s). The new history was checked, %s: %s (recorded: %s).",
 		textfmt.Printable(before.Test.Assay.String()), results.ThisBuild(), ops, out.Verdict, before.Verdicts.Verdict)
