@@ -18,7 +18,7 @@ import (
 var lawBudget = checkers.Budget{Work: 20_000}
 
 func TestLawsHoldForRandomHistories(t *testing.T) {
-	t.Parallel() // The isolation levels alone take as long as all oracles, because repeated values exhaust the budget.
+	t.Parallel()
 	for _, f := range families {
 		if d, _ := checkers.Define(f.claims()[0]); d.Models == nil {
 			continue
@@ -67,11 +67,18 @@ func (l laws) undecided(r checkers.Result) bool {
 	return r.Verdict == checkers.Unknown && (r.Code == "budget" || l.family.mayBeUnknown(r.Claim, l.in))
 }
 
+// decided returns the claims whose result another check can contradict. Checking the others again would only
+// exhaust the budget again.
+func (l laws) decided() []checkers.Claim {
+	return slices.DeleteFunc(slices.Clone(l.claims), func(c checkers.Claim) bool {
+		return l.undecided(checkers.ResultOf(l.results, c))
+	})
+}
+
 func (l laws) appendingRepairsNothing() {
-	safety := slices.DeleteFunc(slices.Clone(l.claims), func(c checkers.Claim) bool {
+	safety := slices.DeleteFunc(l.decided(), func(c checkers.Claim) bool {
 		d, _ := checkers.Define(c)
-		whole := checkers.ResultOf(l.results, c)
-		return d.Ending || whole.Verdict == checkers.Broken || l.undecided(whole)
+		return d.Ending || checkers.ResultOf(l.results, c).Verdict == checkers.Broken
 	})
 	ops := l.in.History.Ops
 	for i := 1; i < len(ops); i += 1 + len(ops)/10 {
@@ -100,13 +107,19 @@ func recordedBefore(whole *history.History, t int64) *history.History {
 }
 
 func (l laws) implicationsHold() {
+	known := slices.Clone(l.results)
+	isKnown := func(c checkers.Claim) bool {
+		return slices.ContainsFunc(known, func(r checkers.Result) bool { return r.Claim == c })
+	}
 	for _, stronger := range l.results {
 		if stronger.Verdict != checkers.Held {
 			continue
 		}
 		d, _ := checkers.Define(stronger.Claim)
-		for _, weaker := range l.check(l.in, d.Implies) {
-			if weaker.Verdict == checkers.Broken {
+		unchecked := slices.DeleteFunc(slices.Clone(d.Implies), isKnown)
+		known = append(known, l.check(l.in, unchecked)...)
+		for _, claim := range d.Implies {
+			if weaker := checkers.ResultOf(known, claim); weaker.Verdict == checkers.Broken {
 				l.fail("by implication", stronger, weaker)
 			}
 		}
@@ -114,14 +127,14 @@ func (l laws) implicationsHold() {
 }
 
 func (l laws) namesDoNotMatter() {
-	for _, r := range l.check(renamed(l.in, l.family.options), l.claims) {
+	for _, r := range l.check(renamed(l.in, l.family.options), l.decided()) {
 		l.agree("after renaming", r)
 	}
 }
 
 func (l laws) agree(how string, r checkers.Result) {
 	original := checkers.ResultOf(l.results, r.Claim)
-	if r.Verdict != original.Verdict && !l.undecided(r) && !l.undecided(original) {
+	if r.Verdict != original.Verdict && !l.undecided(r) {
 		l.fail(how, r, original)
 	}
 }
@@ -134,7 +147,7 @@ func (l laws) streamsAgree() {
 		return history.Stream(&file, to)
 	}
 	options := l.family.options
-	for _, claim := range l.claims {
+	for _, claim := range l.decided() {
 		var results []checkers.Result
 		var err error
 		registers := options.Model == checkers.ModelRegister || options.Model == checkers.ModelCASRegister
