@@ -19,6 +19,7 @@ import (
 	"time"
 
 	dockerclient "github.com/docker/docker/client"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
@@ -187,10 +188,13 @@ func TestEngineLost(t *testing.T) {
 	victim := startVictim(t, "DOCKER_HOST=unix://"+path, "TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE=/var/run/docker.sock")
 	require.Empty(t, victim.losses(t))
 	cut()
-	eventually(t, "the loss is noticed", func() bool {
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		lost := victim.losses(t)
-		return len(lost) > 0 && lost[len(lost)-1].Fatal && strings.Contains(lost[len(lost)-1].What, "container engine")
-	})
+		require.NotEmpty(c, lost)
+		last := lost[len(lost)-1]
+		require.True(c, last.Fatal, last.What)
+		require.Contains(c, last.What, "container engine")
+	}, patience, 20*time.Millisecond)
 	t.Logf("%+v", victim.losses(t))
 	require.Eventually(t, func() bool { return len(leftOf(t, victim.run)) == 0 }, 2*agent.RunLease, 100*time.Millisecond, "its reaper knows")
 }
@@ -208,7 +212,21 @@ func forward(ctx context.Context, c *net.UnixConn, dial func(context.Context) (n
 		_, _ = io.Copy(engine, c)
 		_ = engine.(*net.UnixConn).CloseWrite()
 	}()
-	_, _ = io.Copy(c, engine)
+	_, _ = io.Copy(untilDone{ctx, c}, engine)
+}
+
+// untilDone writes until its context is done. The proxy closes its connections one by one, so the engine could
+// otherwise answer on one of them after another has ended, and the harness would rightly not consider it lost.
+type untilDone struct {
+	ctx context.Context
+	to  io.Writer
+}
+
+func (w untilDone) Write(p []byte) (int, error) {
+	if err := w.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return w.to.Write(p)
 }
 
 // TestLeftovers kills a harness and its reaper, and lets the next run find what they

@@ -131,11 +131,16 @@ const (
 
 // mind records a loss if an agent exits unexpectedly.
 func (ag *agents) mind(c *channel, role, node string) {
-	what, fatal := duty(role, node)
 	<-c.closed
+	ag.recordLoss(c, role, node)
+}
+
+// recordLoss records why the channel to an agent has ended, unless that was expected.
+func (ag *agents) recordLoss(c *channel, role, node string) {
 	if c.released.Load() || ag.closing.Load() {
 		return
 	}
+	what, fatal := duty(role, node)
 	reason := make(chan string, 1)
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)

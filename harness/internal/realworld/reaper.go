@@ -4,6 +4,7 @@ package realworld
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -56,6 +57,10 @@ func (rp *reaper) beat() {
 		ctx, cancel := context.WithTimeout(context.Background(), agent.RunLease)
 		err := rp.agent.call(ctx, agent.OpBeat, nil, nil)
 		cancel()
+		if errors.Is(err, errAgentGone) { // only the first fatal loss is kept, so it must name the cause
+			rp.agents.recordLoss(rp.agent, agent.RoleReaper, "")
+			return
+		}
 		if err != nil {
 			what, fatal := duty(agent.RoleReaper, "")
 			rp.losses.add(fatal, fmt.Sprintf("%s does not respond: %v", what, err))
