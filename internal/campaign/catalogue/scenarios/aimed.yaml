@@ -273,6 +273,7 @@
 
 # A compaction may leave a node's data unprotected for a few milliseconds, and the other replicas would repair the loss.
 # So n2 misses the writes, n0 crashes in that window, and n1 is down when they return. A correct n0 still has the data.
+# In a cluster of five, n4 is down with n2, and n3 with n1.
 # The crash is armed late and keys are many, so that some of those writes have left the log for a snapshot.
 - &unsynced-replacement
   name: unsynced-replacement
@@ -282,8 +283,8 @@
   worlds: [program]
   faults:
     - [power:prefix:n0:site=after-re*:1.7s@1.2s-2.8s] # rename or remove
-    - &away-before [kill:n2@0s-2.8s, power:n2@0s-2.8s]
-    - &away-after [kill:n1@2.7s-5s, power:n1@2.7s-5s]
+    - &away-before [kill:n2:n4@0s-2.8s, power:n2:n4@0s-2.8s, kill:n2@0s-2.8s, power:n2@0s-2.8s]
+    - &away-after [kill:n1:n3@2.7s-5s, power:n1:n3@2.7s-5s, kill:n1@2.7s-5s, power:n1@2.7s-5s]
   load: {duration: 8s, rate: 300, keys: 300, reads: 0.3}
 
 - <<: *unsynced-replacement
