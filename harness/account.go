@@ -140,6 +140,9 @@ type PlannedFault struct {
 	// followers or around a node that is still starting. It counts as neither verified nor failed.
 	// So does a fault that was skipped because its target had stopped for good, or by [Aim.Optional].
 	Idle bool `json:"idle,omitempty"`
+	// Unreached reports that the fault waited for a [Site] which none of its nodes passed in that time. It is false
+	// for a power loss that stayed idle because the node had synced everything at the site.
+	Unreached bool `json:"unreached,omitempty"`
 }
 
 // VariantOf returns the variant of a fault, if the fault has a method Variant() string.

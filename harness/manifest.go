@@ -111,6 +111,7 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 	}
 	if t := e.triggered.Load(); t != nil {
 		f, p.Detail, p.At, p.For = t.Fault, m.secrets.Text(t.Fault.String()), t.At, t.For
+		p.Unreached = isUnreached(f)
 	}
 	if f != nil {
 		p.Nodes = f.Nodes()

@@ -135,6 +135,12 @@ type SiteWorld interface {
 // ErrNoSites is the error of worlds that lack [CanAimAtSites].
 var ErrNoSites = errors.New("only the program world observes the sites that a node passes: use that world, or a fault at a random time")
 
+// isUnreached returns [PlannedFault.Unreached] for the result of [Triggered.Await].
+func isUnreached(f Fault) bool {
+	u, ok := f.(interface{ Unreached() bool })
+	return ok && u.Unreached()
+}
+
 // sites returns [Account.Sites].
 func (m *manifest) sites() []Site {
 	w, ok := m.world.(SiteWorld)

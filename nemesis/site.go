@@ -180,25 +180,36 @@ func (c *SiteCrash) checkWorld(w harness.World) error { return w.Supports(harnes
 func (c *SiteCrash) Await(
 	ctx context.Context, w harness.World, window, margin time.Duration,
 ) (harness.Fault, time.Duration) {
-	crash, err := c.crash(ctx, w, window, margin)
+	world, ok := w.(harness.SiteWorld)
+	if !ok {
+		return &missedCrash{SiteCrash: c, why: harness.ErrNoSites}, 0
+	}
+	before := c.passes(world)
+	crash, err := c.crash(ctx, world, window, margin)
 	if err != nil {
-		return &missedCrash{c, err}, 0
+		return &missedCrash{SiteCrash: c, why: err, unreached: c.passes(world) == before}, 0
 	}
 	return crash, c.Down
 }
 
-func (c *SiteCrash) crash(ctx context.Context, w harness.World, window, margin time.Duration) (*siteCrashed, error) {
-	world, ok := w.(harness.SiteWorld)
-	if !ok {
-		return nil, harness.ErrNoSites
+// passes returns how often the targets have passed a matching site.
+func (c *SiteCrash) passes(w harness.SiteWorld) (count uint64) {
+	for _, s := range w.Sites() {
+		if slices.Contains(c.Targets, s.Node) && c.Site.Match(s.Name) {
+			count += s.Count
+		}
 	}
+	return count
+}
+
+func (c *SiteCrash) crash(ctx context.Context, w harness.SiteWorld, window, margin time.Duration) (*siteCrashed, error) {
 	felt, err := feltBy(ctx, w, c.Targets)
 	if err != nil {
 		return nil, err
 	}
-	pass, err := world.CrashAt(ctx, c.trap(c.Targets, window, c.Down+margin))
+	pass, err := w.CrashAt(ctx, c.trap(c.Targets, window, c.Down+margin))
 	if pass == nil && (err == nil || ctx.Err() != nil) {
-		return nil, idleError(c.whyMissed(world.Sites()))
+		return nil, idleError(c.whyMissed(w.Sites()))
 	} else if err != nil {
 		return nil, err
 	}
@@ -289,8 +300,12 @@ func (untriggered) ProveHealed(context.Context, harness.World) (string, error) {
 // missedCrash is a SiteCrash that crashed no node.
 type missedCrash struct {
 	*SiteCrash
-	why error
+	why       error
+	unreached bool
 }
+
+// Unreached returns [harness.PlannedFault.Unreached].
+func (m *missedCrash) Unreached() bool { return m.unreached }
 
 func (m *missedCrash) Nodes() []int                                                { return nil }
 func (m *missedCrash) Apply(context.Context, harness.World, time.Duration) error   { return nil }

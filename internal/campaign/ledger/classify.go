@@ -61,6 +61,7 @@ func Classify(e Ending) Run {
 	}
 	if e.Recorded != nil && e.Recorded.Account != nil {
 		r.ClientWarning = e.Recorded.Account.ClientWarning
+		r.SitesUnreached = sitesUnreached(e.Recorded.Account.Planned)
 	}
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
 	return r
@@ -82,9 +83,14 @@ func (e *Ending) counts(r *checkers.Result) bool {
 // depend on that. A pattern of sites is part of the name, because it may match nothing.
 func FaultName(f nemesis.Spec) string {
 	if strings.Contains(f.Options, "site=") {
-		return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
+		return entryName(f)
 	}
 	return f.Told().String()
+}
+
+// entryName returns an entry without its times and its limit, as in harness.PlannedFault.Entry.
+func entryName(f nemesis.Spec) string {
+	return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
 }
 
 // faults divides the faults of a run by whether they took effect. A variant is evidence for its kind too.
@@ -106,7 +112,7 @@ func (e *Ending) faults(rejected []string) (verified, unverified []string) {
 	}
 	for _, f := range e.Requested {
 		name := FaultName(f)
-		if slices.Contains(verified, f.Told().String()) && !slices.Contains(rejected, f.String()) {
+		if slices.Contains(verified, f.Told().String()) && !slices.Contains(rejected, entryName(f)) {
 			verified = union(verified, name)
 		} else {
 			unverified = union(unverified, name, f.Kind)
@@ -119,4 +125,17 @@ func tookEffect(p *harness.PlannedFault, h *history.History) bool {
 	return p.ID != nil && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
 		return f.ID == *p.ID && f.Effect.OK && f.InForce.OK
 	})
+}
+
+func sitesUnreached(planned []harness.PlannedFault) (unreached bool) {
+	for _, p := range planned {
+		if !p.Traits.Any(harness.AtSite) {
+			continue
+		}
+		if !p.Unreached {
+			return false
+		}
+		unreached = true
+	}
+	return unreached
 }

@@ -88,6 +88,19 @@ func TestTheWarningOfAClientIsNamedOnce(t *testing.T) {
 	require.Equal(t, []string{"Not tested: a blind spot of the client: it reads one sibling."}, l.Remarks())
 }
 
+func TestAnotherKillDoesNotVerifyASite(t *testing.T) {
+	const entry = "kill:site=after-remove/*"
+	for _, timing := range []string{"", "@1s", "@1s-2s"} {
+		atSite, err := nemesis.Parse(entry + timing)
+		require.NoError(t, err)
+		e := ending("kill", true, checkers.Held)
+		e.Requested = append(e.Requested, atSite...)
+		verified, unverified := e.faults([]string{entry})
+		require.Equal(t, []string{"kill"}, verified, timing)
+		require.Equal(t, []string{entry}, unverified, timing)
+	}
+}
+
 func TestMergingIgnoresOrderAndGrouping(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 200 {

@@ -21,6 +21,8 @@ type Run struct {
 	Answers []Answer
 	// Verified are the faults that took effect, and Unverified the others that were requested.
 	Verified, Unverified []string
+	// SitesUnreached means that the run had faults at sites, and that the nodes passed none of those sites in time.
+	SitesUnreached bool
 	// Untested is why the run tested too little, or "".
 	Untested string
 	// ClientWarning is harness.Account.ClientWarning.

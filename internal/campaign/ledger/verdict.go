@@ -72,7 +72,8 @@ func (l *Ledger) unreachedExtras() []string {
 	return []string{"the aimed runs " + textfmt.List(names) + ", which need a higher --for or --runs"}
 }
 
-// undecidedExtras returns a sentence for each name of an extra series in which no run was decided.
+// undecidedExtras describes the extra series in which no run was decided. Those with the same scope and reason share
+// a sentence.
 func (l *Ledger) undecidedExtras() (sentences []string) {
 	byName := map[string][]Series{}
 	for _, s := range l.Counts.Keys() {
@@ -80,14 +81,24 @@ func (l *Ledger) undecidedExtras() (sentences []string) {
 			byName[s.Name] = append(byName[s.Name], s)
 		}
 	}
+	type group struct{ where, reason string }
+	var groups []group
+	names := map[group][]string{}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		first, others := byName[name][0], len(byName[name])-1
 		where := first.Scope.String()
 		if others > 0 {
 			where += " and " + textfmt.Plural(others, "other setting")
 		}
+		g := group{where, l.Counts[first].FirstUndecided.Reason}
+		if names[g] == nil {
+			groups = append(groups, g)
+		}
+		names[g] = append(names[g], name)
+	}
+	for _, g := range groups {
 		sentences = append(sentences, fmt.Sprintf("%s: the runs of %s were undecided (%s)",
-			where, name, l.Counts[first].FirstUndecided.Reason))
+			g.where, textfmt.List(names[g]), g.reason))
 	}
 	return sentences
 }

@@ -111,7 +111,7 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 		}, untilFailure)
 		require.Equal(t, want, p.Ledger.Status())
 		if want == tally.Held {
-			require.Contains(t, strings.Join(p.Ledger.Remarks(), " "), "the runs of power-outages were undecided")
+			require.Regexp(t, "the runs of [^.]*power-outages[^.]* were undecided", strings.Join(p.Ledger.Remarks(), " "))
 		}
 	}
 }

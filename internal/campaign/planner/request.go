@@ -119,7 +119,11 @@ func (r *Run) MarkAimed(run *ledger.Run) {
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
 		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
 	})
-	if run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0 {
+	switch {
+	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
 		run.Untested = "no fault was seen to take effect"
+	case run.Untested == "" && run.SitesUnreached: // the other faults only prepare that crash
+		run.Untested = "the file operation that triggers the crash did not occur; " +
+			"if your server compacts its files, make it do so about every 200 writes"
 	}
 }

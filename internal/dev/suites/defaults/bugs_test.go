@@ -40,15 +40,37 @@ func TestDefaultTestFindsTheBugs(t *testing.T) {
 	}
 }
 
+// TestFiveReplicas is like TestStore, with a copy of each key on five nodes.
+func TestFiveReplicas(t *testing.T) {
+	testsize.Long(t)
+	assay.Test(t, subjectfile.Must(t, "testdata/assay.yaml"), "register", assay.Nodes(5), assay.Quorums("5/3/3"))
+}
+
 // Each of these variants leaves one node's data unprotected for a moment, and the other replicas hide most such losses.
 func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 	testsize.Long(t)
 	variants := []string{"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first"}
 	for _, variant := range testsize.Pick(variants[:1], variants) {
-		t.Run(variant, func(t *testing.T) {
-			broken, output := goTest(t, "TestStore", "BUG="+variant)
-			require.NotEmpty(t, broken, output)
-		})
+		for _, test := range []string{"TestStore", "TestFiveReplicas"} {
+			t.Run(variant+"/"+test, func(t *testing.T) {
+				broken, output := goTest(t, test, "BUG="+variant)
+				require.NotEmpty(t, broken, output)
+			})
+		}
+	}
+}
+
+// The correct store renames and truncates files, and removes none. It has nothing to lose at a rename, so that power
+// loss never happens, but the rename was tested.
+func TestUnreachedCompactionsAreReported(t *testing.T) {
+	testsize.Long(t)
+	for variant, unreached := range map[string]string{
+		"none":                   "early-removal",
+		"compacts-only-at-start": "early-removal, interrupted-rewrite and unsynced-replacement",
+	} {
+		broken, output := goTest(t, "TestStore", "BUG="+variant)
+		require.Empty(t, broken, output)
+		require.Regexp(t, "Not tested: .* the runs of "+unreached+" were undecided .* compacts", output)
 	}
 }
 

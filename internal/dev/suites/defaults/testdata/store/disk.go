@@ -119,7 +119,8 @@ func commit(recs []record) {
 	for _, rec := range recs {
 		data[rec.key] = rec
 	}
-	if logged += len(recs); logged >= compactAfter {
+	logged += len(recs)
+	if logged >= compactAfter && bug != "compacts-only-at-start" { // that variant is correct
 		compact()
 	}
 }
