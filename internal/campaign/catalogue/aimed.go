@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -17,6 +18,7 @@ type Entry struct {
 	Claims     []checkers.Claim
 	Worlds     []string
 	ExtraNodes bool
+	Steps      harness.SitePattern
 	// Early means that a hunt starts with an optional entry, as it does with the required ones.
 	Early bool
 }
@@ -26,6 +28,7 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 	err := e.decode(n, map[string]field{
 		"exposes":     {&e.Claims, "a list of claims"},
 		"worlds":      {&e.Worlds, "a list of worlds"},
+		"steps":       {&e.Steps, "a pattern of sites"},
 		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},
 	})

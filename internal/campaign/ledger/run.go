@@ -80,6 +80,8 @@ func (r *Run) Reason() string {
 		return r.Findings[0].Reason
 	case r.Stopped:
 		return "the run was stopped before it had a verdict"
+	case r.Untested != "" && r.Series.Extra: // it is printed after "Not tested"
+		return r.Untested
 	case r.Untested != "":
 		return string(checkers.Tested) + ": " + r.Untested
 	case len(r.Answers) == 0:

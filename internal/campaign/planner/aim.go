@@ -25,7 +25,7 @@ func (r *Request) Aim(round int, can Abilities) (runs []Run) {
 	for i, e := range catalogue.Aimed(r.Spec.World) {
 		if e.Shape.Check(r.Spec.Nodes) == nil && !(r.Brief && e.Optional) {
 			seed := r.Spec.Seed + uint64(round)*seedsPerRound + uint64((i+1)*seedsPerEntry)
-			runs = append(runs, a.fit(e, seed)...)
+			runs = append(runs, a.expand(e, seed)...)
 		}
 	}
 	return runs
@@ -40,8 +40,22 @@ type aimer struct {
 	wanted []checkers.Claim // those that it names, or else all promises
 }
 
+// expand returns the runs of an entry. One that is aimed at compactions has runs for each step that it selects.
+func (a *aimer) expand(e *catalogue.Entry, seed uint64) (runs []Run) {
+	general := a.fit(e, seed, "")
+	if e.Steps == "" || len(general) == 0 {
+		return general
+	}
+	for _, step := range a.can.Steps(withFaults(general[0].Spec, nil)) {
+		if e.Steps.Match(step) {
+			runs = append(runs, a.fit(e, seed, step)...)
+		}
+	}
+	return runs
+}
+
 // fit returns the run of an entry with all possible faults, and runs with fewer for the promises that those suspend.
-func (a *aimer) fit(e *catalogue.Entry, seed uint64) (runs []Run) {
+func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 	exposed := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool {
 		return !e.Exposes(c) || !e.Checks(c)
 	})
@@ -52,6 +66,7 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64) (runs []Run) {
 	if !ok {
 		return nil
 	}
+	loaded.step = step
 	var attacked []checkers.Claim
 	for _, promise := range append([]checkers.Claim{anyClaim}, exposed...) {
 		if slices.Contains(attacked, promise) {

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -56,6 +57,9 @@ func (a *aimer) chooseFaults(run *loadedRun, promise checkers.Claim) (mix, bool)
 	for _, row := range run.Entry.Rows {
 		for i := range row {
 			f := run.timed(row[(i+a.round)%len(row)])
+			if run.step != "" {
+				f.Options = strings.Replace(f.Options, "site=*", "site="+run.step, 1)
+			}
 			f.Limit = nemesis.LimitOf(a.listed)
 			origins, permitted := a.originsOf(f)
 			if permitted && try([]nemesis.Spec{f}, origins) {

@@ -18,6 +18,7 @@ import (
 type Abilities struct {
 	Deletes    bool
 	ExtraNodes bool // the cluster may have more nodes than a key has replicas
+	Steps      StepFinder
 }
 
 // Probe tries the abilities that a subject may only appear to have, in short runs without faults. For example, the
@@ -54,6 +55,7 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 	} else if setting.Quorums != "" && hasFixedSize(calm) && r.replicatesEverywhere(calm) {
 		l.Omit("more nodes than N, because the cluster has a fixed size (if it can grow, set scales or MinNodes)")
 	}
+	can.Steps = r.stepFinder(ctx, l)
 	return can
 }
 

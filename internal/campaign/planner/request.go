@@ -92,6 +92,8 @@ type Run struct {
 	Entry *catalogue.Entry
 	// Flags are those in which an aimed run differs from an ordinary one.
 	Flags string
+
+	step string // the site of its crash, if the entry has Steps
 }
 
 // Classify classifies what experiment.Execute returned for the run; see [campaign.Classify].
@@ -114,16 +116,18 @@ func (r *Run) Classify(
 // MarkAimed moves the result of an aimed run to the extra series of its entry.
 func (r *Run) MarkAimed(run *ledger.Run) {
 	run.Series.Name, run.Series.Extra = r.Entry.Name, true
+	if r.step != "" {
+		run.Series.Name += " at " + r.step
+	}
 	run.Series.OneSided = r.Spec.MaxOps > 0 // the load ends before the recovery
 	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
 		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
 	})
 	switch {
+	case r.step != "" && run.SitesUnreached: // the other faults only prepare that crash
+		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
 		run.Untested = "no fault was seen to take effect"
-	case run.Untested == "" && run.SitesUnreached: // the other faults only prepare that crash
-		run.Untested = "the file operation that triggers the crash did not occur; " +
-			"if your server compacts its files, make it do so about every 200 writes"
 	}
 }

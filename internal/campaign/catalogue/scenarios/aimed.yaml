@@ -7,6 +7,8 @@
 #   extra-nodes  The cluster has two nodes more than N, if the subject permits that.
 #   faults       A run takes the first possible fault of each row, and needs one from the first row. Each further round
 #                begins one place later in every row and list. Without rows, a run has the faults of its request.
+#   steps        A pattern of sites. The entry has a run for each matching step of the subject's compactions, whose
+#                name replaces the * of site=*. A run without faults finds the steps, so these entries need the same load.
 #   optional     A Go test in real time leaves the entry out.
 #
 # Times count from the start of the fault phase, which is five eighths of the duration, and are scaled with it.
@@ -279,26 +281,19 @@
   name: unsynced-replacement
   doc: A node loses power when it has replaced a file. It then has the only reachable copy of some writes.
   exposes: *everything
-  shape: cluster
   worlds: [program]
+  steps: after-re* # rename or remove
   faults:
-    - [power:prefix:n0:site=after-re*:1.7s@1.2s-2.8s] # rename or remove
+    - [power:prefix:n0:site=*:1.7s@1.2s-2.8s]
     - &away-before [kill:n2:n4@0s-2.8s, power:n2:n4@0s-2.8s, kill:n2@0s-2.8s, power:n2@0s-2.8s]
     - &away-after [kill:n1:n3@2.7s-5s, power:n1:n3@2.7s-5s, kill:n1@2.7s-5s, power:n1@2.7s-5s]
   load: {duration: 8s, rate: 300, keys: 300, reads: 0.3}
 
 - <<: *unsynced-replacement
-  name: interrupted-rewrite
-  doc: A node crashes when it has truncated a file. It then has the only reachable copy of some writes.
+  name: interrupted-compaction
+  doc: A node crashes when it has created, truncated, renamed or removed a file, and no other replica can repair it.
+  steps: "*"
   faults:
-    - [kill:n0:site=after-truncate/*:1.7s@1.2s-2.8s]
-    - *away-before
-    - *away-after
-
-- <<: *unsynced-replacement
-  name: early-removal
-  doc: A node crashes when it has removed a file. It then has the only reachable copy of some writes.
-  faults:
-    - [kill:n0:site=after-remove/*:1.7s@1.2s-2.8s]
+    - [kill:n0:site=*:1.7s@1.2s-2.8s, power:n0:site=*:1.7s@1.2s-2.8s]
     - *away-before
     - *away-after

@@ -49,7 +49,7 @@ func TestFiveReplicas(t *testing.T) {
 // Each of these variants leaves one node's data unprotected for a moment, and the other replicas hide most such losses.
 func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 	testsize.Long(t)
-	variants := []string{"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first"}
+	variants := []string{"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first", "snapshot-renamed-first"}
 	for _, variant := range testsize.Pick(variants[:1], variants) {
 		for _, test := range []string{"TestStore", "TestFiveReplicas"} {
 			t.Run(variant+"/"+test, func(t *testing.T) {
@@ -60,17 +60,18 @@ func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 	}
 }
 
-// The correct store renames and truncates files, and removes none. It has nothing to lose at a rename, so that power
-// loss never happens, but the rename was tested.
+// The correct store has nothing to lose at its rename. That power loss never happens, but the rename was tested.
 func TestUnreachedCompactionsAreReported(t *testing.T) {
 	testsize.Long(t)
-	for variant, unreached := range map[string]string{
-		"none":                   "early-removal",
-		"compacts-only-at-start": "early-removal, interrupted-rewrite and unsynced-replacement",
+	notice := regexp.MustCompile("Not tested: .*(compaction|unsynced-replacement).*")
+	for variant, want := range map[string]string{
+		"none":            "^$",
+		"compacts-late":   "unsynced-replacement at after-rename/data/snapshot .* did not reach that step",
+		"compacts-rarely": "compactions, because node 0 renamed, truncated and removed no file",
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
-		require.Regexp(t, "Not tested: .* the runs of "+unreached+" were undecided .* compacts", output)
+		require.Regexp(t, want, notice.FindString(output), variant)
 	}
 }
 

@@ -120,9 +120,20 @@ func commit(recs []record) {
 		data[rec.key] = rec
 	}
 	logged += len(recs)
-	if logged >= compactAfter && bug != "compacts-only-at-start" { // that variant is correct
+	if logged >= logLimit() {
 		compact()
 	}
+}
+
+// logLimit returns the number of records that start a compaction. The variants are correct.
+func logLimit() int {
+	switch bug {
+	case "compacts-late":
+		return 6 * compactAfter
+	case "compacts-rarely":
+		return 500 * compactAfter
+	}
+	return compactAfter
 }
 
 func appendLog(lines []byte) error {
@@ -174,6 +185,18 @@ func writeSnapshot(lines []byte) {
 	if bug == "snapshot-overwritten" {
 		must(os.WriteFile(dir+"/snapshot", lines, 0o644))
 		syncPath(dir + "/snapshot")
+		syncPath(dir)
+		return
+	}
+	if bug == "snapshot-renamed-first" {
+		f, err := os.Create(dir + "/snapshot.new")
+		must(err)
+		must(f.Sync())
+		must(os.Rename(dir+"/snapshot.new", dir+"/snapshot"))
+		_, err = f.Write(lines)
+		must(err)
+		must(f.Sync())
+		must(f.Close())
 		syncPath(dir)
 		return
 	}

@@ -1,0 +1,71 @@
+package planner
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+func withSteps(steps ...string) StepFinder {
+	return func(experiment.Spec) []string { return steps }
+}
+
+func TestEachStepOfACompactionGetsARun(t *testing.T) {
+	r := Request{Spec: reference(experiment.Program, "kill,power")}
+	can := Abilities{Steps: withSteps("after-create/data/N.base", "after-rename/data/MANIFEST")}
+	var names []string
+	for _, run := range r.Aim(0, can) {
+		if run.Entry.Steps == "" {
+			continue
+		}
+		require.Contains(t, run.Spec.Nemesis, "site="+run.step)
+		var result ledger.Run
+		run.MarkAimed(&result)
+		names = append(names, result.Series.Name)
+	}
+	require.Equal(t, []string{
+		"unsynced-replacement at after-rename/data/MANIFEST",
+		"interrupted-compaction at after-create/data/N.base",
+		"interrupted-compaction at after-rename/data/MANIFEST",
+	}, names)
+}
+
+func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
+	r := Request{Spec: reference(experiment.Program, "partition")}
+	unexpected := func(experiment.Spec) []string {
+		t.Error("the steps were probed")
+		return nil
+	}
+	require.NotEmpty(t, r.Aim(0, Abilities{Steps: unexpected}))
+}
+
+func TestSelectSteps(t *testing.T) {
+	write := harness.Site{Name: "after-write/log"}
+	var many []harness.Site
+	for i := range mostSteps + 2 {
+		many = append(many, harness.Site{Name: fmt.Sprint("after-remove/", i)})
+	}
+	for name, c := range map[string]struct {
+		sites   []harness.Site
+		steps   int
+		omitted string
+	}{
+		"no files":     {[]harness.Site{{Name: "after-send/peer"}}, 0, "^$"},
+		"only a log":   {[]harness.Site{write}, 0, "compactions, because"},
+		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
+		"another node": {[]harness.Site{write, {Name: "after-rename/log", Node: 1}}, 0, "compactions, because"},
+		"a rename":     {[]harness.Site{write, {Name: "before-rename/log"}, {Name: "after-rename/log"}}, 1, "^$"},
+		"too many":     {many, mostSteps, "2 further steps"},
+	} {
+		var l ledger.Ledger
+		r := Request{Spec: reference(experiment.Program, "kill")}
+		require.Len(t, r.selectSteps(&l, c.sites), c.steps, name)
+		require.Regexp(t, c.omitted, strings.Join(l.Omitted, "\n"), name)
+	}
+}
