@@ -63,7 +63,7 @@ var killKind = Kind{
 	Options: []Option{Target, quickDown.For(slices.Concat([]string{restartQuick}, moments, siteKills)...),
 		loopTimes.For(restartLoop), loopLife.For(restartLoop),
 		filesOption.For(plainKills...), bootStep.For(plainKills...),
-		siteOption.For(siteKills...), lagOption.For(siteKills...)},
+		siteOption.For(siteKills...), lagOption.For(siteKills...), againOption.For(siteKills...)},
 	Needs: harness.CanKill,
 	VariantNeeds: map[string]harness.Capability{
 		killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment,

@@ -51,11 +51,14 @@ const (
 )
 
 var (
-	siteOption = NewAmount("site=PATTERN", func(pattern string) (harness.SitePattern, error) {
-		return harness.SitePattern(pattern), harness.SitePattern(pattern).Validate()
-	})
-	lagOption = Duration("within=LAG", 0, longestLag)
+	siteOption  = NewAmount("site=PATTERN", parseSites)
+	againOption = NewAmount("again=PATTERN", parseSites)
+	lagOption   = Duration("within=LAG", 0, longestLag)
 )
+
+func parseSites(pattern string) (harness.SitePattern, error) {
+	return harness.SitePattern(pattern), harness.SitePattern(pattern).Validate()
+}
 
 // aimsAtSites reports whether the options aim a kill or a power loss at sites.
 func (d Draw) aimsAtSites() bool {
@@ -86,6 +89,9 @@ func killConflicts(d Draw) error {
 	if _, down := quickDown.In(d); down && slices.Contains(plainKills, d.Variant) && !d.aimsAtSites() {
 		return errors.New("a downtime needs a variant: use kill:quick, kill:syncing, kill:sending or kill:rare")
 	}
+	if _, again := againOption.In(d); again && !d.aimsAtSites() {
+		return errors.New("again= follows a kill at a site: add rare or site=PATTERN")
+	}
 	return siteConflicts(d)
 }
 
@@ -109,6 +115,9 @@ func drawSiteCrash(d Draw, power bool, loss harness.PowerLoss) harness.Fault {
 		c.Lag = d.Between(0, within)
 	} else if !ok && c.Rare && d.Rand.IntN(2) == 0 {
 		c.Lag = logUniform(d.Rand, time.Millisecond, defaultLag)
+	}
+	if site, ok := againOption.In(d); ok {
+		c.Again = &SiteCrash{Site: site}
 	}
 	if c.Targets == nil {
 		return nil
@@ -319,7 +328,12 @@ type siteCrashed struct {
 	armed *SiteCrash
 	pass  harness.SitePass
 	lag   time.Duration
+
+	againUnreached bool
 }
+
+// Unreached returns [harness.PlannedFault.Unreached], which here concerns the site of the second crash.
+func (c *siteCrashed) Unreached() bool { return c.againUnreached }
 
 func (c *siteCrashed) Variant() string { return c.armed.Variant() }
 func (c *siteCrashed) String() string  { return c.armed.describe(c.Nodes(), c.lag, c.pass.Site) }
@@ -346,6 +360,7 @@ func (c *siteCrashed) crashAgain(ctx context.Context, w harness.SiteWorld, lease
 			return nil
 		}
 		pass, err := w.CrashAt(ctx, again.trap(c.Nodes(), recoveryPatience, lease))
+		c.againUnreached = pass == nil
 		if err == nil && pass == nil {
 			return fmt.Errorf("the restarted node did not pass %s", again.Site)
 		}

@@ -26,6 +26,7 @@ func TestEntriesAtSites(t *testing.T) {
 	}
 	for entry, why := range map[string]string{
 		"kill:50ms":                         "needs a variant",
+		"kill:again=after-create/*":         "add rare or site=",
 		"power:within=1s":                   "add rare or site=",
 		"kill:site=rename":                  "matches no site",
 		"kill:stop:rare":                    "rare",

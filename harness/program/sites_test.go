@@ -64,6 +64,8 @@ func TestFaultsAtSites(t *testing.T) {
 		{"none", "power:rare", held, "all took effect"},
 		{"none", "kill:syncing", held, "all took effect"},
 		{"none", "kill:site=*.wal@1x", unknown, "no node has passed such a site"},
+		{"none", "kill:site=after-send/*:again=after-sync/*@1x", held, "then kill n0 at after-sync/*"},
+		{"none", "kill:site=after-send/*:again=*.wal@1x", unknown, "then kill n0 at *.wal"},
 		{"cache", "pause:failpoint:site=*Caching:200ms", broken, "failpoint: n0 at *Caching"},
 		{"none", "pause:failpoint:site=*Caching:20ms", held, "all took effect"},
 		{"cache", "pause:failpoint:site=*Other", unknown, "no failpoint that matches *Other delayed the nodes"},

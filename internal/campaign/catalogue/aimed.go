@@ -19,6 +19,7 @@ type Entry struct {
 	Worlds     []string
 	ExtraNodes bool
 	Steps      harness.SitePattern
+	InRecovery bool
 	// Early means that a hunt starts with an optional entry, as it does with the required ones.
 	Early bool
 }
@@ -29,6 +30,7 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 		"exposes":     {&e.Claims, "a list of claims"},
 		"worlds":      {&e.Worlds, "a list of worlds"},
 		"steps":       {&e.Steps, "a pattern of sites"},
+		"in-recovery": {&e.InRecovery, "true or false"},
 		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},
 	})

@@ -40,13 +40,17 @@ type aimer struct {
 	wanted []checkers.Claim // those that it names, or else all promises
 }
 
-// expand returns the runs of an entry. One that is aimed at compactions has runs for each step that it selects.
+// expand returns the runs of an entry. One with a pattern of steps has runs for each step that matches.
 func (a *aimer) expand(e *catalogue.Entry, seed uint64) (runs []Run) {
 	general := a.fit(e, seed, "")
 	if e.Steps == "" || len(general) == 0 {
 		return general
 	}
-	for _, step := range a.can.Steps(withFaults(general[0].Spec, nil)) {
+	find := a.can.CompactionSteps
+	if e.InRecovery {
+		find = a.can.RecoverySteps
+	}
+	for _, step := range find(withFaults(general[0].Spec, nil)) {
 		if e.Steps.Match(step) {
 			runs = append(runs, a.fit(e, seed, step)...)
 		}

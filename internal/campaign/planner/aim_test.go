@@ -23,7 +23,9 @@ import (
 
 // aimed returns two rounds of aimed runs of a subject that can do everything.
 func aimed(t *testing.T, r Request) []Run {
-	all := Abilities{Deletes: true, ExtraNodes: true, Steps: withSteps("after-rename/data/log")}
+	all := Abilities{Deletes: true, ExtraNodes: true}
+	all.CompactionSteps = withSteps("after-rename/data/log")
+	all.RecoverySteps = withSteps("after-truncate/data/log")
 	runs := append(r.Aim(0, all), r.Aim(1, all)...)
 	require.NotEmpty(t, runs)
 	return runs

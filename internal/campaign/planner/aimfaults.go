@@ -58,7 +58,7 @@ func (a *aimer) chooseFaults(run *loadedRun, promise checkers.Claim) (mix, bool)
 		for i := range row {
 			f := run.timed(row[(i+a.round)%len(row)])
 			if run.step != "" {
-				f.Options = strings.Replace(f.Options, "site=*", "site="+run.step, 1)
+				f.Options = strings.Replace(f.Options, "=*", "="+run.step, 1)
 			}
 			f.Limit = nemesis.LimitOf(a.listed)
 			origins, permitted := a.originsOf(f)

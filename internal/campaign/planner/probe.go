@@ -18,7 +18,8 @@ import (
 type Abilities struct {
 	Deletes    bool
 	ExtraNodes bool // the cluster may have more nodes than a key has replicas
-	Steps      StepFinder
+
+	CompactionSteps, RecoverySteps StepFinder
 }
 
 // Probe tries the abilities that a subject may only appear to have, in short runs without faults. For example, the
@@ -55,7 +56,8 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 	} else if setting.Quorums != "" && hasFixedSize(calm) && r.replicatesEverywhere(calm) {
 		l.Omit("more nodes than N, because the cluster has a fixed size (if it can grow, set scales or MinNodes)")
 	}
-	can.Steps = r.stepFinder(ctx, l)
+	can.CompactionSteps = findOnce(func(s experiment.Spec) []string { return r.probeCompactions(ctx, l, s) })
+	can.RecoverySteps = findOnce(func(s experiment.Spec) []string { return r.probeRecovery(ctx, l, s) })
 	return can
 }
 

@@ -125,7 +125,9 @@ func (r *Run) MarkAimed(run *ledger.Run) {
 		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
 	})
 	switch {
-	case r.step != "" && run.SitesUnreached: // the other faults only prepare that crash
+	case r.Entry.InRecovery && run.SitesUnreached: // the other faults only prepare that crash
+		run.Untested = "the restarted node did not reach that step"
+	case r.step != "" && run.SitesUnreached:
 		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
 		run.Untested = "no fault was seen to take effect"

@@ -8,7 +8,8 @@
 #   faults       A run takes the first possible fault of each row, and needs one from the first row. Each further round
 #                begins one place later in every row and list. Without rows, a run has the faults of its request.
 #   steps        A pattern of sites. The entry has a run for each matching step of the subject's compactions, whose
-#                name replaces the * of site=*. A run without faults finds the steps, so these entries need the same load.
+#                name replaces a pattern that is only *. A run without faults finds the steps, under the first such entry's load.
+#   in-recovery  The steps are those of a restart instead.
 #   optional     A Go test in real time leaves the entry out.
 #
 # Times count from the start of the fault phase, which is five eighths of the duration, and are scaled with it.
@@ -297,3 +298,14 @@
     - [kill:n0:site=*:1.7s@1.2s-2.8s, power:n0:site=*:1.7s@1.2s-2.8s]
     - *away-before
     - *away-after
+
+- <<: *unsynced-replacement
+  name: interrupted-recovery
+  doc: A node crashes again while it rewrites its files after a crash, and no other replica can repair it.
+  steps: "*"
+  in-recovery: true
+  faults:
+    - [kill:n0:site=after-send/*:again=*:1s@2s-2.8s]
+    - *away-before
+    - *away-after
+  load: {duration: 8s, rate: 80, keys: 60, reads: 0.4}

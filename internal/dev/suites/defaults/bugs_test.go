@@ -49,7 +49,9 @@ func TestFiveReplicas(t *testing.T) {
 // Each of these variants leaves one node's data unprotected for a moment, and the other replicas hide most such losses.
 func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 	testsize.Long(t)
-	variants := []string{"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first", "snapshot-renamed-first"}
+	variants := []string{
+		"new-log-not-synced", "snapshot-overwritten", "snapshot-removed-first", "snapshot-renamed-first", "recovery-empties-log",
+	}
 	for _, variant := range testsize.Pick(variants[:1], variants) {
 		for _, test := range []string{"TestStore", "TestFiveReplicas"} {
 			t.Run(variant+"/"+test, func(t *testing.T) {
@@ -63,11 +65,12 @@ func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 // The correct store has nothing to lose at its rename. That power loss never happens, but the rename was tested.
 func TestUnreachedCompactionsAreReported(t *testing.T) {
 	testsize.Long(t)
-	notice := regexp.MustCompile("Not tested: .*(compaction|unsynced-replacement).*")
+	notice := regexp.MustCompile("Not tested: .*(compaction|reach that step).*")
 	for variant, want := range map[string]string{
-		"none":            "^$",
-		"compacts-late":   "unsynced-replacement at after-rename/data/snapshot .* did not reach that step",
-		"compacts-rarely": "compactions, because node 0 renamed, truncated and removed no file",
+		"none":             "^$",
+		"marks-small-data": "interrupted-recovery at .*/data/small .* did not reach that step",
+		"compacts-late":    "unsynced-replacement at after-rename/data/snapshot .* did not reach that step",
+		"compacts-rarely":  "compactions, because node 0 renamed, truncated and removed no file",
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)

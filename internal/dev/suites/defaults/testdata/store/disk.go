@@ -280,6 +280,13 @@ func openDisk() {
 		syncPath(dir)
 		return
 	}
+	if bug == "recovery-empties-log" {
+		must(wal.Truncate(0))
+	}
+	if bug == "marks-small-data" && len(data) < 25 { // correct: a step that not every recovery has
+		must(os.WriteFile(dir+"/small", nil, 0o644))
+		must(os.Remove(dir + "/small"))
+	}
 	compact() // what was read may be incomplete, or only in the page cache
 	if bug == "ack-before-fsync" {
 		go func() {

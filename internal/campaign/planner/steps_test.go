@@ -16,15 +16,18 @@ func withSteps(steps ...string) StepFinder {
 	return func(experiment.Spec) []string { return steps }
 }
 
-func TestEachStepOfACompactionGetsARun(t *testing.T) {
+func TestEachStepGetsARun(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "kill,power")}
-	can := Abilities{Steps: withSteps("after-create/data/N.base", "after-rename/data/MANIFEST")}
+	can := Abilities{
+		CompactionSteps: withSteps("after-create/data/N.base", "after-rename/data/MANIFEST"),
+		RecoverySteps:   withSteps("after-truncate/data/log"),
+	}
 	var names []string
 	for _, run := range r.Aim(0, can) {
 		if run.Entry.Steps == "" {
 			continue
 		}
-		require.Contains(t, run.Spec.Nemesis, "site="+run.step)
+		require.Contains(t, run.Spec.Nemesis, "="+run.step)
 		var result ledger.Run
 		run.MarkAimed(&result)
 		names = append(names, result.Series.Name)
@@ -33,6 +36,7 @@ func TestEachStepOfACompactionGetsARun(t *testing.T) {
 		"unsynced-replacement at after-rename/data/MANIFEST",
 		"interrupted-compaction at after-create/data/N.base",
 		"interrupted-compaction at after-rename/data/MANIFEST",
+		"interrupted-recovery at after-truncate/data/log",
 	}, names)
 }
 
@@ -42,10 +46,10 @@ func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 		t.Error("the steps were probed")
 		return nil
 	}
-	require.NotEmpty(t, r.Aim(0, Abilities{Steps: unexpected}))
+	require.NotEmpty(t, r.Aim(0, Abilities{CompactionSteps: unexpected, RecoverySteps: unexpected}))
 }
 
-func TestSelectSteps(t *testing.T) {
+func TestCompactionSteps(t *testing.T) {
 	write := harness.Site{Name: "after-write/log"}
 	var many []harness.Site
 	for i := range mostSteps + 2 {
@@ -65,7 +69,7 @@ func TestSelectSteps(t *testing.T) {
 	} {
 		var l ledger.Ledger
 		r := Request{Spec: reference(experiment.Program, "kill")}
-		require.Len(t, r.selectSteps(&l, c.sites), c.steps, name)
+		require.Len(t, r.compactionSteps(&l, c.sites), c.steps, name)
 		require.Regexp(t, c.omitted, strings.Join(l.Omitted, "\n"), name)
 	}
 }

@@ -1,0 +1,102 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// mostSteps bounds the sites that get runs of their own.
+const mostSteps = 12
+
+const compactOften = "make it compact about every 200 writes"
+
+// A StepFinder returns the steps of a compaction or a recovery, given a spec without faults. A step is a site at which
+// node 0 creates, truncates, renames or removes a file.
+type StepFinder func(experiment.Spec) []string
+
+// findOnce returns a StepFinder that repeats the first result of find.
+func findOnce(find StepFinder) StepFinder {
+	var steps []string
+	found := false
+	return func(s experiment.Spec) []string {
+		if !found {
+			steps = find(s)
+			found = true
+		}
+		return steps
+	}
+}
+
+func (r *Request) probeCompactions(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
+	sites, ok := r.sitesOf(ctx, s)
+	if !ok { // A probe reports no failure, so a run that counts has to repeat its load.
+		return []string{string(harness.AfterRename) + "/*"}
+	}
+	return r.compactionSteps(l, sites)
+}
+
+func (r *Request) compactionSteps(l *ledger.Ledger, sites []harness.Site) []string {
+	writes := func(site harness.Site) bool { return isAt(site, harness.AfterWrite) }
+	compacts := func(site harness.Site) bool { return isStep(site) && !isAt(site, harness.AfterCreate) }
+	if slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
+		l.Omit("%s: compactions, because node 0 renamed, truncated and removed no file (if your server can, %s)",
+			r.scope(), compactOften)
+	}
+	return r.rarestSteps(l, sites, "compaction")
+}
+
+// probeRecovery restarts node 0 under a load that is too light for a compaction.
+func (r *Request) probeRecovery(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
+	const operations = 40
+	s.Nemesis = "kill:quick:n0@1x"
+	s.Rate, s.Burst = operations/s.Duration().Seconds(), 0
+	sites, ok := r.sitesOf(ctx, s)
+	if !ok && ctx.Err() == nil {
+		l.Omit("%s: crashes at the steps of a recovery, because a run with one restart failed", r.scope())
+	}
+	return r.rarestSteps(l, sites, "recovery")
+}
+
+// sitesOf makes a run, and returns the sites that were passed from its fault phase on. ok is false if the run failed.
+func (r *Request) sitesOf(ctx context.Context, s experiment.Spec) (sites []harness.Site, ok bool) {
+	s.Claims = []checkers.Claim{checkers.NoCrash}
+	out, err := experiment.Execute(ctx, s, r.Options)
+	if err != nil || out.Verdict == checkers.Broken {
+		return nil, false
+	}
+	onlyAtStart := func(site harness.Site) bool { return site.Last < int64(s.Before) }
+	return slices.DeleteFunc(out.Run.Account.Sites, onlyAtStart), true
+}
+
+// rarestSteps returns the steps among the sites of a procedure, and enters those beyond mostSteps as an omission.
+func (r *Request) rarestSteps(l *ledger.Ledger, sites []harness.Site, procedure string) (steps []string) {
+	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })
+	for _, site := range sites {
+		if isStep(site) {
+			steps = append(steps, site.Name)
+		}
+	}
+	if len(steps) > mostSteps {
+		l.Omit("%s: crashes at %s of a %s (a hunt tries more)",
+			r.scope(), textfmt.Plural(len(steps)-mostSteps, "further step"), procedure)
+		return steps[:mostSteps]
+	}
+	return steps
+}
+
+func isStep(site harness.Site) bool {
+	return site.Node == 0 && isAt(site, harness.AfterCreate, harness.AfterTruncate, harness.AfterRename, harness.AfterRemove)
+}
+
+func isAt(site harness.Site, points ...harness.SitePoint) bool {
+	return slices.ContainsFunc(points, func(point harness.SitePoint) bool {
+		return harness.SitePattern(point + "/*").Match(site.Name)
+	})
+}
