@@ -35,7 +35,7 @@ func findOnce(find StepFinder) StepFinder {
 }
 
 func (r *Request) probeCompactions(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
-	sites, ok := r.sitesOf(ctx, s)
+	sites, ok := r.sitesOf(ctx, l, s, "compaction")
 	if !ok { // A probe reports no failure, so a run that counts has to repeat its load.
 		return []string{string(harness.AfterRename) + "/*"}
 	}
@@ -57,18 +57,23 @@ func (r *Request) probeRecovery(ctx context.Context, l *ledger.Ledger, s experim
 	const operations = 40
 	s.Nemesis = "kill:quick:n0@1x"
 	s.Rate, s.Burst = operations/s.Duration().Seconds(), 0
-	sites, ok := r.sitesOf(ctx, s)
-	if !ok && ctx.Err() == nil {
-		l.Omit("%s: crashes at the steps of a recovery, because a run with one restart failed", r.scope())
+	sites, ok := r.sitesOf(ctx, l, s, "recovery")
+	if !ok {
+		return nil
 	}
 	return r.rarestSteps(l, sites, "recovery")
 }
 
-// sitesOf makes a run, and returns the sites that were passed from its fault phase on. ok is false if the run failed.
-func (r *Request) sitesOf(ctx context.Context, s experiment.Spec) (sites []harness.Site, ok bool) {
+// sitesOf makes a run, and returns the sites that were passed from its fault phase on. If the run fails or is
+// stopped, it enters the procedure as an omission.
+func (r *Request) sitesOf(
+	ctx context.Context, l *ledger.Ledger, s experiment.Spec, procedure string,
+) (sites []harness.Site, ok bool) {
 	s.Claims = []checkers.Claim{checkers.NoCrash}
 	out, err := experiment.Execute(ctx, s, r.Options)
 	if err != nil || out.Verdict == checkers.Broken {
+		l.Omit("%s: crashes at each step of a %s, because the run that finds the steps failed or was stopped",
+			r.scope(), procedure)
 		return nil, false
 	}
 	onlyAtStart := func(site harness.Site) bool { return site.Last < int64(s.Before) }

@@ -73,3 +73,15 @@ func TestCompactionSteps(t *testing.T) {
 		require.Regexp(t, c.omitted, strings.Join(l.Omitted, "\n"), name)
 	}
 }
+
+func TestFailedProbesOfStepsAreReported(t *testing.T) {
+	var l ledger.Ledger
+	r := Request{Spec: reference(experiment.Program, "none")}
+	invalid := r.Spec
+	invalid.Setting = "absent"
+	require.Equal(t, []string{"after-rename/*"}, r.probeCompactions(t.Context(), &l, invalid))
+	require.Empty(t, r.probeRecovery(t.Context(), &l, invalid))
+	require.Len(t, l.Omitted, 2)
+	require.Contains(t, l.Omitted[0], "each step of a compaction")
+	require.Contains(t, l.Omitted[1], "each step of a recovery")
+}
