@@ -29,6 +29,7 @@ func (h *hunter) planAimed(ctx context.Context) {
 	}
 	h.aimed = sync.OnceValue(func() (runs []planner.Run) {
 		can := r.Probe(ctx, new(ledger.Ledger)) // other runs of the hunt may test what it omits
+		can.CompactionSteps, can.RecoverySteps = r.StepFinders(ctx, &h.missedSteps)
 		for round := range planner.RoundsFor(world.Name, world.Campaign.Runs) {
 			runs = append(runs, r.Aim(round, can)...)
 		}
@@ -56,11 +57,12 @@ func (h *hunter) aimedAt(number, first, every int) (lead, bool) {
 	return h.aimedLead(place / every)
 }
 
-// expectAimed makes the report name the aimed runs that the hunt did not reach.
+// expectAimed makes the report name the aimed runs that the hunt did not reach, and the steps that got none.
 func (h *hunter) expectAimed() {
 	for _, planned := range h.aimed() {
 		run := ledger.Run{Series: ledger.Series{Scope: campaign.ScopeOf(&planned.Spec)}}
 		planned.MarkAimed(&run)
 		h.report.demands.Expect(run.Series)
 	}
+	h.report.demands.Merge(&h.missedSteps)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -44,6 +45,7 @@ type hunter struct {
 	rotation      []string
 	duties        duties
 	aimed         func() []planner.Run
+	missedSteps   ledger.Ledger // complete once aimed has returned
 	report        *Report
 	announced     int // failures of the report
 	keptUndecided int // run directories

@@ -56,8 +56,7 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 	} else if setting.Quorums != "" && hasFixedSize(calm) && r.replicatesEverywhere(calm) {
 		l.Omit("more nodes than N, because the cluster has a fixed size (if it can grow, set scales or MinNodes)")
 	}
-	can.CompactionSteps = findOnce(func(s experiment.Spec) []string { return r.probeCompactions(ctx, l, s) })
-	can.RecoverySteps = findOnce(func(s experiment.Spec) []string { return r.probeRecovery(ctx, l, s) })
+	can.CompactionSteps, can.RecoverySteps = r.StepFinders(ctx, l)
 	return can
 }
 

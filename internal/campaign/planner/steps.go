@@ -21,6 +21,13 @@ const compactOften = "make it compact about every 200 writes"
 // node 0 creates, truncates, renames or removes a file.
 type StepFinder func(experiment.Spec) []string
 
+// StepFinders returns finders that probe the subject when they are first called, and enter their omissions into l.
+func (r *Request) StepFinders(ctx context.Context, l *ledger.Ledger) (compaction, recovery StepFinder) {
+	compaction = findOnce(func(s experiment.Spec) []string { return r.probeCompactions(ctx, l, s) })
+	recovery = findOnce(func(s experiment.Spec) []string { return r.probeRecovery(ctx, l, s) })
+	return compaction, recovery
+}
+
 // findOnce returns a StepFinder that repeats the first result of find.
 func findOnce(find StepFinder) StepFinder {
 	var steps []string
@@ -49,7 +56,28 @@ func (r *Request) compactionSteps(l *ledger.Ledger, sites []harness.Site) []stri
 		l.Omit("%s: compactions, because node 0 renamed, truncated and removed no file (if your server can, %s)",
 			r.scope(), compactOften)
 	}
+	if others := stepsOfOtherNodes(sites); len(others) > 0 {
+		l.Omit("%s: crashes at %s that node 0 did not perform, such as %s",
+			r.scope(), textfmt.Plural(len(others), "step"), textfmt.Printable(others[0]))
+	}
 	return r.rarestSteps(l, sites, "compaction")
+}
+
+// stepsOfOtherNodes returns the names of the sites that would be steps if node 0 had passed them, in sorted order.
+func stepsOfOtherNodes(sites []harness.Site) (names []string) {
+	own := map[string]bool{}
+	for _, site := range sites {
+		if isStep(site) {
+			own[site.Name] = true
+		}
+	}
+	for _, site := range sites {
+		if changesFile(site) && !own[site.Name] {
+			names = append(names, site.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // probeRecovery restarts node 0 under a load that is too light for a compaction.
@@ -89,15 +117,17 @@ func (r *Request) rarestSteps(l *ledger.Ledger, sites []harness.Site, procedure 
 		}
 	}
 	if len(steps) > mostSteps {
-		l.Omit("%s: crashes at %s of a %s (a hunt tries more)",
+		l.Omit("%s: crashes at %s of a %s (the crash points of a hunt try more)",
 			r.scope(), textfmt.Plural(len(steps)-mostSteps, "further step"), procedure)
 		return steps[:mostSteps]
 	}
 	return steps
 }
 
-func isStep(site harness.Site) bool {
-	return site.Node == 0 && isAt(site, harness.AfterCreate, harness.AfterTruncate, harness.AfterRename, harness.AfterRemove)
+func isStep(site harness.Site) bool { return site.Node == 0 && changesFile(site) }
+
+func changesFile(site harness.Site) bool {
+	return isAt(site, harness.AfterCreate, harness.AfterTruncate, harness.AfterRename, harness.AfterRemove)
 }
 
 func isAt(site harness.Site, points ...harness.SitePoint) bool {

@@ -51,6 +51,9 @@ func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 
 func TestCompactionSteps(t *testing.T) {
 	write := harness.Site{Name: "after-write/log"}
+	rename := harness.Site{Name: "after-rename/log"}
+	peerRename := harness.Site{Name: rename.Name, Node: 1}
+	merges := []harness.Site{{Name: "after-remove/segment", Node: 1}, {Name: "after-remove/segment", Node: 2}}
 	var many []harness.Site
 	for i := range mostSteps + 2 {
 		many = append(many, harness.Site{Name: fmt.Sprint("after-remove/", i)})
@@ -63,8 +66,10 @@ func TestCompactionSteps(t *testing.T) {
 		"no files":     {[]harness.Site{{Name: "after-send/peer"}}, 0, "^$"},
 		"only a log":   {[]harness.Site{write}, 0, "compactions, because"},
 		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
-		"another node": {[]harness.Site{write, {Name: "after-rename/log", Node: 1}}, 0, "compactions, because"},
-		"a rename":     {[]harness.Site{write, {Name: "before-rename/log"}, {Name: "after-rename/log"}}, 1, "^$"},
+		"another node": {[]harness.Site{write, peerRename}, 0, "compactions, because"},
+		"all nodes":    {[]harness.Site{write, rename, peerRename}, 1, "^$"},
+		"another role": {append(merges, write, rename), 1, "1 step that node 0 did not perform, such as after-remove/segment$"},
+		"a rename":     {[]harness.Site{write, {Name: "before-rename/log"}, rename}, 1, "^$"},
 		"too many":     {many, mostSteps, "2 further steps"},
 	} {
 		var l ledger.Ledger

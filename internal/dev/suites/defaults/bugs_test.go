@@ -8,7 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
@@ -76,6 +78,23 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 		require.Empty(t, broken, output)
 		require.Regexp(t, want, notice.FindString(output), variant)
 	}
+}
+
+func TestHuntReportsAServerThatNeverCompacts(t *testing.T) {
+	testsize.Long(t)
+	const notice = "compactions, because node 0 renamed, truncated and removed no file"
+	require.Contains(t, shortHunt(t, "compacts-rarely"), notice)
+	require.NotContains(t, shortHunt(t, "none"), notice)
+}
+
+// shortHunt returns the report of a hunt of a variant of the store.
+func shortHunt(t *testing.T, variant string) string {
+	t.Setenv("BUG", variant)
+	c := hunt.Usual(subjectfile.Must(t, "testdata/assay.yaml"), experiment.Program)
+	c.Base.Setting, c.Base.Promised, c.Seeds = "default", true, 2
+	report, err := hunt.Run(t.Context(), c)
+	require.NoError(t, err)
+	return report.Text(1000)
 }
 
 // The HTTP driver assumes a DELETE route. These variants of the store lack one, and are correct.
