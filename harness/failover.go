@@ -138,7 +138,7 @@ func (l *leaders) acknowledged(op *history.Op, txn history.Txn) (reconnect bool)
 	if !l.polled || op.F.ReadOnly() {
 		return false
 	}
-	if txn != nil && !slices.ContainsFunc(txn, func(m history.Mop) bool { return !m.F.ReadOnly() }) {
+	if txn != nil && !txn.Writes() {
 		return false
 	}
 	server, known := op.Server()

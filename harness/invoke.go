@@ -28,7 +28,7 @@ func (cs *clients) invoke(op gen.Op, options OpOptions, now int64) {
 		s.op.Arg = cs.rec.Txn(s.txn)
 	}
 	if op.Worker < cs.test.Clients { // the recovery phase does not repeat a script's operations
-		cs.recovery.invoked(&s.op)
+		cs.recovery.invoked(&s.op, s.txn)
 	}
 	cs.sampler.noteKeys(op.Key, s.txn)
 	s.sent, s.options = s.op, options
@@ -89,7 +89,7 @@ func (cs *clients) complete(c *Completion) error {
 		cs.roster.serves(s.node)
 		s.broken = cs.leaders.acknowledged(&s.op, s.txn) || s.broken
 	}
-	cs.recovery.completed(&s.op, cs.test.Recovery)
+	cs.recovery.completed(&s.op, s.txn, cs.test.Recovery)
 	cs.stopping.rejections.note(&s.op, c.Err)
 	cs.observe(s, true)
 

@@ -99,7 +99,7 @@ func (q *quiet) note(s *slot, done bool) {
 	}
 	writes := !op.F.ReadOnly()
 	if s.txn != nil {
-		writes = slices.ContainsFunc(s.txn, func(m history.Mop) bool { return !m.F.ReadOnly() })
+		writes = s.txn.Writes()
 	}
 	q.keys[op.Key], q.writes = true, q.writes || writes
 	for _, m := range s.txn {

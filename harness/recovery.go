@@ -9,7 +9,7 @@ import (
 )
 
 // recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
-// member serves every kind of operation.
+// member serves every kind of operation, and some member commits a transaction that writes.
 type recovery struct {
 	*env
 	roster *roster
@@ -33,6 +33,9 @@ type probeKey struct {
 	node int
 	f    history.F
 }
+
+// commits is the key of the probe for the transactions that write, at all nodes together.
+var commits = probeKey{node: -1, f: history.Transact}
 
 // probe tracks the calls of one function at one node since the recovery phase began.
 type probe struct {
@@ -86,22 +89,28 @@ func (v *recovery) noteUnserved() {
 	}
 }
 
-func (v *recovery) invoked(op *history.Op) {
+func (v *recovery) invoked(op *history.Op, txn history.Txn) {
 	if !slices.Contains(v.kinds, op.F) {
 		v.kinds = append(v.kinds, op.F)
 	}
 	if k := (probeKey{int(op.Node), op.F}); v.probes != nil && v.probes[k] == nil {
 		v.probes[k] = &probe{firstCall: op.Call}
 	}
+	if v.probes != nil && v.probes[commits] == nil && txn.Writes() {
+		v.probes[commits] = &probe{firstCall: op.Call}
+	}
 }
 
 // completed notes the outcome of a call. After an outage the load goes on for half of the planned
 // phase, because other claims need operations on the recovered system.
-func (v *recovery) completed(op *history.Op, planned time.Duration) {
+func (v *recovery) completed(op *history.Op, txn history.Txn, planned time.Duration) {
 	if v.probes == nil || op.Call < v.begin {
 		return
 	}
 	v.noteHang(op)
+	if txn.Writes() {
+		v.noteCommit(op, planned)
+	}
 	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
 	case p == nil || p.served:
 	case op.Served():
@@ -112,6 +121,21 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 		p.served, v.answered[int(op.Node)] = true, true
 		if op.Return-since > int64(planned/2) {
 			v.end = max(v.end, op.Return+int64(planned/2))
+		}
+	default:
+		p.lastFailure = op.Return
+	}
+}
+
+// noteCommit notes the outcome of a transaction that writes. If the phase was extended for it, the load goes on so
+// that others can read what it wrote.
+func (v *recovery) noteCommit(op *history.Op, planned time.Duration) {
+	switch p := v.probes[commits]; {
+	case p == nil || p.served:
+	case op.Served():
+		p.served = true
+		if op.Return > v.end {
+			v.end = op.Return + int64(planned/2)
 		}
 	default:
 		p.lastFailure = op.Return
@@ -171,6 +195,10 @@ func (v *recovery) recovered(genDone bool) bool {
 	}
 	bound := v.begin + int64(v.test.RecoverWithin)
 	last := bound + int64(max(v.test.RecoverWithin/10, 2*v.test.OpTimeout))
+	pending := func(p *probe) bool { return !p.served && p.lastFailure < bound && now < last }
+	if p := v.probes[commits]; p != nil && pending(p) {
+		v.waiting = true
+	}
 	untried := false
 	for _, node := range v.roster.serving() {
 		for _, f := range v.kinds {
@@ -182,7 +210,7 @@ func (v *recovery) recovered(genDone bool) bool {
 				v.waiting = true
 			case p == nil:
 				untried = true
-			case !p.served && p.lastFailure < bound && now < last:
+			case pending(p):
 				v.waiting = true
 			}
 		}

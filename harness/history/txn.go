@@ -33,6 +33,11 @@ func (t Txn) Clone() Txn {
 	return t
 }
 
+// Writes reports whether t has a write or an append.
+func (t Txn) Writes() bool {
+	return slices.ContainsFunc(t, func(m Mop) bool { return !m.F.ReadOnly() })
+}
+
 // TxnOf returns the micro-operations of an operation: those performed if it was ok, else those
 // asked for. It returns nil if the operation is no transaction of this history.
 func (h *History) TxnOf(o *Op) Txn {

@@ -220,7 +220,7 @@ func changesData(h *history.History, o *history.Op) bool {
 	case o.Outcome != history.OK || o.F.ReadOnly():
 		return false
 	case o.F == history.Transact:
-		return slices.ContainsFunc(h.TxnOf(o), func(m history.Mop) bool { return !m.F.ReadOnly() })
+		return h.TxnOf(o).Writes()
 	case o.F == history.Dequeue || o.F == history.Pop:
 		return o.Out != history.Nil
 	}

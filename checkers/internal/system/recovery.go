@@ -35,6 +35,7 @@ type RecoveryOptions struct {
 // RecoversWith judges whether the system serves again after everything was
 // healed: at each member that serves clients, whether they asked it or
 // not, an operation of each kind that the history has is ok within the bound.
+// Some node must also commit a transaction that writes, if clients send any.
 // Where calls keep failing at the nodes that do serve, as under contention, it takes more
 // failures to accuse a node: so many that chance does not explain them.
 func RecoversWith(opts RecoveryOptions) verdict.Checker {
@@ -109,6 +110,17 @@ type recovery struct {
 type nodeKind struct {
 	node int
 	f    history.F
+}
+
+// names returns the kind and the node, as a reason names them.
+func (k nodeKind) names() (kind, node string) {
+	switch {
+	case k == commits:
+		return "writing " + k.f.String(), "any node"
+	case k.node < 0:
+		return k.f.String(), "a client"
+	}
+	return k.f.String(), fmt.Sprintf("node %d", k.node)
 }
 
 // seen is how the calls of one kind went at one node after healing.
@@ -228,24 +240,43 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 			continue
 		}
 		res.Checked++
-		if r.calm <= o.Call && o.Call <= r.bound {
-			s.tries++
-		}
-		switch {
-		case o.Return == history.Never:
-			s.until = max(s.until, o.Call)
-		case !o.Served() && o.Call < s.first, o.Call < r.lastTenth():
-			s.until = max(s.until, o.Return)
-		}
-		if o.Served() {
-			s.first = min(s.first, o.Return)
-		} else if o.Call <= r.bound {
-			s.last = i
-			if o.Return != history.Never {
-				s.took = max(s.took, o.Return-o.Call)
-			}
+		r.note(s, i)
+	}
+	blank := res
+	res = r.judgeKinds(blank, all, got)
+	if res.Verdict == verdict.Held {
+		res = r.judgeRelapses(res, got)
+	}
+	if res.Verdict == verdict.Held {
+		res = r.judgeCommits(blank, res)
+	}
+	return res
+}
+
+// note adds the i-th operation, which was called after healing, to s.
+func (r recovery) note(s *seen, i int) {
+	o := &r.h.Ops[i]
+	if r.calm <= o.Call && o.Call <= r.bound {
+		s.tries++
+	}
+	switch {
+	case o.Return == history.Never:
+		s.until = max(s.until, o.Call)
+	case !o.Served() && o.Call < s.first, o.Call < r.lastTenth():
+		s.until = max(s.until, o.Return)
+	}
+	if o.Served() {
+		s.first = min(s.first, o.Return)
+	} else if o.Call <= r.bound {
+		s.last = i
+		if o.Return != history.Never {
+			s.took = max(s.took, o.Return-o.Call)
 		}
 	}
+}
+
+// judgeKinds checks that each of all was served within the bound.
+func (r recovery) judgeKinds(res verdict.Result, all []nodeKind, got map[nodeKind]*seen) verdict.Result {
 	slowest, few := int64(0), r.notAsked()
 	watched := min(r.bound, r.end) - r.start
 	overload, late := "", "" // of a missed bound that overload explains
@@ -257,19 +288,20 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	}
 	for _, k := range all {
 		s := got[k]
-		if k.node < 0 && len(all) > len(r.kinds) && s.tries == 0 {
+		if k.node < 0 && len(r.nodes) > 0 && s.tries == 0 {
 			continue // every operation names its node
 		}
-		name := "a client"
-		if k.node >= 0 {
-			name = fmt.Sprintf("node %d", k.node)
+		kind, name := k.names()
+		usuallyFailing, period := failing[k.f.ReadOnly()], "after recovery"
+		if k == commits {
+			usuallyFailing, period = r.abortedBeforeFaults, "without faults"
 		}
 		switch {
 		case s.first <= r.bound:
 			slowest = max(slowest, s.first-r.start)
 		case s.tries < r.minTries:
 			if few == "" {
-				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", textfmt.Plural(s.tries, k.f.String()+" operation"), name, view.Span(watched), r.minTries)
+				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", textfmt.Plural(s.tries, kind+" operation"), name, view.Span(watched), r.minTries)
 				if r.calm > r.start {
 					few += fmt.Sprintf(", excluding the first %s, in which a fault could still have an effect", view.Span(r.calm-r.start))
 				}
@@ -277,16 +309,16 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		case !r.reachesBound(s):
 			if few == "" {
 				few = fmt.Sprintf("no %s at %s was ok in the first %s after healing, but the calls do not span the limit of %s (--recover-within)",
-					k.f, name, view.Span(s.until-r.start), view.Span(r.bound-r.start))
+					kind, name, view.Span(s.until-r.start), view.Span(r.bound-r.start))
 			}
-		case mayBeChance(s.tries, failing[k.f.ReadOnly()]()) && !r.hangs(got, k.node):
+		case mayBeChance(s.tries, usuallyFailing()) && !r.hangs(got, k.node):
 			if few == "" {
-				few = fmt.Sprintf("%s at %s failed after healing, possibly by chance: %s of such calls also fail after recovery",
-					textfmt.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
+				few = fmt.Sprintf("%s at %s failed after healing, possibly by chance: %s of such calls also fail %s",
+					textfmt.Plural(s.tries, kind+" operation"), name, percent(usuallyFailing()), period)
 			}
 		case r.overload(s) != "":
 			overload = r.overload(s)
-			late = fmt.Sprintf("no %s at %s was ok within %s after healing", k.f, name, view.Span(r.bound-r.start))
+			late = fmt.Sprintf("no %s at %s was ok within %s after healing", kind, name, view.Span(r.bound-r.start))
 		default:
 			limit = max(limit, s.took)
 			res.Violations++
@@ -296,7 +328,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 					anomaly, when = code.SlowRecovery, "the first succeeded after "+view.Span(s.first-r.start)
 				}
 				res.Ops = []int{s.last}
-				res.Code, res.Reason = anomaly, fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
+				res.Code, res.Reason = anomaly, fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; %s", kind, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
 			}
 		}
 	}
@@ -322,7 +354,6 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
-		return r.judgeRelapses(res, got)
 	}
 	return res
 }

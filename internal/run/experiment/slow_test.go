@@ -31,7 +31,8 @@ type slowness struct {
 	start    time.Duration // from the first boot until a node is ready
 	rejoin   time.Duration // from a restart until the node is ready
 	election time.Duration // from any restart until any node serves; Ready does not show it
-	hangs    bool          // calls during an election time out, and are not refused
+	readOnly time.Duration // from any restart until a transaction that writes can commit
+	hangs    bool          // calls that cannot be served yet time out, and are not refused
 	needsAll bool          // a node is ready only while it reaches all others
 	lag      time.Duration // from the last write until the replica of node 2 has it
 	// A connection is dead for good after its node has restarted, or after so many calls.
@@ -118,16 +119,24 @@ func (c *slowClient) reach(ctx context.Context) error {
 	if _, err := c.world.Call(ctx, c.node, nil); err != nil {
 		return harness.Definite(err)
 	}
+	if err := c.outage(ctx, c.election); err != nil {
+		return err
+	}
+	return c.started(c.node)
+}
+
+// outage fails a call for some time after any restart.
+func (c *slowClient) outage(ctx context.Context, length time.Duration) error {
 	for _, at := range c.restarted {
 		switch {
-		case c.world.Now() >= at+int64(c.election):
+		case c.world.Now() >= at+int64(length):
 		case c.hangs:
 			return c.world.Sleep(ctx, time.Hour)
 		default:
 			return harness.Definite(errors.New("no leader"))
 		}
 	}
-	return c.started(c.node)
+	return nil
 }
 
 func (c *slowClient) Invoke(ctx context.Context, key string, op *history.Op) error {
@@ -145,6 +154,11 @@ func (c *slowClient) Invoke(ctx context.Context, key string, op *history.Op) err
 func (c *slowClient) Transact(ctx context.Context, txn []harness.Mop) error {
 	if err := c.reach(ctx); err != nil {
 		return err
+	}
+	if slices.ContainsFunc(txn, func(m harness.Mop) bool { return m.F == history.Append }) {
+		if err := c.outage(ctx, c.readOnly); err != nil {
+			return err
+		}
 	}
 	for i, m := range txn {
 		if m.F == history.Append {
@@ -207,6 +221,21 @@ func TestRecoveryWaitsForAnElection(t *testing.T) {
 		require.Equal(t, checkers.Unknown, r.Verdict, "the clients stopped before the bound: %s", r.Reason)
 	}
 	require.InDelta(t, 2, phaseLength(slowness{}.run(t, lateKill), 2).Seconds(), 0.01, "nothing waits for a fast system")
+}
+
+func TestRecoveryWaitsForACommit(t *testing.T) {
+	const flags = lateKill + "--workload txn-append --claims recovers "
+	for _, hangs := range []bool{false, true} {
+		out := slowness{readOnly: 20 * time.Second, hangs: hangs}.run(t, flags)
+		require.Equal(t, checkers.Held, out.Verdict, out.Story())
+		require.Less(t, phaseLength(out, 2), 25*time.Second, "the phase ends soon after the first commit")
+
+		for _, load := range []string{"", "--rate 5"} {
+			r := slowness{readOnly: forever, hangs: hangs}.run(t, flags+load).Result(checkers.Recovers)
+			require.Equal(t, checkers.Broken, r.Verdict, r.Reason)
+			require.Contains(t, r.Reason, "no writing txn at any node")
+		}
+	}
 }
 
 func TestTotalStallBreaksRecovers(t *testing.T) {
