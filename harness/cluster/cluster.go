@@ -39,7 +39,7 @@ type Spec struct {
 	Leader func(ctx context.Context, t Target) (int, error)
 	// Clients is the program that runs the clients in the program world, and ClientsEnv is added to
 	// its environment. The default is the running program; see [program.WithClients]. A system
-	// with the driver http or redis, and without steps, uses a program of assay's that is built only once.
+	// with the driver http or redis, and without steps, needs no such program.
 	Clients    program.Program
 	ClientsEnv []string
 	// MaxValueSize is the size of the largest value that the system accepts, or 0; see [harness.SizeLimited].
@@ -138,7 +138,7 @@ func New(spec Spec) (harness.System, error) {
 
 // withAbilities adds the methods by which the worlds and the faults recognize what a system can do.
 func withAbilities(s *system, simulated bool) harness.System {
-	switch leads := s.info.Leads || s.spec.Leader != nil; {
+	switch leads := s.leads(); {
 	case simulated && leads:
 		return ledPrograms{programs{s}}
 	case simulated:
@@ -148,6 +148,8 @@ func withAbilities(s *system, simulated bool) harness.System {
 	}
 	return s
 }
+
+func (s *system) leads() bool { return s.info.Leads || s.spec.Leader != nil }
 
 // MaxValueSize implements [harness.SizeLimited].
 func (s *system) MaxValueSize() int { return s.spec.MaxValueSize }

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/clientnet"
 )
 
 // role returns the role or the job with a name, or nil.
@@ -188,9 +189,17 @@ func (s *system) target(w harness.World, node int) (Target, error) {
 	if !ok {
 		return Target{}, fmt.Errorf("%s cannot run in the %s world, whose nodes have no addresses", s.spec.Name, w.Name())
 	}
+	var clients clientnet.Network
+	if simulated, ok := w.(interface{ ClientNetwork() clientnet.Network }); ok {
+		if s.needsClientProgram() {
+			return Target{}, fmt.Errorf("the clients of %s must run in a client program: use program.Clients", s.Name())
+		}
+		clients = simulated.ClientNetwork()
+	}
 	nodes, err := s.spec.layout(w.Nodes())
 	for i := range nodes {
 		nodes[i].IP, nodes[i].Addr = network.NodeAddr(i), network.Addr(i)
+		nodes[i].Network = clients
 	}
 	return Target{World: w, Nodes: nodes, Node: node, system: s}, err
 }

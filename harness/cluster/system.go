@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/clientnet"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -18,6 +19,9 @@ type system struct {
 	info driver.Info
 	// validSizes has the cluster sizes at which every node could be configured.
 	validSizes sync.Map
+	// fromFile and invariants are set by [programs.FromSubjectFile].
+	fromFile   bool
+	invariants []harness.Invariant
 }
 
 var _ interface {
@@ -66,7 +70,9 @@ func (s *system) Inspect(ctx context.Context, w harness.World, node int, keys []
 }
 
 // Ready implements [docker.System]. The worlds call NodeReady instead.
-func (s *system) Ready(ctx context.Context, addr string) error { return accepts(ctx, addr) }
+func (s *system) Ready(ctx context.Context, addr string) error {
+	return clientnet.Network{}.Accepts(ctx, addr)
+}
 
 // NodeReady implements [harness.NodeReadier].
 func (s *system) NodeReady(ctx context.Context, w harness.World, node int) error {
@@ -79,7 +85,7 @@ func (s *system) NodeReady(ctx context.Context, w harness.World, node int) error
 	case r.Ready != nil:
 		_, err = r.Ready(ctx, t)
 	case r.NoClients && len(r.Container.Ports) > 0:
-		err = accepts(ctx, t.Nodes[node].Addr)
+		err = t.Connect(ctx, 0)
 	}
 	if err != nil || r.NoClients {
 		return err

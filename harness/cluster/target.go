@@ -79,15 +79,7 @@ func (t Target) Connect(ctx context.Context, port int) error {
 	if err != nil {
 		return err
 	}
-	return accepts(ctx, addr)
-}
-
-func accepts(ctx context.Context, addr string) error {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
-	if err != nil {
-		return err
-	}
-	return conn.Close()
+	return t.Nodes[t.Node].Network.Accepts(ctx, addr)
 }
 
 // maxResponse bounds the body that [Target.HTTP] reads.
@@ -111,7 +103,7 @@ func (t Target) HTTP(ctx context.Context, port int, method, path, body string) (
 		request.Header.Set("Content-Type", "application/json")
 	}
 	transport := &http.Transport{DisableKeepAlives: true, DialContext: new(net.Dialer).DialContext}
-	response, err := transport.RoundTrip(request)
+	response, err := t.Nodes[t.Node].Network.HTTP(transport).RoundTrip(request)
 	if err != nil {
 		return "", err
 	}

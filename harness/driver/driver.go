@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/clientnet"
 )
 
 // A Driver connects clients to the nodes of a cluster. One value serves many runs, including
@@ -94,6 +95,8 @@ type Node struct {
 	Serves bool
 	// Aliases are further names of the node, which it may share with others.
 	Aliases []string
+	// Network is how assay's own drivers reach Addr. Other drivers always get the zero value, the real network.
+	Network clientnet.Network `json:"-"`
 }
 
 // Serving returns the numbers of the nodes that serve clients.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/httpkv/internal/httponce"
+	"github.com/assay-chaos/assay/harness/internal/httponce"
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/base/jsonfield"

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/domain/replylog"
@@ -22,15 +23,15 @@ type operands struct{ key, old, value, token string }
 func (r Request) fill(ctx context.Context, c *client, own http.Header, o operands) (*http.Request, error) {
 	o.token = cmp.Or(o.token, c.api.InitialContext)
 	path, query, asks := strings.Cut(r.Path, "?")
-	target := o.replacer(url.PathEscape).Replace(path)
+	target := o.replace(path, url.PathEscape)
 	if asks {
-		target += "?" + o.replacer(url.QueryEscape).Replace(query)
+		target += "?" + o.replace(query, url.QueryEscape)
 	}
 	header := http.Header{}
 	for name, values := range own {
 		for _, value := range values {
 			if o.token != "" || !strings.Contains(value, "{context}") {
-				header.Add(name, o.replacer(verbatim).Replace(value))
+				header.Add(name, o.replace(value, verbatim))
 			}
 		}
 	}
@@ -43,12 +44,12 @@ func (r Request) fill(ctx context.Context, c *client, own http.Header, o operand
 	if old == "" {
 		expected, quoted = "null", "null"
 	}
-	body := o.replacer(verbatim,
+	body := o.replace(r.Body, verbatim,
 		`"{key}"`, quote(key), "{key}", key,
 		`"{value}"`, quote(value), "{value}", value,
 		`"{old}"`, quoted, "{old}", expected,
 		`"{context}"`, quote(o.token), "{context}", cmp.Or(o.token, "null"),
-	).Replace(r.Body)
+	)
 	return Request{r.Method, target, body}.build(ctx, c, header)
 }
 
@@ -75,14 +76,29 @@ func (r Request) build(ctx context.Context, c *client, own http.Header) (*http.R
 	return q, nil
 }
 
-// replacer replaces the placeholders with the escaped operands, unless a pair of overrides matches.
-func (o operands) replacer(escape func(string) string, overrides ...string) *strings.Replacer {
-	return strings.NewReplacer(append(overrides,
-		"{key}", escape(o.key), "{value}", escape(o.value), "{old}", escape(o.old), "{context}", escape(o.token),
-		"{key64}", escape(base64.StdEncoding.EncodeToString([]byte(o.key))),
-		"{key64url}", escape(base64.URLEncoding.EncodeToString([]byte(o.key))),
-		"{keyuuid}", uuidOf(o.key),
-	)...)
+// replace replaces the placeholders of a template with the escaped operands, unless a pair of overrides matches.
+func (o operands) replace(template string, escape func(string) string, overrides ...string) string {
+	if !strings.Contains(template, "{") {
+		return template
+	}
+	pairs := append(overrides,
+		"{key}", escape(o.key), "{value}", escape(o.value), "{old}", escape(o.old), "{context}", escape(o.token))
+	if strings.Contains(template, "{key64") || strings.Contains(template, "{keyuuid}") {
+		pairs = append(pairs,
+			"{key64}", escape(base64.StdEncoding.EncodeToString([]byte(o.key))),
+			"{key64url}", escape(base64.URLEncoding.EncodeToString([]byte(o.key))),
+			"{keyuuid}", uuidOf(o.key))
+	}
+	var used []string // building a Replacer is slow, and most templates have one placeholder
+	for pair := range slices.Chunk(pairs, 2) {
+		if strings.Contains(template, pair[0]) {
+			used = append(used, pair...)
+		}
+	}
+	if len(used) == 2 {
+		return strings.ReplaceAll(template, used[0], used[1])
+	}
+	return strings.NewReplacer(used...).Replace(template)
 }
 
 // uuidOf returns a UUID of version 8, which RFC 9562 leaves to applications, made of the key's hash.

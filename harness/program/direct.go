@@ -7,9 +7,9 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
 // Direct is a [System] whose clients run in this process and reach the nodes through [World.Dial]
@@ -22,43 +22,28 @@ type Direct interface {
 }
 
 // Addr returns the host:port at which clients reach a node's first port.
-func (w *World) Addr(node int) string {
-	return fmt.Sprintf("%v:%d", w.nodes[node].Addr(), w.container(node).Ports[0])
+func (w *World) Addr(node int) string { return w.PortAddr(node, w.nodes[node].ports[0]) }
+
+// PortAddr returns the host:port of one of a node's ports, or "" if its container does not list that port.
+func (w *World) PortAddr(node, port int) string {
+	if !slices.Contains(w.nodes[node].ports, port) {
+		return ""
+	}
+	return fmt.Sprintf("%v:%d", w.NodeAddr(node), port)
 }
+
+// NodeAddr returns a node's address, for both clients and other nodes.
+func (w *World) NodeAddr(node int) netip.Addr { return w.nodes[node].Addr() }
 
 // Dial opens a TCP connection to an address such as [World.Addr] returns. The connection blocks in
 // virtual time and fails once ctx is done, so use it for one operation. Errors from Dial are
 // [harness.Definite].
 func (w *World) Dial(ctx context.Context, addr string) (io.ReadWriteCloser, error) {
-	to, err := netip.ParseAddrPort(addr)
+	conn, err := w.dial(ctx, addr)
 	if err != nil {
 		return nil, harness.Definite(fmt.Errorf("dial %s: %w", addr, err))
 	}
-	var waiting *virtual.Task
-	wait := func(until func() bool) error {
-		return w.loop.Task(ctx, func(ctx context.Context, t *virtual.Task) error {
-			c, err := t.Enter(ctx)
-			if err != nil {
-				return err
-			}
-			defer t.Leave(c)
-			for waiting = t; !until() && c.Err() == nil; {
-				t.Park("a connection")
-			}
-			waiting = nil
-			w.tracer.turn(t.Worker())
-			return c.Err()
-		})
-	}
-	conn, err := w.clients.Dial(to, wait, func() {
-		if waiting != nil {
-			w.loop.Wake(waiting)
-		}
-	})
-	if err != nil {
-		return nil, harness.Definite(fmt.Errorf("dial %s: %w", addr, err))
-	}
-	return conn, nil
+	return conn.Conn, nil
 }
 
 // RoundTrip implements [http.RoundTripper] over [World.Dial], with plain HTTP/1.1 and one

@@ -18,6 +18,7 @@ type node struct {
 	*machine.Machine
 	w     *World
 	id    int
+	ports []int
 	life  *lifecycle.Node
 	limit virtual.Timer // the lease of its resource limit
 

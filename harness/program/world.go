@@ -99,7 +99,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.wideArea = distance.NewNetwork(len(w.nodes), network{w}.setDistance)
 	for i := range w.nodes {
 		n := &w.nodes[i]
-		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, life: w.life.Add(n)}
+		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, ports: containers[i].Ports, life: w.life.Add(n)}
 		n.WatchLog(cfg.Logs.Attach(i))
 	}
 	w.clients = w.cluster.Machine(len(names))

@@ -13,18 +13,22 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/httpkv"
+	"github.com/assay-chaos/assay/harness/internal/httponce"
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/internal/domain/leaderrule"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // at returns the API for requests to a node.
-func (d Driver) at(node int) (httpkv.API, error) {
+func (d Driver) at(c driver.Cluster, node int) (httpkv.API, error) {
 	a, err := d.api()
 	if err != nil {
 		return a, kvdriver.Permanent(d.named(err))
 	}
 	a.Exact = true
+	if a.Transport == nil {
+		a.Transport = func(string) http.RoundTripper { return c[node].Network.HTTP(httponce.NewTransport()) }
+	}
 	a.Sending = func(ctx context.Context, r httpkv.Request) {
 		harness.Sent(ctx, node, strings.TrimSpace(r.Method+" "+r.Path+" "+r.Body))
 		if entry := replylog.From(ctx); entry != nil {
@@ -36,7 +40,7 @@ func (d Driver) at(node int) (httpkv.API, error) {
 
 // Open implements [driver.Driver].
 func (d Driver) Open(_ context.Context, c driver.Cluster, node int) (harness.Client, error) {
-	a, err := d.at(node)
+	a, err := d.at(c, node)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +76,7 @@ func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 
 // Ready implements [driver.Driver]. A node that serves no clients only has to accept a connection.
 func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
-	a, err := d.at(node)
+	a, err := d.at(c, node)
 	switch {
 	case err != nil:
 		return err
@@ -100,7 +104,7 @@ func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
 
 // Inspect implements [driver.Driver].
 func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
-	a, err := d.at(node)
+	a, err := d.at(c, node)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +113,7 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 
 // Query implements [driver.Querier]. It returns the body, or an error unless the status means done.
 func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request string) (string, error) {
-	a, err := d.at(node)
+	a, err := d.at(c, node)
 	if err != nil {
 		return "", err
 	}

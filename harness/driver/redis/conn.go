@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/internal/clientnet"
 )
 
 // A command is a name with its arguments.
@@ -27,7 +27,7 @@ func cmd(name string, args ...any) command { return command{name, args} }
 // and ASKING.
 type conn struct {
 	node   int
-	socket net.Conn
+	socket clientnet.Conn
 	resp   redigo.Conn
 
 	clustered bool // the node belongs to a Redis Cluster
@@ -36,7 +36,7 @@ type conn struct {
 
 // dial connects to a node and authenticates.
 func (d Driver) dial(ctx context.Context, c driver.Cluster, node int) (*conn, error) {
-	socket, err := new(net.Dialer).DialContext(ctx, "tcp", c[node].Addr)
+	socket, err := c[node].Network.Dial(ctx, c[node].Addr)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to n%d: %w", node, err)
 	}
@@ -128,8 +128,8 @@ func (c *conn) exchange(ctx context.Context, commands ...command) ([]any, error)
 	if err := ctx.Err(); err != nil {
 		return nil, harness.Definite(err)
 	}
-	// Closing the socket interrupts writes as well as reads.
-	defer context.AfterFunc(ctx, func() { c.socket.Close() })()
+	release := c.socket.Bind(ctx)
+	defer release()
 	var err error
 	for i := 0; i < len(commands) && err == nil; i++ {
 		err = c.resp.Send(commands[i].name, commands[i].args...)

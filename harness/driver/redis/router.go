@@ -36,8 +36,9 @@ type route struct {
 }
 
 func (r *router) close() {
-	for _, cn := range r.conns {
-		cn.close()
+	for node := range r.cluster { // in a fixed order, which keeps a simulated run deterministic
+		r.conns[route{node: node}].close()
+		r.conns[route{node: node, readOnly: true}].close()
 	}
 }
 
@@ -108,7 +109,7 @@ func (r *router) primaryOf(ctx context.Context, key string) (int, error) {
 	}
 	var firstErr error
 	for left := len(r.cluster.Serving()); left > 0; left-- {
-		attempt, cancel := share(ctx, left)
+		attempt, cancel := share(ctx, r.cluster[r.own].Network, left)
 		slots, err := r.driver.slots(attempt, r.cluster, r.informant)
 		cancel()
 		if node := slots.primaryOf(key); node >= 0 {

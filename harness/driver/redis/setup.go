@@ -63,10 +63,8 @@ func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%w (%w)", last, ctx.Err())
-		case <-time.After(setupPoll):
+		if err := c[0].Network.Sleep(ctx, setupPoll); err != nil {
+			return fmt.Errorf("%w (%w)", last, err)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/internal/clientnet"
 )
 
 // checkCluster returns a permanent error if the roles do not fit the topology.
@@ -98,7 +99,7 @@ func (d Driver) dialPrimary(ctx context.Context, c driver.Cluster, node int) (*c
 	}
 	var firstErr error
 	for i := range informants {
-		attempt, cancel := share(ctx, len(informants)-i)
+		attempt, cancel := share(ctx, c[node].Network, len(informants)-i)
 		cn, err := d.dialReported(attempt, c, informants[(first+i)%len(informants)])
 		if err == nil && attempt.Err() != nil { // which may have closed the socket
 			cn.close()
@@ -117,15 +118,15 @@ func (d Driver) dialPrimary(ctx context.Context, c driver.Cluster, node int) (*c
 
 // share returns the context for the first of n remaining attempts, so that a node that does not
 // answer leaves time for the others.
-func share(ctx context.Context, n int) (context.Context, context.CancelFunc) {
+func share(ctx context.Context, network clientnet.Network, n int) (context.Context, context.CancelFunc) {
 	if n == 1 {
-		return context.WithCancel(ctx)
+		return ctx, func() {}
 	}
 	limit := mostPerInformant
 	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/time.Duration(n))
+		limit = min(limit, network.Until(deadline)/time.Duration(n))
 	}
-	return context.WithTimeout(ctx, limit)
+	return network.Timeout(ctx, limit)
 }
 
 // dialReported connects to the primary that a node reports, and verifies its role.

@@ -272,7 +272,7 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		return harness.Test{}, err
 	}
 	s, system := &r.spec, r.deployed.System
-	invariants := r.setting.Invariants
+	invariants := r.invariants
 	if r.world.Compiled {
 		invariants = linked.Program.Invariants(system, invariants)
 		system = linked.Program.Clients(system)

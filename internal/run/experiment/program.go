@@ -20,6 +20,9 @@ var ErrPrograms = errors.New("the programs have changed since the run, so it can
 type changedProgram struct{ whose, was, is string }
 
 func (c changedProgram) Error() string {
+	if c.is == "" {
+		return "the run was made with a client program, which this subject no longer uses"
+	}
 	return fmt.Sprintf("the %s program has changed since the run (hash %.12s, was %.12s)", c.whose, c.is, c.was)
 }
 

@@ -24,12 +24,13 @@ type Run struct {
 // deployment is the first stage of resolving a spec: its names are looked up and its faults parsed.
 // The spec need not be valid yet.
 type deployment struct {
-	given    Spec
-	world    World
-	setting  *subject.Setting
-	workload workloads.Workload
-	faults   []nemesis.Spec
-	deployed subject.Deployed
+	given      Spec
+	world      World
+	setting    *subject.Setting
+	workload   workloads.Workload
+	faults     []nemesis.Spec
+	deployed   subject.Deployed
+	invariants []harness.Invariant
 	// drawSchedule is costly, and many questions about a spec do not need it.
 	drawSchedule func() ([]harness.Episode, error)
 }
@@ -65,7 +66,8 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.deployed, err = s.Subject.Deployed(d.choice()); err != nil {
 		return nil, err
 	}
-	d.preferStandardClients()
+	d.invariants = d.setting.Invariants
+	d.preferHostClients()
 	if d.faults, err = d.given.Plan.FaultList(); err != nil {
 		return nil, err
 	}
@@ -89,14 +91,17 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	return d, nil
 }
 
-// preferStandardClients spares a build of the running program, unless that has invariants to evaluate.
-func (d *deployment) preferStandardClients() {
-	system, ok := d.deployed.System.(interface{ WithStandardClients() harness.System })
-	if !ok || !d.world.Compiled || len(d.setting.Invariants) > 0 {
+// preferHostClients runs the clients of simulated programs in this process, if the system can.
+func (d *deployment) preferHostClients() {
+	system, ok := d.deployed.System.(interface {
+		OnHost([]harness.Invariant) (harness.System, []harness.Invariant)
+	})
+	earlierClients := d.given.CachedPrograms && d.given.Programs.Clients != ""
+	if !ok || !d.world.Compiled || earlierClients {
 		return
 	}
-	if standard := system.WithStandardClients(); standard != nil {
-		d.deployed.System = standard
+	if hosted, invariants := system.OnHost(d.invariants); hosted != nil {
+		d.deployed.System, d.invariants = hosted, invariants
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
@@ -55,11 +54,7 @@ func Listens(ctx context.Context, node driver.Node) error {
 	if node.Addr == "" {
 		return nil
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", node.Addr)
-	if err != nil {
-		return err
-	}
-	return conn.Close()
+	return node.Network.Accepts(ctx, node.Addr)
 }
 
 // CheckUsable returns the permanent error of a driver's readiness check, if there is one. A cluster

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"errors"
 	"io"
 	"net/netip"
 )
@@ -61,8 +62,31 @@ func (c *Conn) Write(b []byte) (written int, err error) {
 	return written, nil
 }
 
+// Readable reports whether Read would return at once.
+func (c *Conn) Readable() bool { return c.s.ready(false) }
+
+// Local returns the address of this end.
+func (c *Conn) Local() netip.AddrPort { return c.s.local }
+
 // Close ends the connection.
 func (c *Conn) Close() error {
 	c.s.close(c.s.m.c.clock.Now())
 	return nil
+}
+
+// connErrors has the texts of Linux. Those of package syscall depend on the host, and a history must not.
+var connErrors = map[errno]error{
+	eCONNREFUSED: errors.New("connection refused"),
+	eCONNRESET:   errors.New("connection reset by peer"),
+	eHOSTUNREACH: errors.New("no route to host"),
+	ePIPE:        errors.New("broken pipe"),
+	eTIMEDOUT:    errors.New("connection timed out"),
+}
+
+// Spelled returns an error of a [Conn] in words, in place of a name such as EPIPE.
+func Spelled(err error) error {
+	if e, ok := err.(errno); ok && connErrors[e] != nil {
+		return connErrors[e]
+	}
+	return err
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/cluster"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -153,6 +154,9 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	}
 	if err := a.watch(&set); err != nil {
 		return Result{}, err
+	}
+	if simulated, ok := set.System.(interface{ FromSubjectFile([]harness.Invariant) }); ok {
+		simulated.FromSubjectFile(set.Invariants)
 	}
 	if err := a.checkQuorumUses(); err != nil {
 		return Result{}, err
