@@ -9,6 +9,8 @@
 //	harness ──▶ World ── /dev/ops ──▶ clients ── TCP ──▶ node 0 … node n-1
 //	            time, faults          a program          programs
 //
+// A [Direct] system needs no client program, and neither do the drivers http and redis in a test or a command.
+//
 // Computation takes no virtual time, and each host call takes a little. A goroutine runs until it
 // blocks, unless [Config].Preempt is set. A program cannot use cgo, start other programs, use more
 // than 2 GiB of memory, or run on more than one thread. The machines' wall clocks differ by a few

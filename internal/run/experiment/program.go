@@ -20,9 +20,6 @@ var ErrPrograms = errors.New("the programs have changed since the run, so it can
 type changedProgram struct{ whose, was, is string }
 
 func (c changedProgram) Error() string {
-	if c.is == "" {
-		return "the run was made with a client program, which this subject no longer uses"
-	}
 	return fmt.Sprintf("the %s program has changed since the run (hash %.12s, was %.12s)", c.whose, c.is, c.was)
 }
 
@@ -39,7 +36,8 @@ func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 	for _, x := range []changedProgram{
 		{"server's", r.spec.Programs.Nodes, built.Nodes}, {"clients'", r.spec.Programs.Clients, built.Clients},
 	} {
-		if x.was != "" && x.was != x.is {
+		// An earlier release may have needed a client program where this one has none.
+		if x.was != "" && x.is != "" && x.was != x.is {
 			return built, x
 		}
 	}
