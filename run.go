@@ -37,7 +37,7 @@ func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 }
 
 // Hunt is like [Test], but searches for a failure: each run draws its own faults, cluster and
-// load, and runs with rare behaviour are mutated. [Nemesis] lists the faults to draw from. A hunt
+// load. [Nemesis] lists the faults to draw from. A hunt
 // makes 300 runs in parallel, 150 in the program world, and 5 in turn in docker or local, unless
 // -assay.runs or -assay.for is set. If it holds, it logs how much it may have missed.
 // It rejects -assay.twice. See docs/how-to/hunt.md.

@@ -52,9 +52,9 @@ var (
 	// number matches what may differ in the output of a module: go test prints elapsed times, and the
 	// figures and hashes of a run in the program world depend on the build.
 	number = regexp.MustCompile(`\b(?:[0-9a-f]{6}){1,2}\b|\d[\d,.]*( [nµm]?s\b)?`)
-	// buildProgress matches the go command's list of dependencies, and the progress lines that assay logs
-	// from its own files. Both depend on the state of the caches.
-	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|finding|found|added|upgraded) | +[a-z]+\.go:\d+: ).*\n`)
+	// buildProgress matches the go command's list of dependencies, and the progress lines of assay.
+	// Both depend on the state of the caches.
+	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|finding|found|added|upgraded) | +[a-z]+\.go:\d+: | +assay: \[).*\n`)
 )
 
 // A session runs the blocks of one page.

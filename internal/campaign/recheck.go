@@ -41,22 +41,40 @@ type Executor func(context.Context, experiment.Spec) (run ledger.Run, hash strin
 // when so many have held that the stored rate would have shown the failure, or at the world's limit. Without
 // a stored rate, no number of runs shows that the failure is fixed.
 func (k *Known) Recheck(ctx context.Context, s experiment.Spec, execute Executor) ledger.Recheck {
-	run, hash := execute(ctx, s)
+	return k.RecheckParallel(ctx, s, 1, func(ctx context.Context, s experiment.Spec) Rechecked {
+		return func() (ledger.Run, string) { return execute(ctx, s) }
+	})
+}
+
+// Rechecked returns the results of an [Executor].
+type Rechecked func() (run ledger.Run, hash string)
+
+// RecheckParallel is [Known.Recheck] with up to jobs concurrent calls of execute. It calls their results in order on
+// the caller's goroutine, and only for the runs that Recheck would have made.
+func (k *Known) RecheckParallel(
+	ctx context.Context, s experiment.Spec, jobs int, execute func(context.Context, experiment.Spec) Rechecked,
+) ledger.Recheck {
+	run, hash := execute(ctx, s)()
 	sameHistory := hash != "" && hash == k.Test.HistoryHash
 	if endsSearch(run) || (sameHistory && k.Test.Recurrence == nil) {
 		return ledger.Recheck{}
 	}
 	search := k.planSearch(s)
 	evidence := ledger.Recheck{Needed: search.needed}
-	for n := 1; n <= search.runs && !evidence.Sufficient() && ctx.Err() == nil; n++ {
-		run, _ = execute(ctx, Variation(search.spec, n))
-		if endsSearch(run) {
-			break
+	specs := []experiment.Spec{search.spec}
+	vary(ctx, specs, search.runs, jobs, func(ctx context.Context, _ int, varied experiment.Spec) Delivery {
+		result := execute(ctx, varied)
+		return func() bool {
+			run, _ := result()
+			if endsSearch(run) {
+				return false
+			}
+			if k.heldIn(run.AsRepetition(search.failed, k.Claims...)) {
+				evidence.Held++
+			}
+			return !evidence.Sufficient()
 		}
-		if k.heldIn(run.AsRepetition(search.failed, k.Claims...)) {
-			evidence.Held++
-		}
-	}
+	})
 	return evidence
 }
 
@@ -66,7 +84,7 @@ func (k *Known) Remeasure(ctx context.Context, s experiment.Spec, symptom failur
 	if !measured {
 		return nil
 	}
-	return measure(ctx, symptom, experiment.Options{}, spec)
+	return measure(ctx, symptom, experiment.Options{}, 0, spec)
 }
 
 func endsSearch(run ledger.Run) bool { return len(run.Findings) > 0 || run.Stopped }

@@ -73,20 +73,20 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (Saved, error) 
 	if err == nil && saved.Runs > 0 {
 		ctx, cancel := context.WithTimeout(ctx, max(o.Time-time.Since(began), o.Time/4))
 		defer cancel()
-		trial.SetRecurrence(saved.Outcome, saved.measure(ctx, s, o.Run))
+		trial.SetRecurrence(saved.Outcome, saved.measure(ctx, s, &o))
 	}
 	return saved, err
 }
 
 // measure returns the rate of the failure around the original run or the shrunk one, whichever is higher.
 // Shrinking may have removed what makes the failure likely with other seeds.
-func (s *Saved) measure(ctx context.Context, original experiment.Spec, o experiment.Options) *rundir.Recurrence {
+func (s *Saved) measure(ctx context.Context, original experiment.Spec, o *SaveOptions) *rundir.Recurrence {
 	result := s.Outcome.Result(s.Claim)
 	kind := failure.Of(&result)
 	kind.Code = ""                           // it depends on the load
 	original.Schedule, _ = original.Faults() // shrinking has drawn them without an error
 	original.UntilExcepted = s.Spec.UntilExcepted
-	return measure(ctx, kind, o, original, Widened(s.Spec, s.Claim))
+	return measure(ctx, kind, o.Run, o.Jobs, original, Widened(s.Spec, s.Claim))
 }
 
 func (o *SaveOptions) saveSimulated(ctx context.Context, s experiment.Spec) (saved Saved, err error) {

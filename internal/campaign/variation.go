@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -63,38 +64,62 @@ func variationLimits(s *experiment.Spec) (least, most int) {
 	return least, max(least, int(float64(most)/length))
 }
 
+// vary runs up to n variations of each spec, with the specs in turn, and delivers them in that order. execute gets
+// the index of the spec and the variation.
+func vary(
+	ctx context.Context, specs []experiment.Spec, n, jobs int,
+	execute func(ctx context.Context, of int, varied experiment.Spec) Delivery,
+) {
+	specs = slices.Clone(specs)
+	for i := range specs {
+		specs[i], jobs = experiment.Concurrent(specs[i], jobs)
+	}
+	created := 0
+	Pool{Jobs: jobs, Window: 2*jobs - 1}.Run(ctx, func() Job {
+		if created == n*len(specs) {
+			return nil
+		}
+		of := created % len(specs)
+		varied := Variation(specs[of], created/len(specs)+1)
+		created++
+		return func(ctx context.Context) Delivery { return execute(ctx, of, varied) }
+	})
+}
+
 // measure runs the variations of several simulated specs in turn, until one has had a failure often enough,
 // or ctx ends. It returns the rate of the spec that failed most often, the first of equals, or nil.
 func measure(
-	ctx context.Context, kind failure.Kind, o experiment.Options, specs ...experiment.Spec,
+	ctx context.Context, kind failure.Kind, o experiment.Options, jobs int, specs ...experiment.Spec,
 ) *rundir.Recurrence {
 	rates := make([]rundir.Recurrence, len(specs))
 	best := &rates[0]
 	_, most := variationLimits(&specs[0])
-	for i := 0; i < most*len(specs) && best.Failed < FewestRecurrences; i++ {
-		s, rate := specs[i%len(specs)], &rates[i%len(specs)]
-		s.Claims, s.Sampled, s.InSeries = []checkers.Claim{kind.Claim}, false, true
-		varied := Variation(s, rate.Runs+1)
+	vary(ctx, specs, most, jobs, func(ctx context.Context, of int, varied experiment.Spec) Delivery {
+		varied.Claims, varied.Sampled, varied.InSeries = []checkers.Claim{kind.Claim}, false, true
 		out, err := experiment.Execute(ctx, varied, o)
 		if err != nil {
-			break
+			return nil
 		}
-		if rate.Runs == 0 {
-			record := out.Record()
-			record.Seed = s.Seed
-			rate.Plan, rate.Schedule = &record.Plan, record.Schedule
-		}
-		rate.Runs++
-		if kind.In(out.Results) {
-			rate.Failed++
-			if !rate.Activity.Small { // the least demanding standard that sufficed for the failure
-				rate.Activity = Classify(ctx, &varied, out, nil, nil).Activity
+		return func() bool {
+			rate := &rates[of]
+			if rate.Runs == 0 {
+				record := out.Record()
+				record.Seed = specs[of].Seed
+				rate.Plan, rate.Schedule = &record.Plan, record.Schedule
 			}
+			rate.Runs++
+			if kind.In(out.Results) {
+				rate.Failed++
+				if !rate.Activity.Small { // the least demanding standard that sufficed for the failure
+					rate.Activity = Classify(ctx, &varied, out, nil, nil).Activity
+				}
+			}
+			if rate.Failed > best.Failed {
+				best = rate
+			}
+			return best.Failed < FewestRecurrences
 		}
-		if rate.Failed > best.Failed {
-			best = rate
-		}
-	}
+	})
 	if best.Runs == 0 {
 		return nil
 	}

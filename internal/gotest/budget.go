@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -27,6 +28,20 @@ func (k *test) request() planner.Request {
 		r.Rounds = planner.RoundsFor(k.base.World, k.runs)
 	}
 	return r
+}
+
+// jobs returns how many runs the test makes at a time.
+func (k *test) jobs() int {
+	_, jobs := experiment.Concurrent(k.base, 0)
+	return cmp.Or(k.flags.jobs, jobs)
+}
+
+// pool returns the workers of the test's series. Simulated runs after the first failure are discarded, because the
+// report would otherwise depend on which of them had started. A violation in real time may never recur, so it is kept.
+func (k *test) pool() campaign.Pool {
+	pool := campaign.PoolFor(k.base.World, k.jobs())
+	pool.Drain = !experiment.Simulated(k.base.World)
+	return pool
 }
 
 const forLackOfTime = "for lack of time (use a longer -timeout)"
@@ -64,6 +79,7 @@ type pace struct {
 	ordinary time.Duration // the time of the first
 	spent    time.Duration
 	ended    int // runs
+	running  int
 }
 
 func (p *pace) add(r *planner.Result) {
@@ -84,18 +100,19 @@ func (p *pace) outOfTime(timeout, elapsed, aimed time.Duration) bool {
 	case aimed < timeout/4:
 		return false
 	}
-	return p.spent+p.ordinary > limit
+	return p.spent+time.Duration(p.running+1)*p.ordinary > limit
 }
 
 // outOfTime returns planner.Budget.OutOfTime. A test that expects a violation needs all of its runs.
 // With -short, a test has no more runs in all than it has ordinary ones.
-func (k *test) outOfTime(p *pace) func() bool {
+func (k *test) outOfTime(p *pace) func(runs int) bool {
 	deadline, bounded := k.Deadline()
 	if k.opts.breaks != "" {
 		return nil
 	}
-	return func() bool {
-		if testing.Short() && p.ended >= p.runs {
+	return func(runs int) bool {
+		p.running = runs - p.ended
+		if testing.Short() && runs >= p.runs {
 			return true
 		}
 		return bounded && p.outOfTime(deadline.Sub(started), time.Since(started), time.Duration(aimedTime.Load()))

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -33,7 +34,12 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		o = k.saveOptions(k.caseCommand())
 		unshrunk = k.saveUnshrunk(s)
 	}
-	o.Claim, o.Time = claim, k.shrink
+	o.Claim, o.Time, o.Jobs = claim, k.shrink, min(k.flags.jobs, runtime.GOMAXPROCS(0))
+	k.progress.set("shrinking the run")
+	o.Progress = func(smallest experiment.Shrunk) {
+		k.progress.set("shrinking and measuring the failure, which has %s and %s so far",
+			textfmt.Plural(smallest.Ops, "operation"), textfmt.Plural(smallest.Faults, "fault"))
+	}
 	if k.hunts {
 		o.Seeds = hunt.ShrinkSeeds
 	}
@@ -153,22 +159,27 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 		run  ledger.Run
 	}
 	runs, change := 0, ""
-	evidence := c.Recheck(k.Context(), stored, func(ctx context.Context, s experiment.Spec) (ledger.Run, string) {
+	k.progress.set("running the regression case %s", c.File)
+	execute := func(ctx context.Context, s experiment.Spec) campaign.Rechecked {
 		o := experiment.Options{Replay: k.caseCommand()}
 		if !experiment.Simulated(s.World) {
 			o.Dir = k.directory(&s)
 		}
-		last.out, last.err = k.execute(ctx, s, o)
-		last.spec, last.run = s, campaign.Classify(ctx, &s, last.out, last.err, nil)
-		runs++
-		if last.err != nil {
-			return last.run, ""
+		out, err := k.execute(ctx, s, o)
+		return func() (ledger.Run, string) {
+			last.out, last.err = out, err
+			last.spec, last.run = s, campaign.Classify(ctx, &s, out, err, nil)
+			runs++
+			if err != nil {
+				return last.run, ""
+			}
+			if runs == 1 {
+				change = c.Change(out.Hash)
+			}
+			return last.run, out.Hash
 		}
-		if runs == 1 {
-			change = c.Change(last.out.Hash)
-		}
-		return last.run, last.out.Hash
-	})
+	}
+	evidence := c.RecheckParallel(k.Context(), stored, k.flags.jobs, execute)
 	// Messages come after the search, where they get the line of the user's test.
 	if change != "" {
 		k.Logf("%s: %s", c.File, change)

@@ -36,15 +36,12 @@ func (k *test) explains(workload string) bool {
 func (k *test) explain(run *results.Run) {
 	k.Helper()
 	f := k.flags
-	o := explain.Options{Time: f.during, Runs: f.runs, Execution: k.with(experiment.Options{})}
-	if f.during < 0 || f.runs < 0 || f.jobs < 1 {
-		k.Fatal("assay: -assay.for, -assay.runs and -assay.jobs must be positive")
+	o := explain.Options{Time: f.during, Runs: f.runs, Jobs: f.jobs, Execution: k.with(experiment.Options{})}
+	if f.during < 0 || f.runs < 0 {
+		k.Fatal("assay: -assay.for and -assay.runs must be positive")
 	}
 	if o.Time == 0 && o.Runs == 0 {
 		o.Time = explain.DefaultTime
-	}
-	if isSet("assay.jobs") {
-		o.Jobs = f.jobs
 	}
 	broken := results.Broken(run)
 	if f.claims != "" {

@@ -35,7 +35,7 @@ type flags struct {
 	rerun                           rerunFlags
 }
 
-var given = flags{jobs: 1}
+var given flags
 
 func init() {
 	if !testing.Testing() {
@@ -50,7 +50,8 @@ func init() {
 	f.IntVar(&given.runs, "assay.runs", 0,
 		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+
 			usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
-	f.IntVar(&given.jobs, "assay.jobs", 1, "most runs at a time in each assay.Test, and if given in each assay.Hunt")
+	f.IntVar(&given.jobs, "assay.jobs", 0,
+		"most runs at a time in each test (default: one per processor in a simulator, and otherwise 1)")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,
 		"length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")

@@ -86,15 +86,16 @@ const usualNemesis = "partition,kill,power,pause,action"
 // test is one call of Run or Hunt in one world.
 type test struct {
 	*testing.T
-	subject *subject.Subject
-	call    string // the name of the call (see package call), or "" if the command serves the clients
-	opts    options
-	flags   *flags
-	base    experiment.Spec // shared by all runs, except for the seed
-	runs    int
-	hunts   bool          // a run depends on those before it
-	shrink  time.Duration // bounds the search for a smaller run
-	began   time.Time
+	subject  *subject.Subject
+	call     string // the name of the call (see package call), or "" if the command serves the clients
+	opts     options
+	flags    *flags
+	base     experiment.Spec // shared by all runs, except for the seed
+	runs     int
+	hunts    bool          // a run depends on those before it
+	shrink   time.Duration // bounds the search for a smaller run
+	began    time.Time
+	progress *progress
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 }
@@ -103,6 +104,7 @@ type test struct {
 func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
+	defer k.progress.stop()
 	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
@@ -118,7 +120,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 }
 
-// begin reads options and flags, and returns the worlds to run in.
+// begin reads options and flags, and returns the worlds to run in. The caller must stop the test's progress.
 func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (test, []string) {
 	t.Helper()
 	if err := s.Validate(); err != nil {
@@ -131,6 +133,9 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	ran.Store([2]string{t.Name(), s.Name}, true)
 	if err := given.fits(t); err != nil {
 		t.Fatal(err)
+	}
+	if given.jobs < 0 {
+		t.Fatalf("assay: -assay.jobs %d: use at least 1, or 0 for the default", given.jobs)
 	}
 	o := collect(opts)
 	if o.workload != "" && o.workload != workload {
@@ -154,7 +159,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
-	return test{T: t, subject: s, call: name, opts: o, flags: &given}, worlds
+	return test{T: t, subject: s, call: name, opts: o, flags: &given, progress: showProgress(t)}, worlds
 }
 
 // prepare makes the spec that all runs share.
@@ -171,9 +176,6 @@ func (k *test) prepare(world, workload string) error {
 	}
 	if k.runs < 1 {
 		return fmt.Errorf("-assay.runs %d: use at least one run", k.runs)
-	}
-	if k.flags.jobs < 1 {
-		return fmt.Errorf("-assay.jobs %d: use at least 1", k.flags.jobs)
 	}
 	if err := k.choose(&s, workload); err != nil {
 		return err
@@ -227,7 +229,7 @@ func (k *test) overrides() experiment.Overrides {
 // with adds the options that all runs share.
 func (k *test) with(o experiment.Options) experiment.Options {
 	o.InGoTest = true
-	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
+	o.Logf, o.Building = k.Logf, k.progress.print
 	// In the program world, this test binary is the client program. With -test.v it logs why it skips the test.
 	if k.call != "" {
 		o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}

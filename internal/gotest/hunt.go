@@ -19,6 +19,7 @@ import (
 func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
+	defer k.progress.stop()
 	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
@@ -32,6 +33,10 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	if k.opts.breaks == "" {
 		k.knownCases()
+	}
+	k.progress.set("hunting in the %s world", worlds[0])
+	cfg.Progress = func(r *hunt.Report) {
+		k.progress.set("hunting in the %s world, %s done", worlds[0], textfmt.Plural(r.Total().Runs, "run"))
 	}
 	r, err := hunt.Run(t.Context(), cfg)
 	if err != nil {
@@ -49,7 +54,7 @@ func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) 
 		return cfg, errors.New("-assay.twice applies to assay.Test, not to assay.Hunt: select other tests with -run or -skip")
 	}
 	cfg = hunt.Usual(k.subject, world)
-	if isSet("assay.jobs") && experiment.Simulated(world) {
+	if k.flags.jobs > 0 && experiment.Simulated(world) {
 		cfg.Jobs = k.flags.jobs
 	}
 	cfg.Seeds, cfg.Run = cmp.Or(k.flags.runs, min(cfg.Seeds, huntRuns)), k.with(experiment.Options{})

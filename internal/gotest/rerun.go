@@ -63,11 +63,15 @@ func (k *test) reruns(workload string) bool {
 func (k *test) rerun(run *results.Run) {
 	k.Helper()
 	f := k.flags
+	jobs := f.jobs
+	if !experiment.Simulated(run.Test.World) {
+		jobs = max(jobs, 1)
+	}
 	r, err := rerun.Run(k.Context(), rerun.Config{
 		Stored: run, Failure: failure.Of(results.Broken(run)[0]), Original: k.storedSpec(run),
 		Changes: rerun.Changes{Args: f.rerun.args, Env: f.rerun.env, Setting: f.setting, Recovery: f.rerun.recovery,
 			Rate: f.rate, OpTimeout: f.opTimeout, RecoverWithin: f.recoverWithin, StartTimeout: f.startTimeout},
-		Runs: f.runs, For: f.during, Jobs: f.jobs, Out: k.rerunRoot(run), Run: k.with(experiment.Options{}),
+		Runs: f.runs, For: f.during, Jobs: jobs, Out: k.rerunRoot(run), Run: k.with(experiment.Options{}),
 		Replay: func(dir string) []string { return rerunCommand(run.Test.Replay, dir) },
 	})
 	if r != nil {

@@ -54,6 +54,7 @@ func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts .
 	}
 	workload := o.workload
 	base, worlds := begin(t, s, workload, opts)
+	defer base.progress.stop()
 	k := scriptTest{base, body, new(sync.Map)}
 	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
@@ -95,6 +96,7 @@ func (k *scriptTest) runSeeds() {
 	for i := 0; i < k.runs || time.Since(k.began) < k.flags.during; i++ {
 		s := k.base
 		s.Seed += uint64(i)
+		k.progress.set("running the script with seed %d in the %s world", s.Seed, s.World)
 		last = k.runScript(s)
 		last.Run = campaign.Classify(k.Context(), &last.Spec, last.Outcome, last.Err, nil)
 		last.Number = i

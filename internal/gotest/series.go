@@ -60,7 +60,8 @@ func (k *test) runAll() {
 	request, timing := k.request(), pace{runs: k.runs}
 	request.OutOfTime = k.outOfTime(&timing)
 	plan := planner.NewSeries(request)
-	plan.Run(k.Context(), campaign.PoolFor(k.base.World, k.flags.jobs), k.runPlanned, func(r planner.Result) bool {
+	k.progress.set("preparing the first run in the %s world", k.base.World)
+	plan.Run(k.Context(), k.pool(), k.runPlanned, func(r planner.Result) bool {
 		timing.add(&r)
 		return all.add(r)
 	})
@@ -220,7 +221,10 @@ func (k *test) runPlanned(ctx context.Context, run planner.Run) (r planner.Resul
 	}
 	began := time.Now()
 	o := experiment.Options{Dir: r.Dir, Replay: k.command(&s), FailFast: k.opts.breaks == ""}
-	o.Built = func() { began = time.Now() }
+	o.Built = func() {
+		began = time.Now()
+		k.progress.startRun(&run)
+	}
 	r.Outcome, r.Err = k.execute(ctx, s, o)
 	r.Elapsed = time.Since(began)
 	return r

@@ -31,6 +31,7 @@ func (k *test) made(run *results.Run, command, workload string) bool {
 		})
 		return false
 	}
+	k.progress.set("repeating %s for -assay.%s", run.Path, command)
 	_, done := claimed.LoadOrStore(k.T, true)
 	return !done
 }

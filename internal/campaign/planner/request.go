@@ -57,8 +57,8 @@ type Budget struct {
 	Brief bool
 	// Until continues with further seeds and rounds up to this time.
 	Until time.Time
-	// OutOfTime, if not nil, reports that only the runs which a verdict needs may still start.
-	OutOfTime func() bool
+	// OutOfTime, if not nil, reports that only the runs which a verdict needs may still start, after so many have.
+	OutOfTime func(started int) bool
 	// Chosen means that the user chose Runs or Until. OutOfTime then limits only the aimed runs.
 	Chosen bool
 }

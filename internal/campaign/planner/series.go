@@ -53,14 +53,13 @@ func NewSeries(r Request) *Series {
 }
 
 // Run carries out the series. It calls execute on a worker, and each on the caller's goroutine, in the order
-// of the plan. each returns false to end the series. A run that was stopped, or ended after the series,
+// of the plan. each returns false to end the series. A run that was stopped, or that the pool drains,
 // is entered only if it breaks a further claim; otherwise its directory is removed.
 func (s *Series) Run(
 	ctx context.Context, pool campaign.Pool,
 	execute func(context.Context, Run) Result, each func(Result) (proceed bool),
 ) {
 	proceed := true
-	pool.Drain = true
 	pool.Run(ctx, func() campaign.Job {
 		run, ok := s.next(ctx)
 		if !ok {
@@ -122,7 +121,7 @@ func (s *Series) next(ctx context.Context) (Run, bool) {
 	if s.Rounds > 0 && s.entered == 0 { // a subject that cannot start needs no probe
 		return Run{}, false
 	}
-	s.cutShort = s.cutShort || (s.OutOfTime != nil && s.OutOfTime())
+	s.cutShort = s.cutShort || (s.OutOfTime != nil && s.OutOfTime(s.created))
 	if s.cutShort && !s.Chosen {
 		return s.needed()
 	}

@@ -71,7 +71,9 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 	})
 	report := &Report{Schema: reportSchema, World: c.Spec.World, Runs: []Run{}, Note: c.Spec.EmulationNote()}
 	var refusal error
-	plan.Run(ctx, c.pool(), c.execute, func(r planner.Result) bool {
+	pool := c.pool()
+	pool.Drain = true
+	plan.Run(ctx, pool, c.execute, func(r planner.Result) bool {
 		if r.Dir == nil || Refused(r.Dir, r.Outcome, r.Err) { // as the other seeds would be
 			r.Discard()
 			refusal = r.Err

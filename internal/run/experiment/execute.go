@@ -41,7 +41,7 @@ type Options struct {
 	// Replay is the command that repeats the run. It defaults to [Spec.Command].
 	Replay []string
 	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
-	// command that needs only the run directory.
+	// command that needs only the run directory, and simulated runs share the processors with those of other tests.
 	InGoTest bool
 	// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 	StopOn []checkers.Claim
@@ -188,6 +188,13 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	preflight, err := r.checkClient(ctx, &test, &o)
 	if err != nil {
 		return nil, secrets.Error(err)
+	}
+	if o.InGoTest && r.world.Simulated && o.player == nil { // a script may wait for another test
+		release, err := workpool.TakeProcessor(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer release()
 	}
 	if o.Built != nil {
 		o.Built()

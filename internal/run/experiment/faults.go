@@ -3,6 +3,7 @@ package experiment
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -73,6 +74,20 @@ func CopySchedule(schedule []harness.Episode) ([]harness.Episode, error) {
 		return nil, err
 	}
 	return nemesis.Decode(stored)
+}
+
+// Concurrent returns the spec for runs with different seeds, and how many of them can run at a time, up to jobs.
+// Zero jobs means one per processor.
+func Concurrent(s Spec, jobs int) (Spec, int) {
+	if _, err := CopySchedule(s.Schedule); err != nil || !Simulated(s.World) {
+		return s, 1
+	}
+	s.copyFaults = s.Schedule != nil
+	jobs = cmp.Or(jobs, runtime.GOMAXPROCS(0))
+	for jobs > 1 && s.FitsMemory(jobs) != nil {
+		jobs--
+	}
+	return s, jobs
 }
 
 // drawsVariant reports whether an entry that names only a kind may draw the variant v. State machines
