@@ -34,7 +34,8 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		o = k.saveOptions(k.caseCommand())
 		unshrunk = k.saveUnshrunk(s)
 	}
-	o.Claim, o.Time, o.Jobs = claim, k.shrink, min(k.flags.jobs, runtime.GOMAXPROCS(0))
+	o.Claim, o.Time = claim, k.deadline.limit(k.shrink)
+	o.Jobs = min(k.flags.jobs, runtime.GOMAXPROCS(0))
 	k.progress.set("shrinking the run")
 	o.Progress = func(smallest experiment.Shrunk) {
 		k.progress.set("shrinking and measuring the failure, which has %s and %s so far",
@@ -61,10 +62,13 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		}
 	}
 	which := "the smallest failing run"
-	if saved.ShrinkErr != nil {
+	switch {
+	case saved.ShrinkErr != nil:
 		which = fmt.Sprintf("the original run (shrinking failed: %v)", saved.ShrinkErr)
-	} else if !saved.Complete {
-		which += " found within " + textfmt.Span(k.shrink)
+	case o.Time == 0:
+		which = "the original run (shrinking needs a longer -timeout)"
+	case !saved.Complete:
+		which += " found within " + textfmt.Span(o.Time)
 	}
 	if saved.Dir != nil && experiment.WorldNamed(s.World).Compiled {
 		note += "; after a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path()))
@@ -183,6 +187,9 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 	// Messages come after the search, where they get the line of the user's test.
 	if change != "" {
 		k.Logf("%s: %s", c.File, change)
+	}
+	if errors.Is(last.err, errNoTime) {
+		k.skipIfCut(0)
 	}
 	if last.err != nil {
 		k.saveFailedStart(last.err) // the error names the directory from now on

@@ -92,10 +92,12 @@ type test struct {
 	flags    *flags
 	base     experiment.Spec // shared by all runs, except for the seed
 	runs     int
+	planned  int           // runs of all kinds, approximately
 	hunts    bool          // a run depends on those before it
 	shrink   time.Duration // bounds the search for a smaller run
 	began    time.Time
 	progress *progress
+	deadline *deadline
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 }
@@ -159,7 +161,11 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
-	return test{T: t, subject: s, call: name, opts: o, flags: &given, progress: showProgress(t)}, worlds
+	k := test{T: t, subject: s, call: name, opts: o, flags: &given, progress: showProgress(t), deadline: deadlineOf(t)}
+	if slices.ContainsFunc(worlds, func(world string) bool { return !experiment.Simulated(world) }) {
+		k.preventCaching()
+	}
+	return k, worlds
 }
 
 // prepare makes the spec that all runs share.
@@ -189,7 +195,7 @@ func (k *test) prepare(world, workload string) error {
 		s.Nemesis, adjust = cmp.Or(s.Nemesis, usualNemesis), adjust|experiment.DropDefaultFaults
 	}
 	s.Adjust(adjust)
-	k.base = s
+	k.base, k.planned = s, k.runs
 	return s.Validate()
 }
 

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -34,13 +35,26 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	if k.opts.breaks == "" {
 		k.knownCases()
 	}
-	k.progress.set("hunting in the %s world", worlds[0])
-	cfg.Progress = func(r *hunt.Report) {
-		k.progress.set("hunting in the %s world, %s done", worlds[0], textfmt.Plural(r.Total().Runs, "run"))
+	if !k.deadline.admits(nominal(&k.base)) {
+		k.skipIfCut(0)
 	}
-	r, err := hunt.Run(t.Context(), cfg)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	k.progress.set("hunting in the %s world", worlds[0])
+	runs := 0
+	cfg.Progress = func(*hunt.Report) {
+		runs++
+		k.progress.set("hunting in the %s world, %s done", worlds[0], textfmt.Plural(runs, "run"))
+		if runs < cfg.Seeds && !k.deadline.admits(nominal(&k.base)) {
+			stop()
+		}
+	}
+	r, err := hunt.Run(ctx, cfg)
 	if err != nil {
 		t.Fatalf("assay: %s", advice(err))
+	}
+	if r.Interrupted && len(r.Total().Failures) == 0 {
+		k.skipIfCut(runs)
 	}
 	k.hunted(r)
 }
@@ -71,6 +85,7 @@ func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) 
 	cfg.Pinned = k.overrides().Apply(&cfg.Base, cfg.Pinned...)
 	err = k.choose(&cfg.Base, workload)
 	k.base, k.shrink = cfg.Base, hunt.ShrinkTime
+	k.planned = cfg.Seeds
 	return cfg, err
 }
 

@@ -94,6 +94,9 @@ func (k *scriptTest) runSeeds() {
 	var l ledger.Ledger
 	var last scriptRun
 	for i := 0; i < k.runs || time.Since(k.began) < k.flags.during; i++ {
+		if !k.deadline.admits(0) { // only its steps know how long a script takes
+			k.skipIfCut(i)
+		}
 		s := k.base
 		s.Seed += uint64(i)
 		k.progress.set("running the script with seed %d in the %s world", s.Seed, s.World)

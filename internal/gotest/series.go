@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -53,18 +55,14 @@ func (all *series) add(r planner.Result) (proceed bool) {
 // runAll runs the regression cases and then the seeds, and passes or fails the test.
 func (k *test) runAll() {
 	k.Helper()
+	k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
 	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
 		k.knownCases()
 	}
 	var all series
-	request, timing := k.request(), pace{runs: k.runs}
-	request.OutOfTime = k.outOfTime(&timing)
-	plan := planner.NewSeries(request)
+	plan := planner.NewSeries(k.request())
 	k.progress.set("preparing the first run in the %s world", k.base.World)
-	plan.Run(k.Context(), k.pool(), k.runPlanned, func(r planner.Result) bool {
-		timing.add(&r)
-		return all.add(r)
-	})
+	plan.Run(k.Context(), k.pool(), k.runPlanned, all.add)
 	k.reportOmittedRuns(plan)
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
@@ -75,6 +73,7 @@ func (k *test) runAll() {
 	if all.failing != nil {
 		k.reportFailures(all.failing)
 	} else {
+		k.skipIfCut(plan.Ledger.Total().Runs)
 		k.conclude(plan.Ledger, &all)
 	}
 }
@@ -219,19 +218,24 @@ func (k *test) runPlanned(ctx context.Context, run planner.Run) (r planner.Resul
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		r.Dir = k.directory(&s)
 	}
-	began := time.Now()
 	o := experiment.Options{Dir: r.Dir, Replay: k.command(&s), FailFast: k.opts.breaks == ""}
-	o.Built = func() {
-		began = time.Now()
-		k.progress.startRun(&run)
-	}
+	o.Built = sync.OnceFunc(func() { k.progress.startRun(&run) })
 	r.Outcome, r.Err = k.execute(ctx, s, o)
-	r.Elapsed = time.Since(began)
 	return r
 }
 
-// execute does one run, on any goroutine.
+// execute does one run, on any goroutine, unless the deadline refuses it.
 func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+	if !k.deadline.admits(nominal(&s)) {
+		return nil, errNoTime
+	}
+	var loadBegan time.Time // which is after the builds of programs and images
+	o.Progress = func(harness.Snapshot) { loadBegan = cmp.Or(loadBegan, time.Now()) }
+	defer func() {
+		if !loadBegan.IsZero() {
+			k.deadline.observe(nominal(&s), time.Since(loadBegan))
+		}
+	}()
 	if !k.flags.twice || !experiment.Simulated(s.World) {
 		return experiment.Execute(ctx, s, k.with(o))
 	}

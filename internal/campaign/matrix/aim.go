@@ -64,6 +64,18 @@ func (w *sweep) aimWide(ctx context.Context, r *rowRuns) []campaign.Job {
 	}
 	slices.SortStableFunc(cells, func(a, b *cell) int { return len(a.kinds) - len(b.kinds) })
 	first := w.request(cells[0])
+	first.RunProbe = func(ctx context.Context, probe planner.Run) (*trial.Outcome, error) {
+		cl := cmp.Or(narrowest(cells, &probe.Spec), cells[0])
+		i := len(cl.runs) + cl.added
+		cl.added++
+		run, out := w.runSpec(ctx, cl, i, probe)
+		if run.done {
+			w.progress.Of++
+			w.enter(cl, &run)
+			w.addExtra(ctx, cl, i, &extraRun{run, probe.Spec, probe.Flags}, out)
+		}
+		return out, run.err
+	}
 	r.aims = rowAims{cells: cells, can: first.Probe(ctx, w.m.Ledger), planned: map[aimedRun]bool{}}
 	var wide []*cell
 	for i, cl := range cells {

@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // aimedRuns stands for the faults in the cell of a setting's simulated aimed runs.
@@ -83,4 +85,21 @@ func (t *turns) next(ctx context.Context) (planner.Run, bool) {
 		}
 	}
 	return planner.Run{}, false
+}
+
+// runProbe implements [planner.Request.RunProbe].
+func (n *night) runProbe(ctx context.Context, run planner.Run) (*trial.Outcome, error) {
+	stage := n.summary.stage(run.Spec.World)
+	if experiment.Simulated(run.Spec.World) {
+		r := n.executePlanned(ctx, run, experiment.Options{})
+		r.scope = Scope{Setting: n.cfg.rowOf(&run.Spec), Faults: aimedRuns}
+		n.enter(ctx, stage, &r)
+		return r.out, r.err
+	}
+	r, err := n.executeInRealTime(ctx, run, nil)
+	if err != nil {
+		return nil, err
+	}
+	runs := realTimeRuns{night: n, stage: stage}
+	return r.out, cmp.Or(runs.enterRun(ctx, &r), r.err)
 }

@@ -77,7 +77,7 @@ func (n *night) enter(ctx context.Context, stage *Stage, r *executed) {
 
 // count adds a run to the ledger and to its cell. It reports whether it may be a further failure.
 func (n *night) count(stage *Stage, r *executed) bool {
-	if errors.Is(r.err, clientcheck.ErrClient) && r.Status() != tally.Broken {
+	if errors.Is(r.err, clientcheck.ErrClient) && r.Status() == tally.Failed {
 		n.abort(r.err)
 		return false
 	}

@@ -30,6 +30,7 @@ func (n *night) require(s experiment.Spec) *planner.Planner {
 	})
 	s.Promised = true
 	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), Options: n.cfg.withSelf(experiment.Options{})}
+	r.RunProbe = n.runProbe
 	r.Rounds = math.MaxInt // the stages bound them by time
 	if n.cfg.namedFaults(s.World) == "" {
 		r.DefaultFaults = "all"

@@ -118,9 +118,9 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 	}
 }
 
-func TestOutOfTimeKeepsTheRunsThatTheVerdictNeeds(t *testing.T) {
-	for chosen, want := range map[bool]int{false: 2, true: 4} {
-		budget := Budget{Runs: 4, Rounds: 1, Chosen: chosen, OutOfTime: func(int) bool { return true }}
+func TestShortKeepsTheRunsThatTheVerdictNeeds(t *testing.T) {
+	for chosen, want := range map[bool]int{false: 4, true: 6} {
+		budget := Budget{Runs: 4, Rounds: 1, Chosen: chosen, Short: true}
 		p := NewSeries(Request{Spec: exceptClock(t, "abd", "kill,clock"), Budget: budget})
 		p.Run(t.Context(), campaign.Pool{Jobs: 1}, execute, untilFailure)
 		require.Equal(t, tally.Held, p.Ledger.Status())

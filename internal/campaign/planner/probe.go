@@ -10,8 +10,10 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // Abilities are what aimed runs may ask of a subject beyond its ordinary runs.
@@ -63,12 +65,27 @@ func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
 // The size of a probe.
 const probeRate, probeOps = 60, 120
 
+// probe makes a run that shows what the subject does. A crash in it is a violation.
+func (r *Request) probe(ctx context.Context, s experiment.Spec, name, doc string) (*trial.Outcome, error) {
+	s.Claims, s.Sampled = []checkers.Claim{checkers.NoCrash}, true
+	if err := s.Validate(); err != nil {
+		return nil, err
+	}
+	if r.RunProbe == nil {
+		return experiment.Execute(ctx, s, r.Options)
+	}
+	entry := &catalogue.Entry{Scenario: catalogue.Scenario{Name: name, Doc: doc}}
+	return r.RunProbe(ctx, Run{Spec: s, Entry: entry, Flags: "the load of " + name, probe: true})
+}
+
 // deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
 // without a DELETE route may acknowledge the request and ignore it, or store an empty value.
 func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
-	s.Claims = []checkers.Claim{checkers.NoCrash}
-	out, err := experiment.Execute(ctx, s, r.Options)
-	if err != nil || out.Verdict == checkers.Broken {
+	out, err := r.probe(ctx, s, "delete-probe", "Clients write, delete and read one key, without faults.")
+	if out != nil && out.Verdict == checkers.Broken { // The subject has deletes, and a bug.
+		return true
+	}
+	if err != nil {
 		return false
 	}
 	type replica struct {
@@ -95,7 +112,8 @@ func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
 }
 
 // whyNotLarger returns why a store is not known to keep N replicas on a larger cluster, or "". A store that was written
-// for one size may copy each key to all nodes, and its quorums would then not overlap.
+// for one size may copy each key to all nodes, and its quorums would then not overlap. It may even crash, so a failure
+// on a size that nobody declared is no violation.
 func (r *Request) whyNotLarger(ctx context.Context, s experiment.Spec) string {
 	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
 	unsized := s

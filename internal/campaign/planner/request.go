@@ -25,6 +25,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -42,8 +43,10 @@ type Request struct {
 	DefaultFaults string
 	// AnyFault means that neither the user nor the setting chose faults. Aimed runs may then add those of [related].
 	AnyFault bool
-	// Options apply to the runs that probe the subject.
-	Options experiment.Options
+	// RunProbe executes a run whose outcome the plan depends on, and enters it like any aimed run. It is called on the
+	// planner's goroutine. If it is nil, probes are executed with Options, and are not entered.
+	RunProbe func(context.Context, Run) (*trial.Outcome, error)
+	Options  experiment.Options
 	Budget
 }
 
@@ -57,9 +60,9 @@ type Budget struct {
 	Brief bool
 	// Until continues with further seeds and rounds up to this time.
 	Until time.Time
-	// OutOfTime, if not nil, reports that only the runs which a verdict needs may still start, after so many have.
-	OutOfTime func(started int) bool
-	// Chosen means that the user chose Runs or Until. OutOfTime then limits only the aimed runs.
+	// Short limits the runs in all to Runs, apart from probes and those that a verdict needs.
+	Short bool
+	// Chosen means that the user chose Runs or Until. Short then limits only the aimed runs.
 	Chosen bool
 }
 
@@ -93,7 +96,8 @@ type Run struct {
 	// Flags are those in which an aimed run differs from an ordinary one.
 	Flags string
 
-	step string // the site of its crash, if the entry has Steps
+	step  string // the site of its crash, if the entry has Steps
+	probe bool
 }
 
 // Classify classifies what experiment.Execute returned for the run; see [campaign.Classify].
@@ -106,7 +110,8 @@ func (r *Run) Classify(
 	}
 	r.MarkAimed(&run)
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
-	if machineLacksFault && run.Status() == tally.Failed {
+	subjectLacksOperation := r.probe && errors.Is(err, clientcheck.ErrClient)
+	if (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed {
 		run.Untested = run.Reason()
 		run.Findings = nil
 	}
@@ -119,7 +124,7 @@ func (r *Run) MarkAimed(run *ledger.Run) {
 	if r.step != "" {
 		run.Series.Name += " at " + r.step
 	}
-	run.Series.OneSided = r.Spec.MaxOps > 0 // the load ends before the recovery
+	run.Series.OneSided = r.probe || r.Spec.MaxOps > 0 // such a load ends before the recovery
 	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
 		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown

@@ -39,7 +39,8 @@ func (r *Result) Discard() {
 type Series struct {
 	*Planner
 	created, entered int
-	cutShort         bool // by Budget.OutOfTime
+	probes           int  // among those
+	cutShort         bool // by Budget.Short
 	extended         bool // Budget.Until has added a round
 }
 
@@ -52,7 +53,7 @@ func NewSeries(r Request) *Series {
 	return &Series{Planner: p}
 }
 
-// Run carries out the series. It calls execute on a worker, and each on the caller's goroutine, in the order
+// Run carries out the series. It calls execute on any goroutine, and each on the caller's, in the order
 // of the plan. each returns false to end the series. A run that was stopped, or that the pool drains,
 // is entered only if it breaks a further claim; otherwise its directory is removed.
 func (s *Series) Run(
@@ -60,31 +61,46 @@ func (s *Series) Run(
 	execute func(context.Context, Run) Result, each func(Result) (proceed bool),
 ) {
 	proceed := true
+	perform := func(ctx context.Context, run Run) Result {
+		r := execute(ctx, run)
+		r.Spec, r.Entry = run.Spec, run.Entry
+		r.Run = run.Classify(ctx, r.Outcome, r.Err, nil)
+		return r
+	}
+	enter := func(r Result, number int) bool {
+		r.Number = number
+		counts := (proceed && r.Status() != tally.Interrupted) || s.breaksMore(r.Run)
+		if !counts {
+			r.Discard()
+			proceed = false
+			return false
+		}
+		s.entered++
+		s.Ledger.Add(r.Run)
+		proceed = each(r) && proceed
+		return proceed
+	}
+	s.RunProbe = func(ctx context.Context, run Run) (*trial.Outcome, error) {
+		if !proceed {
+			return nil, context.Canceled
+		}
+		r := perform(ctx, run)
+		enter(r, s.created)
+		s.created++
+		s.probes++
+		return r.Outcome, r.Err
+	}
 	pool.Run(ctx, func() campaign.Job {
 		run, ok := s.next(ctx)
-		if !ok {
+		if !ok || !proceed { // a probe may have ended the series
 			return nil
 		}
 		number := s.created
 		s.created++
 		s.Runs = max(s.Runs, s.ordinary)
 		return func(ctx context.Context) campaign.Delivery {
-			r := execute(ctx, run)
-			r.Spec, r.Entry = run.Spec, run.Entry
-			r.Run = run.Classify(ctx, r.Outcome, r.Err, nil)
-			r.Number = number
-			return func() bool {
-				counts := (proceed && r.Status() != tally.Interrupted) || s.breaksMore(r.Run)
-				if !counts {
-					r.Discard()
-					proceed = false
-					return false
-				}
-				s.entered++
-				s.Ledger.Add(r.Run)
-				proceed = each(r) && proceed
-				return proceed
-			}
+			r := perform(ctx, run)
+			return func() bool { return enter(r, number) }
 		}
 	})
 	planned := s.created + s.Runs - s.ordinary
@@ -96,7 +112,7 @@ func (s *Series) Run(
 	}
 }
 
-// CutShort reports whether [Budget.OutOfTime] kept a run from starting.
+// CutShort reports whether [Budget.Short] kept a run from starting.
 func (s *Series) CutShort() bool {
 	return s.cutShort && (s.ordinary < s.Runs || s.rounds < s.Rounds || len(s.aimed) > 0)
 }
@@ -118,10 +134,10 @@ func (s *Series) next(ctx context.Context) (Run, bool) {
 	if s.ordinary < len(s.shares) {
 		return s.Ordinary(), true
 	}
-	if s.Rounds > 0 && s.entered == 0 { // a subject that cannot start needs no probe
+	if s.Rounds > 0 && s.entered < len(s.shares) { // a subject that cannot start needs no probe
 		return Run{}, false
 	}
-	s.cutShort = s.cutShort || (s.OutOfTime != nil && s.OutOfTime(s.created))
+	s.cutShort = s.cutShort || (s.Short && s.created-s.probes >= s.Runs)
 	if s.cutShort && !s.Chosen {
 		return s.needed()
 	}

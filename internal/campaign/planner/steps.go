@@ -43,7 +43,7 @@ func findOnce(find StepFinder) StepFinder {
 
 func (r *Request) probeCompactions(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
 	sites, ok := r.sitesOf(ctx, l, s, "compaction")
-	if !ok { // A probe reports no failure, so a run that counts has to repeat its load.
+	if !ok { // A hunt does not enter its probes, so an aimed run has to repeat the load.
 		return []string{string(harness.AfterRename) + "/*"}
 	}
 	return r.compactionSteps(l, sites)
@@ -97,8 +97,7 @@ func (r *Request) probeRecovery(ctx context.Context, l *ledger.Ledger, s experim
 func (r *Request) sitesOf(
 	ctx context.Context, l *ledger.Ledger, s experiment.Spec, procedure string,
 ) (sites []harness.Site, ok bool) {
-	s.Claims = []checkers.Claim{checkers.NoCrash}
-	out, err := experiment.Execute(ctx, s, r.Options)
+	out, err := r.probe(ctx, s, procedure+"-probe", "The run records the file operations of a "+procedure+".")
 	if err != nil || out.Verdict == checkers.Broken {
 		l.Omit("%s: crashes at each step of a %s, because the run that finds the steps failed or was stopped",
 			r.scope(), procedure)

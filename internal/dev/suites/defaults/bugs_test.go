@@ -9,6 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject/subjectfile"
@@ -106,4 +108,20 @@ func TestStoreWithoutDeletesPasses(t *testing.T) {
 		require.Empty(t, broken, output)
 		require.Contains(t, output, "deletes, because none removed a value")
 	}
+}
+
+// The run that probes for deletes is the first to send one.
+func TestCrashInAProbeIsAViolation(t *testing.T) {
+	testsize.Long(t)
+	t.Setenv("BUG", "delete-panics")
+	broken, output := goTest(t, "TestStore")
+	require.Equal(t, "no-crash", broken, output)
+	require.Contains(t, output, "delete-probe")
+
+	m, err := matrix.Run(t.Context(), matrix.Config{
+		Base:     matrix.UsualIn(experiment.Program, subjectfile.Must(t, "testdata/assay.yaml")).Base,
+		Settings: []string{"default"}, Mixes: []matrix.Mix{{Name: "none"}}, Runs: 1, Aim: true,
+	})
+	require.NoError(t, err)
+	require.Equal(t, tally.Broken, m.ExitStatus())
 }

@@ -87,6 +87,9 @@ func route(method, path, body string) (status, text string) {
 	key = url.QueryEscape(key)
 	rec, ok := record{value: "="}, true
 	if method == "DELETE" {
+		if bug == "delete-panics" {
+			panic("no tombstones")
+		}
 		switch bug { // these are not bugs, but the ways in which a server lacks the route
 		case "delete-reads":
 			method = "GET"
