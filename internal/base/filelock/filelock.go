@@ -25,6 +25,9 @@ var ErrHeld = errors.New("the file is locked")
 // Try is like [Lock], but returns [ErrHeld] instead of waiting.
 func Try(path string) (io.Closer, error) { return open(path, try) }
 
+// Share is like [Try], but several processes can share the lock. It excludes [Lock] and [Try], and [Held] ignores it.
+func Share(path string) (io.Closer, error) { return open(path, probe) }
+
 func open(path string, m mode) (io.Closer, error) {
 	f, err := openFile(path)
 	if err != nil {

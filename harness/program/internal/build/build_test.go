@@ -259,30 +259,6 @@ func TestFix(t *testing.T) {
 	require.Nil(t, found)
 }
 
-func TestOldFilesAreRemoved(t *testing.T) {
-	c := cache{t.TempDir()}
-	now := time.Now()
-	for age, name := range []string{"new", "young", "old/a", "older"} {
-		file := filepath.Join(c.dir, name)
-		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
-		require.NoError(t, os.WriteFile(file, make([]byte, 100), 0o644))
-		at := now.Add(-time.Duration(age) * time.Hour)
-		require.NoError(t, os.Chtimes(file, at, at))
-	}
-	left := func() (names []string) {
-		list, err := os.ReadDir(c.dir)
-		require.NoError(t, err)
-		for _, e := range list {
-			names = append(names, e.Name())
-		}
-		return names
-	}
-	require.NoError(t, c.prune(3, 1000, now))
-	require.Equal(t, []string{"new", "old", "young"}, left())
-	require.NoError(t, c.prune(3, 100, now.Add(-90*time.Minute)))
-	require.Equal(t, []string{"new", "young"}, left(), "young was used lately")
-}
-
 // A program that does not build in one directory may be tried in another.
 func TestCheckIsReportedOnce(t *testing.T) {
 	testsize.Long(t)

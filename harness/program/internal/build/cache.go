@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -9,9 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/program/internal/evict"
 	"github.com/assay-chaos/assay/internal/base/atomicfile"
 	"github.com/assay-chaos/assay/internal/base/filehash"
 	"github.com/assay-chaos/assay/internal/base/usercache"
@@ -21,16 +20,7 @@ import (
 // once it has its name.
 type cache struct{ dir string }
 
-// What was used last stays, within these bounds, and in any case for a while: somebody
-// may have been told its name just now.
-const (
-	cacheFiles = 500
-	cacheBytes = 2 << 30
-	cacheUse   = time.Hour
-)
-
-// CacheDir is where programs are kept, and what is made from them may be: files there
-// are removed, the oldest first, when there are too many.
+// CacheDir returns the directory for programs and the files derived from them. Package [evict] limits its size.
 func CacheDir() (string, error) {
 	dir, err := usercache.Dir()
 	if err != nil {
@@ -42,11 +32,7 @@ func CacheDir() (string, error) {
 
 func openCache() (cache, error) {
 	dir, err := CacheDir()
-	if err != nil {
-		return cache{}, err
-	}
-	c := cache{dir}
-	return c, c.prune(cacheFiles, cacheBytes, time.Now().Add(-cacheUse))
+	return cache{dir}, err
 }
 
 // link returns a symbolic link to dir. Its name is the same in every process.
@@ -56,45 +42,6 @@ func (c cache) link(dir string) (string, error) {
 		return "", fmt.Errorf("a build from the module cache needs a symbolic link (on Windows, enable Developer Mode): %w", err)
 	}
 	return link, nil
-}
-
-// prune removes the oldest files beyond a number and a size, but none used since.
-func (c cache) prune(files int, bytes int64, since time.Time) error {
-	type entry struct {
-		name string
-		fs.FileInfo
-	}
-	var all []entry
-	err := filepath.WalkDir(c.dir, func(name string, d fs.DirEntry, err error) error {
-		// A link is small, and its age does not show whether a build is using it.
-		if err != nil || d.IsDir() || d.Type()&fs.ModeSymlink != 0 {
-			return gone(err)
-		}
-		info, err := d.Info()
-		if err != nil {
-			return gone(err)
-		}
-		all = append(all, entry{name, info})
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	slices.SortFunc(all, func(a, b entry) int {
-		return cmp.Or(b.ModTime().Compare(a.ModTime()), cmp.Compare(a.name, b.name))
-	})
-	for i, e := range all {
-		bytes -= e.Size()
-		if (i >= files || bytes < 0) && e.ModTime().Before(since) {
-			if err := gone(os.Remove(e.name)); err != nil {
-				return err
-			}
-			for dir := filepath.Dir(e.name); dir != c.dir && os.Remove(dir) == nil; { // if it is empty now
-				dir = filepath.Dir(dir)
-			}
-		}
-	}
-	return nil
 }
 
 // gone takes it for no error that another process was faster.
@@ -128,10 +75,13 @@ func (l latest) unchanged(n note) (file, hash string, ok bool) {
 	if !n.Inputs.same() {
 		return "", "", false
 	}
+	if err := evict.Pin(l.program(n.Program)); err != nil {
+		return "", "", false
+	}
 	return l.program(n.Program), n.Program, l.use(n.Program) == nil
 }
 
-// use keeps a program from being removed soon.
+// use marks a program and its note as recently used. It fails if either has been evicted.
 func (l latest) use(hash string) error {
 	now := time.Now()
 	return errors.Join(os.Chtimes(l.program(hash), now, now), os.Chtimes(l.name(), now, now))
@@ -151,6 +101,11 @@ func (l latest) keep(built string, from inputs, chosen choices) (file, hash stri
 		if hash, err = filehash.SHA256(built); err != nil {
 			return "", "", err
 		}
+	}
+	if err := evict.Pin(l.program(hash)); err != nil {
+		return "", "", err
+	}
+	if !sameFile(built, l.program(hash)) { // it is new, or was evicted before it was pinned
 		if err := os.Rename(built, l.program(hash)); err != nil {
 			return "", "", err
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/program/internal/evict"
 	"github.com/assay-chaos/assay/internal/base/filehash"
 )
 
@@ -31,12 +32,15 @@ func Cached(hash string) (file string, err error) {
 		return "", fmt.Errorf("%q is not the hash of a program", hash)
 	}
 	file = cache{dir}.program(hash)
+	if err := evict.Pin(file); err != nil {
+		return "", err
+	}
 	if got, err := filehash.SHA256(file); err != nil || got != hash {
 		return "", fmt.Errorf("the program %.12s: %w", hash, ErrNotCached)
 	}
 	verified.Store(hash, file)
 	now := time.Now()
-	return file, os.Chtimes(file, now, now) // so that it is not pruned while in use
+	return file, os.Chtimes(file, now, now) // marks it as recently used
 }
 
 // IsHash reports whether text is a SHA-256 hash in hexadecimal, and so is safe as a file name.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/internal/cover"
+	"github.com/assay-chaos/assay/harness/program/internal/evict"
 	"github.com/assay-chaos/assay/harness/program/internal/layout"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 )
@@ -49,7 +50,7 @@ type variant struct {
 
 // Load compiles a program. The file must not change: a program is compiled once in a
 // process, and stays in memory. What comes out of it is kept in cacheDir for the next
-// process.
+// process, and cacheDir is then trimmed with [evict.Trim].
 func Load(ctx context.Context, file, cacheDir string) (*Executable, error) {
 	return loadVariant(ctx, variant{file: file}, cacheDir)
 }
@@ -74,6 +75,7 @@ func loadVariant(ctx context.Context, v variant, cacheDir string) (*Executable, 
 	}
 	x.unwinder.withoutSources = lazySymbols(v.file)
 	loaded.files[v] = x
+	_ = evict.Trim(cacheDir) // A file that cannot be removed must not fail the run.
 	return x, nil
 }
 

@@ -9,8 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+const oneEmptyFunction = "\x00asm\x01\x00\x00\x00" + "\x01\x04\x01\x60\x00\x00" + "\x03\x02\x01\x00" + "\x0a\x04\x01\x02\x00\x0b"
+
 func TestDamagedCacheIsMadeAnew(t *testing.T) {
-	const oneEmptyFunction = "\x00asm\x01\x00\x00\x00" + "\x01\x04\x01\x60\x00\x00" + "\x03\x02\x01\x00" + "\x0a\x04\x01\x02\x00\x0b"
 	file, cache := filepath.Join(t.TempDir(), "program.wasm"), t.TempDir()
 	require.NoError(t, os.WriteFile(file, []byte(oneEmptyFunction), 0o644))
 	kept := func() map[string][]byte {

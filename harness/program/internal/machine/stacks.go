@@ -22,7 +22,7 @@ type unwinder struct {
 }
 
 // lazySymbols returns a function that reads a program's symbols once. It opens the file immediately,
-// because the build cache may remove it while the program is in use.
+// because an earlier release may evict it from the cache while the program is in use.
 func lazySymbols(name string) func() (*unwind.Program, error) {
 	open := sync.OnceValues(func() (*os.File, error) { return os.Open(name) })
 	if runtime.GOOS != "windows" { // there, an open file would make other builds fail

@@ -40,7 +40,9 @@ func AdaptCountedFile(file, cacheDir, rules string, selector Selector) ([]byte, 
 }
 
 func adaptFile(file, cacheDir, variant string, adapt func([]byte) ([]byte, error)) ([]byte, error) {
-	kept := filepath.Join(cacheDir, fmt.Sprintf("%x-%08x.adapted", sha256.Sum256([]byte(file+variant)), edition()))
+	// The name begins with that of the program, so that both are evicted together.
+	name := fmt.Sprintf("%s.%.8x-%08x.adapted", filepath.Base(file), sha256.Sum256([]byte(file+variant)), edition())
+	kept := filepath.Join(cacheDir, name)
 	if b, err := os.ReadFile(kept); err == nil && len(b) > crc32.Size {
 		if module := b[:len(b)-crc32.Size]; crc32.ChecksumIEEE(module) == binary.BigEndian.Uint32(b[len(module):]) {
 			return module, nil
