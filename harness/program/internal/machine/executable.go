@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 
@@ -73,6 +74,8 @@ func loadVariant(ctx context.Context, v variant, cacheDir string) (*Executable, 
 	if err != nil {
 		return nil, fmt.Errorf("machine: load %s: %w", v.file, err)
 	}
+	// The memory of nodes is outside Go's heap, so it cannot reuse the space that loading has left free.
+	debug.FreeOSMemory()
 	x.unwinder.withoutSources = lazySymbols(v.file)
 	loaded.files[v] = x
 	_ = evict.Trim(cacheDir) // A file that cannot be removed must not fail the run.
@@ -118,6 +121,7 @@ func compileRearranged(ctx context.Context, code []byte, table *cover.Table, cac
 	if err := errors.Join(x.code.Close(ctx), x.runtime.Close(ctx)); err != nil {
 		return nil, err
 	}
+	debug.FreeOSMemory() // so that the second load does not add to the compiler's garbage
 	return compileCode(ctx, code, table, cacheDir)
 }
 
