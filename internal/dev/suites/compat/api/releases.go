@@ -40,6 +40,7 @@ var releases = []release{
 	{commit: "2b31356c", example: "seats", tests: "TestSeats", subject: "http"},
 	{commit: "eb4bcba4", example: "hotkey", tests: "TestHotKey", subject: "http"},
 	{commit: "cf050338", example: "chaos", tests: "TestMajority|TestStaleRead", subject: "quorum"},
+	{commit: "aa05659e", example: "chaos", tests: "TestClockSkew|TestNewThenOld|TestSloppyQuorum", subject: "http"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is

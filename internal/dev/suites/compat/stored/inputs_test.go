@@ -1,13 +1,17 @@
 package stored
 
 import (
+	"context"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/store/sut"
 )
 
 func TestSubjectAndScenarioFiles(t *testing.T) {
@@ -21,5 +25,21 @@ func TestSubjectAndScenarioFiles(t *testing.T) {
 		stdout, _ := assay(t, dir, results.ExitBroken, "hunt", "--setting", "one-one", "--claims", "linearizable",
 			"--scenario-file", "scenarios.yaml", "--scenarios", "restart", "--runs", "1", "--shrink-time", "0")
 		require.Contains(t, stdout, "kill")
+	}
+}
+
+// A nightly run that ends before its first stage lists every acceptance as unused.
+func TestAcceptedFailures(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, r := range releases[5:] {
+		file := filepath.Join(unpack(t, r), "inputs", nightly.AcceptedFile)
+		s, err := nightly.Run(ctx, nightly.Config{
+			Subject: sut.Subject("node"), Budget: time.Hour, Date: "2026-01-02", Dir: t.TempDir(), Workers: 1,
+			Worlds: []string{"sim"}, Settings: []string{"abd"}, DockerDuration: time.Second, Accepted: file,
+		})
+		require.NotNil(t, s, "%v", err)
+		require.Contains(t, s.Notes, file+" accepts converges-2026-01-01, which did not occur")
+		require.Contains(t, s.Notes, file+" accepts failures that need power, which did not occur")
 	}
 }

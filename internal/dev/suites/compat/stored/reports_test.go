@@ -103,10 +103,11 @@ func TestNightly(t *testing.T) {
 		require.Positive(t, total.Promises)
 		require.Len(t, notes, saved)
 		for i, name := range r.known {
-			require.Regexp(t, `known failure sim-abd-.* of 2026-01-01: `+r.noteOnFixedCase(), notes[i])
+			require.Regexp(t, `known failure (sim-abd-.*|linearizable-2026-01-01) of 2026-01-01: `+r.noteOnFixedCase(), notes[i])
 			require.Contains(t, string(read(t, dir, "failing.json")), name)
 		}
 
+		dir = filepath.Join(unpack(t, r), "nightly") // The first copy may now record the failure as fixed.
 		replace(t, filepath.Join(dir, "failing.json"), `"world"`, `"history_hash": "00", "world"`)
 		_, notes = knownStage(t, dir, false)
 		require.Contains(t, notes[0], "its history differs from the recorded one")

@@ -55,6 +55,22 @@ if [ "$release" != 5a10829 ] && [ "$release" != 7d02515 ]; then
 	rm -rf hunt
 fi
 
+if assay help nightly | grep -q assay-accepted.yaml; then
+	cat >inputs/assay-accepted.yaml <<-EOF
+		- failure: converges-2026-01-01
+		  needs: []
+		  claims: [converges]
+		  reason: Repair skips tombstones.
+		  until: 2026-03-31
+		- needs: [power]
+		  claims: [linearizable, no-lost-write]
+		  reason: Nodes skip fsync.
+	EOF
+	# The release must understand the file.
+	(cd inputs && judged assay nightly -q --world sim --settings abd --budget 5s --date 2026-01-01 --dir "$tmp/accepted")
+	grep -q 'accepts failures that need power' "$tmp/accepted/2026-01-01/summary.json"
+fi
+
 mkdir store && cd store
 address=127.0.0.1:${PORT:-17801}
 assay node --print-config --cluster fixture --stamps causal --write-back=false --data data --timeout 30s \
