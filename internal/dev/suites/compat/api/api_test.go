@@ -76,7 +76,7 @@ var built bool
 // binaries returns the directories with the programs of a release and of the working tree.
 func binaries(t *testing.T, r release, old, now *tree) (oldBin, nowBin string) {
 	oldBin, nowBin = filepath.Join(*cache, r.commit+"-bin"), filepath.Join(*cache, fmt.Sprintf("bin-%x", crc32.ChecksumIEEE([]byte(now.dir))))
-	must(t, buildPrograms(old, oldBin, true))
+	must(t, buildPrograms(old, oldBin, true, unoptimized))
 	must(t, buildPrograms(now, nowBin, built))
 	built = true
 	return oldBin, nowBin

@@ -48,7 +48,7 @@ func TestClients(t *testing.T) {
 		must(t, err)
 		must(t, os.WriteFile(file, []byte(source), 0o644))
 		must(t, os.WriteFile(overlay, data, 0o644))
-		out, err := run(old.dir, "go", "run", "-overlay", overlay, "./oldclient", startNode(t, bin))
+		out, err := run(old.dir, "go", "run", unoptimized, "-overlay", overlay, "./oldclient", startNode(t, bin))
 		must(t, err)
 		if len(strings.Fields(out)) != transports {
 			t.Errorf("got %q, want %d transports", out, transports)

@@ -14,14 +14,19 @@ import (
 // programs are the packages whose command lines users depend on.
 var programs = []string{"./cmd/assay", "./store/node/assay-node"}
 
+// unoptimized shortens the compilation of a release's own packages, whose programs run only briefly. Dependencies
+// keep the default flags, so that they share Go's build cache with the working tree.
+const unoptimized = "-gcflags=" + module + "/...=-N -l -dwarf=false"
+
 // buildPrograms builds the programs of a tree into bin. With reuse, it keeps those that exist.
-func buildPrograms(t *tree, bin string, reuse bool) error {
+func buildPrograms(t *tree, bin string, reuse bool, flags ...string) error {
 	for _, p := range programs {
 		file := filepath.Join(bin, path.Base(p))
 		if _, err := os.Stat(file); err == nil && reuse {
 			continue
 		}
-		if _, err := run(t.dir, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", file, p); err != nil {
+		args := slices.Concat([]string{"build", "-buildvcs=false", "-ldflags=-s", "-o", file}, flags, []string{p})
+		if _, err := run(t.dir, "go", args...); err != nil {
 			return err
 		}
 	}
@@ -38,17 +43,25 @@ var (
 // help is what a command prints for --help, or for "help COMMAND all" if the former is abridged.
 type help string
 
+// helps has the results of helpOf by command line. The comparison with each release needs the same ones.
+var helps = map[string]help{}
+
 func helpOf(program string, command []string, extra ...string) (help, error) {
 	cmd := exec.Command(program, slices.Concat(command, []string{"--help"}, extra)...)
+	line := cmd.String()
+	if h, ok := helps[line]; ok {
+		return h, nil
+	}
 	out, err := cmd.CombinedOutput() // assay-node prints its help to standard error.
 	if err == nil && len(extra) == 0 && abridged.Match(out) {
 		cmd = exec.Command(program, slices.Concat([]string{"help"}, command, []string{"all"})...)
 		out, err = cmd.CombinedOutput()
 	}
 	if err != nil {
-		err = fmt.Errorf("%s: %w: %s", cmd, err, out)
+		return help(out), fmt.Errorf("%s: %w: %s", cmd, err, out)
 	}
-	return help(out), err
+	helps[line] = help(out)
+	return help(out), nil
 }
 
 // reference returns the part from the usage line on, without the description.
@@ -93,9 +106,10 @@ func commandBreaks(b breaks, old, now string, command ...string) (compared int, 
 	if err != nil {
 		return 0, err
 	}
+	listed := after.flags()
 	for _, flag := range before.flags() {
 		compared++
-		if slices.Contains(after.flags(), flag) {
+		if slices.Contains(listed, flag) {
 			continue
 		}
 		if _, err := helpOf(now, command, flag); err != nil && !strings.Contains(err.Error(), "needs an argument") {
