@@ -75,9 +75,13 @@ func loadCached(ctx context.Context, s System, p Programs, compileNodes compiler
 		}
 		return loadFile(ctx, file, fmt.Sprintf("the earlier build %.12s", hash), nil, compile, building)
 	}
-	var err error
+	set := recallSet(p.Nodes)
+	err := set.remember() // marks it as recently used
+	if err != nil {
+		return p, err
+	}
 	nodes := map[string]*machine.Executable{}
-	for name, hash := range recallSet(p.Nodes) {
+	for name, hash := range set {
 		if nodes[name], err = load(hash, compileNodes); err != nil {
 			return p, err
 		}
