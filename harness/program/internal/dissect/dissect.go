@@ -70,6 +70,7 @@ type Conn struct {
 	exchange uint32
 	asked    string
 	answered bool
+	interim  string // held back by skipInterim
 }
 
 // end is what one end has said and is not yet understood.
@@ -82,8 +83,28 @@ type end struct {
 // longestHead is how many bytes the first line of a head may have.
 const longestHead = 8 << 10
 
+// skipInterim removes the informational responses of HTTP/1.1, which do not answer a request, from the start of a
+// response. It holds back bytes that may belong to one.
+func (c *Conn) skipInterim(b []byte) []byte {
+	const interim, final = "HTTP/1.1 10", "HTTP/1.1 101"
+	text := c.interim + string(b)
+	c.interim = ""
+	for strings.HasPrefix(interim, text[:min(len(text), len(interim))]) && !strings.HasPrefix(text, final) {
+		_, rest, complete := strings.Cut(text, "\r\n\r\n")
+		if !complete {
+			c.interim = text
+			return nil
+		}
+		text = rest
+	}
+	return []byte(text)
+}
+
 // Write takes what one end has sent next.
 func (c *Conn) Write(client bool, b []byte) []Part {
+	if !client && c.asked != "" && !c.answered {
+		b = c.skipInterim(b)
+	}
 	switch {
 	case len(b) == 0:
 		return nil

@@ -110,6 +110,7 @@ func FuzzWrite(f *testing.F) {
 			f.Add(s.bytes, []byte("HTTP/1.1 200 OK\r\n\r\n"), uint(7))
 		}
 	}
+	f.Add([]byte("GET / HTTP/1.1\r\n\r\n"), []byte("HTTP/1.1 102\r\n\r\nHTTP/1.1 200\r\n\r\n"), uint(11))
 	f.Fuzz(func(t *testing.T, client, server []byte, at uint) {
 		all := []said{{true, client}, {false, server}, {true, client}}
 		require.Equal(t, hear(all, whole), hear(all, func(_ int, b []byte) [][]byte {
@@ -117,4 +118,14 @@ func FuzzWrite(f *testing.F) {
 			return [][]byte{b[:n], b[n:]}
 		}))
 	})
+}
+
+func TestInterimResponseIsNoAnswer(t *testing.T) {
+	const hint = "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n"
+	var c Conn
+	c.Write(true, []byte("GET /k HTTP/1.1\r\n\r\n"))
+	require.Empty(t, c.Write(false, []byte(hint)))
+	parts := c.Write(false, []byte(hint+"HTTP/1.1 200 OK\r\n\r\n"))
+	require.Len(t, parts, 1)
+	require.Equal(t, "200", parts[0].Name)
 }
