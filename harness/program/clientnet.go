@@ -96,7 +96,7 @@ func (c *clientConn) Write(b []byte) (int, error) {
 
 // failed words the error of a call as package net does.
 func (c *clientConn) failed(call string, err error) error {
-	if err == nil || err == io.EOF || err == c.ctx.Err() {
+	if err == nil || err == io.EOF {
 		return err
 	}
 	return &net.OpError{Op: call, Net: "tcp", Addr: c.RemoteAddr(), Err: machine.Spelled(err)}

@@ -38,7 +38,7 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	o.Jobs = min(k.flags.jobs, runtime.GOMAXPROCS(0))
 	k.progress.set("shrinking the run")
 	o.Progress = func(smallest experiment.Shrunk) {
-		k.progress.set("shrinking and measuring the failure, which has %s and %s so far",
+		k.progress.set("shrinking and measuring the failure; the simplest run so far has %s and %s",
 			textfmt.Plural(smallest.Ops, "operation"), textfmt.Plural(smallest.Faults, "fault"))
 	}
 	if k.hunts {

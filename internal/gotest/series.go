@@ -61,7 +61,7 @@ func (k *test) runAll() {
 	}
 	var all series
 	plan := planner.NewSeries(k.request())
-	k.progress.set("preparing the first run in the %s world", k.base.World)
+	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
 	plan.Run(k.Context(), k.pool(), k.runPlanned, all.add)
 	k.reportOmittedRuns(plan)
 	if all.crossCheck.Keys > 0 {

@@ -90,7 +90,7 @@ func TestViolationAfterTheEndCounts(t *testing.T) {
 		defer interrupt()
 		violated := make(chan struct{})
 		p := seriesOf(exceptClock(t, "one-one", "partition"), 2)
-		p.Run(ctx, campaign.Pool{Jobs: 2}, func(ctx context.Context, run Run) Result {
+		p.Run(ctx, campaign.Pool{Jobs: 2, Drain: true}, func(ctx context.Context, run Run) Result {
 			if run.Spec.Seed == 1 {
 				<-violated
 				if interrupted {
