@@ -200,7 +200,7 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		// Replay is the command that repeats the run. It defaults to [Spec.Command].
 //		Replay []string
 //		// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
-//		// command that needs only the run directory.
+//		// command that needs only the run directory, and simulated runs share the processors with those of other tests.
 //		InGoTest bool
 //		// StopOn is trial.Options.StopOn. A simulated run uses that of its plan, which alone must determine it.
 //		StopOn []checkers.Claim
