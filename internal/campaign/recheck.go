@@ -84,7 +84,7 @@ func (k *Known) Remeasure(ctx context.Context, s experiment.Spec, symptom failur
 	if !measured {
 		return nil
 	}
-	return measure(ctx, symptom, experiment.Options{}, 0, spec)
+	return measure(ctx, symptom, experiment.Options{}, 1, spec)
 }
 
 func endsSearch(run ledger.Run) bool { return len(run.Findings) > 0 || run.Stopped }
