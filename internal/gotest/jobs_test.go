@@ -4,31 +4,33 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/gotest"
 )
 
 var timed = regexp.MustCompile(`(?m)^( *assay: \[|--- ).*\n`)
 
 func TestResultsDoNotDependOnJobs(t *testing.T) {
+	if setting := os.Getenv(storeIs); setting != "" {
+		run, _ := gotest.Untimed(t, store(t, setting), gotest.Nemesis("clock"))
+		run()
+		return
+	}
 	testsize.Long(t)
 	t.Setenv("GOMAXPROCS", "4")
 	// The failure is found, recurs as a regression case, and is fixed.
 	results := func(jobs string) (all []string) {
 		dir := t.TempDir()
 		for _, setting := range []string{"majority-lww", "majority-lww", "abd"} {
-			out, passed := planted(t, dir, setting, "-test.short", "-assay.runs=6", jobs)
+			out, passed := child(t, t.Name(), dir, setting, "-test.short", "-assay.runs=6", jobs)
 			require.Equal(t, setting == "abd", passed, out)
-			if strings.Contains(out, "found within") {
-				t.Skip("the time limit has ended the shrinking, so its result depends on the machine")
-			}
 			all = append(all, timed.ReplaceAllString(out, ""))
 		}
-		cases, err := filepath.Glob(filepath.Join(dir, "testdata/assay/TestPlanted/*.json"))
+		cases, err := filepath.Glob(filepath.Join(dir, "testdata/assay", t.Name(), "*.json"))
 		require.NoError(t, err)
 		require.Len(t, cases, 1)
 		saved, err := os.ReadFile(cases[0])

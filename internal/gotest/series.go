@@ -72,10 +72,12 @@ func (k *test) runAll() {
 	}
 	if all.failing != nil {
 		k.reportFailures(all.failing)
-	} else {
-		k.skipIfCut(plan.Ledger.Total().Runs)
-		k.conclude(plan.Ledger, &all)
+		return
 	}
+	if tally.Tolerated(plan.OrdinaryRuns().Undecided, plan.Runs) { // Otherwise the whole plan would fail too.
+		k.skipIfCut(plan.Ledger.Total().Runs)
+	}
+	k.conclude(plan.Ledger, &all)
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken
