@@ -26,5 +26,6 @@ func Classify(
 	}
 	r := ledger.Classify(e)
 	r.Series.Scope, r.Name = ScopeOf(s), s.Name()
+	r.Seed = s.Seed
 	return r
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -52,5 +53,10 @@ func remoteEngine() bool {
 	return host != "" && !strings.HasPrefix(host, "unix://")
 }
 
-// Each returns a source of the given jobs.
-func Each(jobs []Job) func() Job { return workpool.Each(jobs) }
+// NominalTime returns the time that a run takes on any machine.
+func NominalTime(s *experiment.Spec) time.Duration {
+	if experiment.Simulated(s.World) {
+		return 0
+	}
+	return s.Duration()
+}

@@ -203,16 +203,15 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 		return f.shrinker().run(ctx, dir.Path())
 	}
 	var l ledger.Ledger
-	planner.OmitFaults(&l, s, f.series.DefaultFaults)
-	planner.OmitUnnamedFaults(&l, s)
-	planner.OmitPromises(&l, s)
-	err = errors.Join(err, reportWith(os.Stdout, dir, f.asJSON, additions{Omitted: l.Omitted}))
+	planner.ExpectDefaults(&l, s, f.series.DefaultFaults)
+	omitted := l.Omissions()
+	err = errors.Join(err, reportWith(os.Stdout, dir, f.asJSON, additions{Omitted: omitted}))
 	switch {
 	case err != nil || f.asJSON:
 	case broken:
 		err = answer(os.Stdout, "", nextSteps(dir.Path(), s.World)...)
-	case l.Omitted != nil:
-		err = answer(os.Stdout, "Not tested: "+strings.Join(l.Omitted, "; ")+".")
+	case omitted != nil:
+		err = answer(os.Stdout, "Not tested: "+strings.Join(omitted, "; ")+".")
 	}
 	if note := results.Thoroughness(out.Verdict); note != "" && err == nil {
 		say.line("%s", note)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"testing"
 
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -14,19 +15,49 @@ func (k *test) request() planner.Request {
 	r := planner.Request{
 		Spec: k.base, Pinned: k.overrides().Apply(new(experiment.Spec)), DefaultFaults: k.defaultFaults,
 		AnyFault: k.opts.nemesis == "" && k.base.SettingDefaults().Nemesis == "",
-		Options:  k.with(experiment.Options{}),
+		Execute:  k.runPlanned,
 	}
 	if k.opts.nodes != 0 {
 		r.Pinned = append(r.Pinned, "nodes")
 	}
-	r.Runs, r.Until = k.runs, k.began.Add(k.flags.during)
-	r.Chosen = k.flags.runs != 0 || k.flags.during != 0
-	r.Short = testing.Short() && k.opts.breaks == "" // an expected violation may need all runs
-	r.Brief = !experiment.Simulated(k.base.World) && k.flags.during == 0
-	if k.flags.runs != 1 {
-		r.Rounds = planner.RoundsFor(k.base.World, k.runs)
+	r.Runs, r.Rounds = k.runs, planner.RoundsFor(k.base.World, k.runs)
+	r.Endless = k.flags.during != 0
+	switch {
+	case k.flags.runs == 1:
+		r.Limit = "of -assay.runs=1"
+	case k.short():
+		r.Limit, r.Flexible = "of -short", k.flags.runs == 0
+	case k.brief():
+		r.Limit = "they need -assay.for in real time"
 	}
 	return r
+}
+
+// short reports whether -short limits the runs. An expected violation may need all of them.
+func (k *test) short() bool { return testing.Short() && k.opts.breaks == "" }
+
+// brief reports whether the test leaves out the optional entries of the catalogue.
+func (k *test) brief() bool { return !experiment.Simulated(k.base.World) && k.flags.during == 0 }
+
+// budget returns [planner.Series.Admits] for the flags of the test.
+func (k *test) budget() func(*planner.Run) bool {
+	started := 0
+	chosen := k.flags.runs != 0 || k.flags.during != 0
+	return func(run *planner.Run) bool {
+		aimed := run.Entry != nil
+		switch {
+		case run.Priority == planner.Needed:
+		case run.Priority == planner.Further && budgetclock.Since(k.began) >= k.flags.during,
+			aimed && k.flags.runs == 1,
+			aimed && run.Entry.Optional && k.brief(),
+			k.short() && started >= k.runs && (aimed || !chosen):
+			return false
+		}
+		if !run.IsProbe() {
+			started++
+		}
+		return true
+	}
 }
 
 // jobs returns how many runs the test makes at a time.
@@ -41,16 +72,4 @@ func (k *test) pool() campaign.Pool {
 	pool := campaign.PoolFor(k.base.World, k.jobs())
 	pool.Drain = !experiment.Simulated(k.base.World)
 	return pool
-}
-
-// reportOmittedRuns names the runs that a flag has left out.
-func (k *test) reportOmittedRuns(plan *planner.Series) {
-	switch {
-	case k.flags.runs == 1:
-		planner.OmitAimed("because of -assay.runs=1", plan.Planner)
-	case plan.CutShort():
-		planner.OmitAimed("because of -short", plan.Planner)
-	case plan.Brief:
-		plan.Ledger.Omit("a long outage and some other aimed runs, which need -assay.for in real time")
-	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/campaign"
 )
 
 // started is when the timeout of go test began, or shortly before.
@@ -39,14 +39,6 @@ func deadlineOf(t *testing.T) *deadline {
 		d.reserve = d.timeout / 10
 	}
 	return d
-}
-
-// nominal returns the time that a run takes on any machine.
-func nominal(s *experiment.Spec) time.Duration {
-	if experiment.Simulated(s.World) {
-		return 0
-	}
-	return s.Duration()
 }
 
 // admits reports whether a run of a nominal length may start. After one refusal, none may.
@@ -92,7 +84,7 @@ func (d *deadline) needed(runs int, length time.Duration) time.Duration {
 // skipIfCut ends a test that has found nothing, if the deadline has refused one of its runs.
 func (k *test) skipIfCut(done int) {
 	k.Helper()
-	needed := k.deadline.needed(k.planned, nominal(&k.base))
+	needed := k.deadline.needed(k.planned, campaign.NominalTime(&k.base))
 	if needed == 0 {
 		return
 	}

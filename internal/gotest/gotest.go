@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/linked"
@@ -114,7 +115,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		t.Skipf("this test of %s needs containers: go test -tags chaos", s.Name)
 	}
 	for _, world := range worlds {
-		k.began = time.Now()
+		k.began = budgetclock.Now()
 		if err := k.prepare(world, workload); err != nil {
 			t.Fatalf("assay: %s", advice(err))
 		}

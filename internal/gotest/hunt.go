@@ -35,7 +35,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	if k.opts.breaks == "" {
 		k.knownCases()
 	}
-	if !k.deadline.admits(nominal(&k.base)) {
+	if !k.deadline.admits(campaign.NominalTime(&k.base)) {
 		k.skipIfCut(0)
 	}
 	ctx, stop := context.WithCancel(t.Context())
@@ -45,7 +45,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	cfg.Progress = func(*hunt.Report) {
 		runs++
 		k.progress.set("hunting in the %s world, %s done", worlds[0], textfmt.Plural(runs, "run"))
-		if runs < cfg.Seeds && !k.deadline.admits(nominal(&k.base)) {
+		if runs < cfg.Seeds && !k.deadline.admits(campaign.NominalTime(&k.base)) {
 			stop()
 		}
 	}

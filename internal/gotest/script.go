@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -71,7 +72,7 @@ func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts .
 }
 
 func (k *scriptTest) prepareScript(world, workload string) error {
-	k.began, k.opts.nemesis = time.Now(), "none"
+	k.began, k.opts.nemesis = budgetclock.Now(), "none"
 	err := k.prepare(world, cmp.Or(workload, "register"))
 	if err != nil && workload == "" { // the setting may have no registers
 		err = k.prepare(world, "")
@@ -93,7 +94,7 @@ func (k *scriptTest) runSeeds() {
 	var all series
 	var l ledger.Ledger
 	var last scriptRun
-	for i := 0; i < k.runs || time.Since(k.began) < k.flags.during; i++ {
+	for i := 0; i < k.runs || budgetclock.Since(k.began) < k.flags.during; i++ {
 		if !k.deadline.admits(0) { // only its steps know how long a script takes
 			k.skipIfCut(i)
 		}
@@ -124,9 +125,10 @@ func (k *scriptTest) runSeeds() {
 		all.add(last.Result)
 	}
 	if last.Spec.UsesOwnClients() {
-		l.Omit("the claims about data, because only the test's own clients were used")
+		l.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, "the claims about data"),
+			ledger.Plan{Obstacle: "only the test's own clients were used"})
 	} else {
-		planner.OmitSuspended(&l, k.base)
+		planner.ExpectPromises(&l, k.base)
 	}
 	if last.records != nil {
 		k.Logf("the recorded calls are linearizable: %s", last.records.Reason)

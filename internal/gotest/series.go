@@ -60,10 +60,14 @@ func (k *test) runAll() {
 		k.knownCases()
 	}
 	var all series
-	plan := planner.NewSeries(k.request())
+	request, l := k.request(), new(ledger.Ledger)
+	request.Each = all.add
+	planner.ExpectDefaults(l, k.base, k.defaultFaults)
+	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
+	plan := runs.Add(request)
 	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
-	plan.Run(k.Context(), k.pool(), k.runPlanned, all.add)
-	k.reportOmittedRuns(plan)
+	runs.Run(k.Context())
+	runs.Conclude(k.Context())
 	if all.crossCheck.Keys > 0 {
 		k.Log(all.crossCheck)
 	}
@@ -75,9 +79,9 @@ func (k *test) runAll() {
 		return
 	}
 	if tally.Tolerated(plan.OrdinaryRuns().Undecided, plan.Runs) { // Otherwise the whole plan would fail too.
-		k.skipIfCut(plan.Ledger.Total().Runs)
+		k.skipIfCut(l.Total().Runs)
 	}
-	k.conclude(plan.Ledger, &all)
+	k.conclude(l, &all)
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken
@@ -215,27 +219,29 @@ func heldClaims(l *ledger.Ledger) (held []checkers.Claim) {
 }
 
 // runPlanned does one run of the series, on a worker.
-func (k *test) runPlanned(ctx context.Context, run planner.Run) (r planner.Result) {
+func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 	s := run.Spec
+	o := experiment.Options{Replay: k.command(&s), FailFast: k.opts.breaks == ""}
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
-		r.Dir = k.directory(&s)
+		o.Dir = k.directory(&s)
 	}
-	o := experiment.Options{Dir: r.Dir, Replay: k.command(&s), FailFast: k.opts.breaks == ""}
 	o.Built = sync.OnceFunc(func() { k.progress.startRun(&run) })
-	r.Outcome, r.Err = k.execute(ctx, s, o)
+	out, err := k.execute(ctx, s, o)
+	r := run.Classify(ctx, out, err)
+	r.Dir = o.Dir
 	return r
 }
 
 // execute does one run, on any goroutine, unless the deadline refuses it.
 func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
-	if !k.deadline.admits(nominal(&s)) {
+	if !k.deadline.admits(campaign.NominalTime(&s)) {
 		return nil, errNoTime
 	}
 	var loadBegan time.Time // which is after the builds of programs and images
 	o.Progress = func(harness.Snapshot) { loadBegan = cmp.Or(loadBegan, time.Now()) }
 	defer func() {
 		if !loadBegan.IsZero() {
-			k.deadline.observe(nominal(&s), time.Since(loadBegan))
+			k.deadline.observe(campaign.NominalTime(&s), time.Since(loadBegan))
 		}
 	}()
 	if !k.flags.twice || !experiment.Simulated(s.World) {

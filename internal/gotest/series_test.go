@@ -106,7 +106,7 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 func TestShortOmitsAimedRuns(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short")
 	require.True(t, passed, out)
-	require.Regexp(t, `Not tested: \d+ aimed runs of only in sim, because of -short`, out)
+	require.Regexp(t, `Not tested: the aimed runs .*, because of -short`, out)
 	require.Contains(t, out, "and 1 aimed run, with")
 }
 

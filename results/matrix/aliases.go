@@ -66,10 +66,9 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// further runs, until one does or they are too many for chance; see
 //		// sentinel.go.
 //		Insist bool
-//		// Aim adds the aimed runs of the catalogue, for the claims that the ordinary runs of a cell have not broken.
+//		// Aim adds the aimed runs of the catalogue.
 //		Aim bool
-//		// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
-//		// simulator, it also adds runs for each promise and fault that no mix tests together.
+//		// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data.
 //		ExtendMixes bool
 //		// Prices: measure also what each setting costs, see price.go.
 //		Prices bool

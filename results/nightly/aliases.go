@@ -61,7 +61,7 @@ type Cell = nightly.Cell
 //		// Others are subjects whose nights may be kept in the same Dir: what broke in these is
 //		// left to them.
 //		Others []*subject.Subject
-//		// Budget is how long the nightly run may take, including the time reserved for shrinking.
+//		// Budget is how long the nightly run may take, including the time reserved for shrinking, but not builds.
 //		Budget time.Duration
 //		// Date names the night, as 2006-01-02, and decides its seeds.
 //		Date string
@@ -169,7 +169,6 @@ type Scope = nightly.Scope
 //		Undecided []Undecided `json:"undecided,omitempty"`
 //		// Passes counts the decided runs in real time that broke no promise, because they are not saved.
 //		Passes []Passes `json:"passes,omitempty"`
-//		// contains filtered or unexported fields
 //	}
 type Stage = nightly.Stage
 

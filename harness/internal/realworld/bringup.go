@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 )
 
 // startup creates a cluster's resources, and starts its nodes and jobs for the first time.
@@ -30,6 +31,8 @@ type startup struct {
 // bringUp does the work of Start: the reaper before anything that it might have to remove, then
 // the network, images and disks, then all addresses, and then the nodes.
 func (su *startup) bringUp(ctx context.Context) error {
+	built := budgetclock.Build(fmt.Sprintln("images", su.cfg.System.Name(), su.cfg.Name, su.cfg.FaultyDisks))
+	defer built()
 	images, err := su.earlyImages(ctx)
 	if err != nil {
 		return err
@@ -56,6 +59,7 @@ func (su *startup) bringUp(ctx context.Context) error {
 	if err := su.disks.startDisks(unbounded); err != nil { // it may have to build
 		return err
 	}
+	built()
 	ctx, cancel = su.withStartTimeout(unbounded) // for the nodes
 	defer cancel()
 	if err := su.assertions.createAssertionsVolume(ctx); err != nil {

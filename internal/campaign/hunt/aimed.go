@@ -5,9 +5,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -20,19 +19,21 @@ func (h *hunter) planAimed(ctx context.Context) {
 		h.aimed = noAimedRuns
 		return
 	}
-	r := planner.Request{Spec: h.Base, Pinned: h.Pinned, AnyFault: h.Base.Nemesis == "", Options: h.Run}
-	r.Options.Counted = true
+	r := planner.Request{Spec: h.Base, Pinned: h.Pinned, AnyFault: h.Base.Nemesis == ""}
 	r.Spec.Nodes, r.Spec.N = w.calm.Nodes, w.calm.N
 	r.Spec.Nemesis = r.Spec.Felt(cmp.Or(h.Base.Nemesis, "all"))
 	if w.grows {
 		r.Spec.Adjust(experiment.AddNodes)
 	}
 	h.aimed = sync.OnceValue(func() (runs []planner.Run) {
-		can := r.Probe(ctx, new(ledger.Ledger)) // other runs of the hunt may test what it omits
-		can.CompactionSteps, can.RecoverySteps = r.StepFinders(ctx, &h.missedSteps)
-		for round := range planner.RoundsFor(world.Name, world.Campaign.Runs) {
-			runs = append(runs, r.Aim(round, can)...)
+		var can planner.Abilities
+		for _, probe := range r.Probes(&h.aimedPlan, &can) {
+			h.probe(ctx, probe)
 		}
+		for round := range planner.RoundsFor(world.Name, world.Campaign.Runs) {
+			runs = append(runs, r.Aim(&h.aimedPlan, round, can)...)
+		}
+		r.Expect(&h.aimedPlan, runs)
 		return runs
 	})
 }
@@ -57,12 +58,28 @@ func (h *hunter) aimedAt(number, first, every int) (lead, bool) {
 	return h.aimedLead(place / every)
 }
 
-// expectAimed makes the report name the aimed runs that the hunt did not reach, and the steps that got none.
-func (h *hunter) expectAimed() {
-	for _, planned := range h.aimed() {
-		run := ledger.Run{Series: ledger.Series{Scope: campaign.ScopeOf(&planned.Spec)}}
-		planned.MarkAimed(&run)
-		h.report.demands.Expect(run.Series)
+// probe makes and enters a probe of the planner. One with a violation becomes the next run of the hunt.
+func (h *hunter) probe(ctx context.Context, probe planner.Run) {
+	o, out := h.observeWith(ctx, probe.Spec, h.Run)
+	result := probe.Classify(ctx, out, o.err)
+	probe.Learn(&result)
+	if result.Status() == tally.Broken && o.failure != nil {
+		o.from.aimed, o.run = &probe, result.Run
+		h.brokenProbes = append(h.brokenProbes, o)
+		return
 	}
-	h.report.demands.Merge(&h.missedSteps)
+	h.discard(o)
+	result.Ignored = true // The hunt's own runs report a subject that cannot start.
+	h.aimedPlan.Add(result.Run)
+}
+
+// nextAttempt returns the next run of the search, or a broken probe in its place.
+func (h *hunter) nextAttempt(number int) attempt {
+	try := h.planner.plan(number)
+	if len(h.brokenProbes) == 0 {
+		return try
+	}
+	o := h.brokenProbes[0]
+	h.brokenProbes = h.brokenProbes[1:]
+	return func(context.Context) *observation { return o }
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -35,7 +35,7 @@ func (p *crashPlanner) start(context.Context, func()) (campaign.Pool, error) {
 }
 
 func (p *crashPlanner) plan(int) attempt {
-	p.began = cmp.Or(p.began, time.Now())
+	p.began = cmp.Or(p.began, budgetclock.Now())
 	return func(ctx context.Context) (o *observation) {
 		for len(p.queue) == 0 {
 			if p.crashes.explorer.Done() || ctx.Err() != nil || !p.hasTime() {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -127,19 +126,25 @@ func (h *hunter) demands() (l ledger.Ledger) {
 		l.Require(o, d.need)
 	}
 	if !h.Partial {
-		planner.OmitSuspended(&l, h.swarm.calm)
+		planner.ExpectPromises(&l, h.swarm.calm)
 	}
 	if why := h.swarm.faults.notDurable; why != nil && h.Scenarios == "" {
-		l.Omit("the default faults leave out power and disk, because %v", why)
+		h.expectFaults(&l, why.Error(), "power", "disk")
 	}
 	if all := h.swarm.base; nemesis.IsAll(all.Nemesis) && h.report.inRealTime() {
 		all.Nemesis = all.Felt(all.Nemesis)
-		planner.OmitFaults(&l, all, h.swarm.base.Nemesis)
+		planner.ExpectFaults(&l, all, h.swarm.base.Nemesis)
 	}
 	rare := pool{groups: [][]nemesis.Spec{h.swarm.faults.rare}}
 	left := slices.DeleteFunc(rare.names(), func(f string) bool { return slices.Contains(h.report.Pool, f) })
-	if len(left) > 0 && h.Scenarios == "" {
-		l.Omit("random runs leave out %s, unless they are named", textfmt.List(left))
+	if h.Scenarios == "" {
+		h.expectFaults(&l, "random runs have such faults only if they are named", left...)
 	}
 	return l
+}
+
+func (h *hunter) expectFaults(l *ledger.Ledger, obstacle string, faults ...string) {
+	for _, f := range faults {
+		l.Plan(ledger.Part(campaign.ScopeOf(&h.Base), ledger.Fault, f), ledger.Plan{Obstacle: obstacle})
+	}
 }

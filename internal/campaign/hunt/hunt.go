@@ -45,7 +45,8 @@ type hunter struct {
 	rotation      []string
 	duties        duties
 	aimed         func() []planner.Run
-	missedSteps   ledger.Ledger // complete once aimed has returned
+	aimedPlan     ledger.Ledger // the probes and the aimed runs; complete once aimed has returned
+	brokenProbes  []*observation
 	report        *Report
 	announced     int // failures of the report
 	keptUndecided int // run directories
@@ -73,13 +74,14 @@ func (h *hunter) hunt(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	if !h.report.over() {
+		h.aimed() // makes the probes
 		if err := h.search(bounded, pool); err != nil {
 			return nil, err
 		}
 	}
 	h.report.Interrupted = ctx.Err() != nil
 	if !h.report.Interrupted && !h.report.over() {
-		h.expectAimed()
+		h.report.demands.Merge(&h.aimedPlan)
 	}
 	return h.report, nil
 }
@@ -121,9 +123,7 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 	h.report.Notes = h.scenarioNotes(scenarios)
 	h.duties = h.newDuties()
 	h.report.demands = h.demands()
-	for _, sentence := range dropped {
-		h.report.demands.Omit("%s", sentence)
-	}
+	h.report.demands.Merge(&dropped)
 	for _, w := range h.swarms {
 		if note := w.base.EmulationNote(); note != "" && !slices.Contains(h.report.Notes, note) {
 			h.report.Notes = append(h.report.Notes, note)
@@ -132,11 +132,11 @@ func (h *hunter) prepare(ctx context.Context, abilities []experiment.Ability) er
 	return h.checkCrashPoints()
 }
 
-// addWorkloads creates the swarms of the further workloads. It returns a sentence for each one that the flags or
+// addWorkloads creates the swarms of the further workloads. It returns a ledger with those that the flags or
 // the promises do not fit.
 func (h *hunter) addWorkloads(
 	ctx context.Context, scenarios []scenario, abilities []experiment.Ability,
-) (dropped []string) {
+) (dropped ledger.Ledger) {
 	h.swarms = []*swarm{h.swarm}
 	var again []*swarm
 	for _, load := range h.otherWorkloads() {
@@ -144,7 +144,8 @@ func (h *hunter) addWorkloads(
 		other.Base.Workload, other.Base.Promised = load.name, true
 		w, err := newSwarm(ctx, &other, scenarios, abilities)
 		if err != nil {
-			dropped = append(dropped, fmt.Sprintf("the workload %s is left out: %v", load.name, err))
+			workload := ledger.Part(campaign.ScopeOf(&h.Base), ledger.Feature, "the workload "+load.name)
+			dropped.Plan(workload, ledger.Plan{Obstacle: err.Error()})
 			continue
 		}
 		w.survey = h.swarm.survey
@@ -191,7 +192,7 @@ func (h *hunter) search(ctx context.Context, pool campaign.Pool) (err error) {
 		if !ok || ctx.Err() != nil {
 			return nil
 		}
-		try := h.planner.plan(number)
+		try := h.nextAttempt(number)
 		if try == nil {
 			return nil
 		}
@@ -253,7 +254,7 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 	o := h.observe(ctx, h.planner.beforeRun(number, s, from))
 	o.from = from
 	if from.aimed != nil {
-		from.aimed.MarkAimed(&o.run)
+		from.aimed.MarkAimed(&o.run, nil)
 	}
 	if f := from.drew; f != nil && f.tracks != nil {
 		o.firstVerified = len(o.injected) > 0

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -25,7 +26,7 @@ func (h *hunter) recheckKnown(ctx context.Context) error {
 	if h.report.inRealTime() { // a shrunk recipe goes before the run that it came from
 		slices.SortStableFunc(corpus, func(a, b campaign.Known) int { return cmp.Compare(a.Test.During, b.Test.During) })
 	}
-	began := time.Now()
+	began := budgetclock.Now()
 	for _, k := range corpus {
 		k.Test.Claims = k.Claims
 		if !h.covers(&k.Test) {
@@ -65,7 +66,7 @@ func (h *hunter) recheck(ctx context.Context, k *campaign.Known, s experiment.Sp
 	r, first := h.report, true
 	r.Known = append(r.Known, k.Name)
 	evidence := k.Recheck(ctx, s, func(ctx context.Context, s experiment.Spec) (ledger.Run, string) {
-		if !first && h.For > 0 && time.Since(began) > h.For/2 {
+		if !first && h.For > 0 && budgetclock.Since(began) > h.For/2 {
 			return ledger.Run{Stopped: true}, ""
 		}
 		o := h.observe(ctx, s)

@@ -26,6 +26,7 @@ import (
 // observation is what a hunt keeps of a run.
 type observation struct {
 	run           ledger.Run // decides the verdict; the other fields guide the search and describe it
+	err           error      // that ended the run
 	test          results.Test
 	listed        []nemesis.Spec // its fault list
 	ops           int
@@ -35,7 +36,6 @@ type observation struct {
 	cause         checkers.Cause            // the kind of that reason
 	unpromised    map[checkers.Claim]string // the reason for each such claim among the answers
 	quorums       quorum.Sizes
-	crossCheck    checkers.CrossCheck
 	behaviours    []string
 	exposures     []exposure
 	expected      []Expected
@@ -87,6 +87,7 @@ func (h *hunter) observeWith(
 		return h.failedToPlan(ctx, s, err), nil
 	}
 	out, err := h.planner.execute(ctx, run, options, o)
+	o.err = err
 	w := h.swarmOf(&o.test)
 	o.run = campaign.Classify(ctx, &s, out, err, func(c checkers.Claim) bool {
 		d, _ := checkers.Define(c)
@@ -131,7 +132,7 @@ func (h *hunter) observeWith(
 
 // failedToPlan returns a run that could not be executed.
 func (h *hunter) failedToPlan(ctx context.Context, s experiment.Spec, err error) *observation {
-	o := &observation{test: Record(s), run: campaign.Classify(ctx, &s, nil, err, nil)}
+	o := &observation{test: Record(s), err: err, run: campaign.Classify(ctx, &s, nil, err, nil)}
 	o.run.Series = h.report.series()
 	o.failure = o.newFailure(err)
 	return o
@@ -140,7 +141,6 @@ func (h *hunter) failedToPlan(ctx context.Context, s experiment.Spec, err error)
 // measure records what a run has shown apart from its verdict.
 func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), o.behaviours...)
-	o.crossCheck = checkers.CrossCheckOf(out.Results)
 	if l := out.Run.Account.Leadership; l != nil && l.Polled && l.Checks > 0 {
 		o.leaders, o.timings.Failover = Leaders{1, l.Changes, l.Targeted}, l.Failover
 	}

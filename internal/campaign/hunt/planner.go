@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -69,12 +70,12 @@ func (p *simulated) serve(number int) (lead, bool) {
 	return b.serve(b.evidence.Unmet())
 }
 
-func (p *simulated) hasTime() bool { return p.h.For == 0 || time.Since(p.began) < p.h.For }
+func (p *simulated) hasTime() bool { return p.h.For == 0 || budgetclock.Since(p.began) < p.h.For }
 
 // inTime returns an attempt that does not begin after Config.For.
 func (p *simulated) inTime(try attempt) attempt {
 	if p.began.IsZero() {
-		p.began = time.Now()
+		p.began = budgetclock.Now()
 	}
 	return func(ctx context.Context) *observation {
 		if !p.hasTime() {

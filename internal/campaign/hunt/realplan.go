@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -56,13 +57,15 @@ func (a *agenda) add(o *observation) {
 }
 
 // hasTime reports whether another run may end before the deadline.
-func (a *agenda) hasTime() bool { return a.deadline.IsZero() || time.Until(a.deadline) > a.shortest }
+func (a *agenda) hasTime() bool {
+	return a.deadline.IsZero() || budgetclock.Until(a.deadline) > a.shortest
+}
 
 // duration returns the length of a scaled run. It leaves half of the remaining time for extensions.
 func (a *agenda) duration() time.Duration {
 	d := a.timings.duration()
 	if !a.deadline.IsZero() {
-		d = min(d, time.Until(a.deadline)/2-a.timings.Start)
+		d = min(d, budgetclock.Until(a.deadline)/2-a.timings.Start)
 	}
 	return d.Truncate(time.Second)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -26,12 +27,12 @@ import (
 
 // realPlanner plans each run when a worker is free for it.
 type realPlanner struct {
-	h       *hunter
-	agenda  agenda
-	backlog *backlog
-	seen    *contrast   // only counts the new behaviours of a run
-	timer   *time.Timer // nil: there is no deadline
-	probed  bool
+	h         *hunter
+	agenda    agenda
+	backlog   *backlog
+	seen      *contrast // only counts the new behaviours of a run
+	stopTimer func()    // nil: there is no deadline
+	probed    bool
 
 	// Tests replace these functions, which start clusters.
 	executeRun func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error)
@@ -53,8 +54,9 @@ func (p *realPlanner) start(ctx context.Context, stop func()) (campaign.Pool, er
 		}
 	}
 	if h.For > 0 {
-		p.agenda.deadline = time.Now().Add(h.For)
-		p.timer = time.AfterFunc(h.For, stop) // a run treats an exceeded deadline as its own failure
+		p.agenda.deadline = budgetclock.Now().Add(h.For)
+		ctx, p.stopTimer = budgetclock.WithDeadline(ctx, p.agenda.deadline)
+		context.AfterFunc(ctx, stop)
 	}
 	if h.Jobs == 0 {
 		return campaign.PoolFor(h.Base.World, 0), nil
@@ -101,8 +103,8 @@ func (p *realPlanner) learn(o *observation) {
 }
 
 func (p *realPlanner) finish() {
-	if p.timer != nil {
-		p.timer.Stop()
+	if p.stopTimer != nil {
+		p.stopTimer()
 	}
 }
 
@@ -118,17 +120,17 @@ func (p *realPlanner) execute(
 		}
 		o.path = options.Dir.Path()
 	}
-	w, began := h.swarmOf(&o.test), time.Now()
+	w, began := h.swarmOf(&o.test), budgetclock.Now()
 	options.StopOn = slices.DeleteFunc(run.Claims(), func(c checkers.Claim) bool { return !w.counts(run, c) })
 	options.FailFast = !h.KeepGoing
 	options.Progress = func(s harness.Snapshot) {
-		o.timings.Start = cmp.Or(o.timings.Start, time.Since(began))
+		o.timings.Start = cmp.Or(o.timings.Start, budgetclock.Since(began))
 		if h.Run.Progress != nil {
 			h.Run.Progress(s)
 		}
 	}
 	out, err = p.executeRun(run, ctx, options)
-	o.took = time.Since(began)
+	o.took = budgetclock.Since(began)
 	if errors.Is(err, node.ErrNoEngine) || errors.Is(err, node.ErrNoNamespaces) {
 		o.unbuilt = err
 	}
@@ -185,7 +187,7 @@ func (p *realPlanner) probe(ctx context.Context) (lost []string, err error) {
 	p.probed, p.backlog.duties = true, able.duties
 	if len(lost) > 0 {
 		h.aimed = noAimedRuns // they may have those faults
-		r.demands.Omit("this machine cannot inject %s", textfmt.List(lost))
+		h.expectFaults(&r.demands, "this machine cannot inject such faults", lost...)
 	}
 	return lost, nil
 }

@@ -3,6 +3,7 @@ package hunt
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -91,11 +92,12 @@ func (r *Report) add(number int, o *observation) {
 	if first := number - number%r.Block; len(r.Blocks) == 0 || r.Blocks[len(r.Blocks)-1].First != first {
 		r.Blocks = append(r.Blocks, newTally(first))
 	}
-	r.Blocks[len(r.Blocks)-1].add(o.tally(number, r.drawn(number)))
-	o.run.Number = number
-	if !o.sourceOnly {
-		r.currentLedger().Add(o.run)
-	}
+	block, l := r.Blocks[len(r.Blocks)-1], r.currentLedger()
+	o.run.Number, o.run.Ignored = number, o.sourceOnly
+	o.run.Cell = ledger.Cell{Group: "block", Name: strconv.Itoa(block.First), Extra: o.run.Series.Extra}
+	l.Add(o.run)
+	block.add(o.tally(number, r.drawn(number)))
+	block.project(l.SumOf(o.run.Cell.Group, o.run.Cell.Name))
 	r.Behaviours.Add(number, o.behaviours...)
 	r.coverage.add(o.cover)
 	o.cover = nil

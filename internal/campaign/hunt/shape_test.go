@@ -45,7 +45,7 @@ func TestScenariosFollowTheShape(t *testing.T) {
 			hasPower = hasPower || strings.Contains(s.Nemesis, "power")
 		}
 		require.Equal(t, c.except == "", hasPower, c)
-		omitted := strings.Join(h.report.Ledger().Omitted, "\n")
+		omitted := strings.Join(h.report.Ledger().Omissions(), "\n")
 		require.Equal(t, !hasPower, strings.Contains(omitted, "does not promise that writes survive"), omitted)
 	}
 }

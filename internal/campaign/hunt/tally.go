@@ -76,10 +76,11 @@ func newTally(first int) *Tally {
 		Scenarios: map[string]ScenarioRuns{}, Injected: map[string]int{}}
 }
 
+// tally returns what a run adds to its block, apart from the counts of [Tally.project].
 func (o *observation) tally(number int, drawn bool) *Tally {
 	t := newTally(number)
-	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
-	t.CrossCheck, t.Timings, t.Leaders = o.crossCheck, o.timings, o.leaders
+	t.Idle, t.Expected = o.idle, o.expected
+	t.Timings, t.Leaders = o.timings, o.leaders
 	t.CrashPoints = o.crashPoints
 	if o.quorums.N > 0 {
 		t.Quorums = []quorum.Sizes{o.quorums}
@@ -108,21 +109,14 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		}
 	}
 	for _, r := range o.run.Answers {
-		if o.run.Series.Extra && r.Verdict == checkers.Unknown {
+		if r.Verdict == checkers.Unknown {
 			continue
 		}
 		var a Answers
-		switch {
-		case r.Verdict == checkers.Held && drawn:
-			a.Held, a.Drawn = 1, 1
-		case r.Verdict == checkers.Held:
-			a.Held = 1
-		case r.Verdict == checkers.Broken:
-			a.Broken = 1
-		case t.Tested > 0:
-			a.Unknown, a.Why = 1, r.Reason
+		if r.Verdict == checkers.Held && drawn {
+			a.Drawn = 1
 		}
-		if reason, ok := o.unpromised[r.Claim]; ok && a.Held+a.Broken > 0 {
+		if reason, ok := o.unpromised[r.Claim]; ok {
 			a.Unpromised, a.Because = 1, reason
 		}
 		t.Claims[r.Claim] = a
@@ -136,6 +130,17 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		}
 	}
 	return t
+}
+
+// project takes the counts of runs and verdicts from the ledger.
+func (t *Tally) project(sum ledger.Sum) {
+	t.Runs, t.Ops, t.CrossCheck = sum.Runs, sum.Ops, sum.CrossCheck
+	for c, v := range sum.Claims {
+		a := t.Claims[c]
+		a.Held, a.Broken = v.Held.Count, v.Broken.Count
+		a.Unknown, a.Why = v.Undecided.Count, v.Undecided.Reason
+		t.Claims[c] = a
+	}
 }
 
 // add adds the counts of later runs.

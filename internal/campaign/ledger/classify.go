@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -33,14 +34,17 @@ func Classify(e Ending) Run {
 	r := Run{Stopped: e.Err != nil && (e.Cancelled || errors.Is(e.Err, context.Canceled))}
 	tested := checkers.ResultOf(e.Results, checkers.Tested)
 	if tested.Verdict != checkers.Held {
-		r.Untested = tested.Reason
+		r.Untested, r.Cause = tested.Reason, cmp.Or(tested.Causes...)
 	}
 	for i := range e.Results {
 		result := &e.Results[i]
+		a := Answer{result.Claim, result.Verdict, result.Reason, result.Code}
 		if !e.counts(result) {
+			if e.Err == nil {
+				r.Uncounted = append(r.Uncounted, a)
+			}
 			continue
 		}
-		a := Answer{result.Claim, result.Verdict, result.Reason}
 		switch {
 		case a.Verdict == checkers.Broken:
 			r.Findings = append(r.Findings, Finding{failure.Of(result), result.Reason})
@@ -55,6 +59,9 @@ func Classify(e Ending) Run {
 	if e.Err != nil && !r.Stopped && len(r.Findings) == 0 {
 		reason, _, _ := strings.Cut(e.Err.Error(), "\n")
 		r.Findings = []Finding{{failure.OfError(e.Err), reason}}
+	}
+	if e.Recorded != nil && e.Recorded.History != nil {
+		r.measure(e.Recorded.History, e.Results)
 	}
 	if e.Recorded != nil {
 		r.Activity = failure.ActivityOf(e.Recorded.History, e.Recorded.Account, tested)

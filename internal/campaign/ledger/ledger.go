@@ -8,6 +8,8 @@
 // are unknown until a run in which that fault took effect holds that claim. A ledger holds only if
 // nothing failed, every required obligation is met, and few runs were undecided. An empty one is unknown.
 //
+// It also enters each run before it starts. What was not tested follows from the entries that got no run.
+//
 // Every entry is a sum, a union or a minimum, so [Ledger.Merge] is associative and commutative, and
 // nothing removes a failure. Jobs, shards and stages need no rules of their own.
 package ledger
@@ -43,10 +45,12 @@ type Series struct {
 	Extra bool `json:"extra,omitempty"`
 	// OneSided marks extra runs that can break a claim but never hold it, so they are not named either.
 	OneSided bool `json:"one_sided,omitempty"`
+	// Topic says what the name is a name of.
+	Topic Topic `json:"topic,omitempty"`
 }
 
 func (s Series) compare(other Series) int {
-	return cmp.Or(s.Scope.compare(other.Scope), cmp.Compare(s.Name, other.Name))
+	return cmp.Or(s.Scope.compare(other.Scope), cmp.Compare(s.Name, other.Name), cmp.Compare(s.Topic, other.Topic))
 }
 
 // String returns the series as in "abd in docker, partition".
@@ -60,12 +64,13 @@ func (s Series) String() string {
 // Count counts the runs of a series.
 type Count struct {
 	tally.Tally
+	Plan
 	// FirstUndecided is zero if no run was undecided.
 	FirstUndecided Example `json:"first_undecided,omitzero"`
 }
 
 func (c Count) merge(other Count) Count {
-	return Count{c.Tally.Plus(other.Tally), c.FirstUndecided.earlier(other.FirstUndecided)}
+	return Count{c.Tally.Plus(other.Tally), c.Plan.merge(other.Plan), c.FirstUndecided.earlier(other.FirstUndecided)}
 }
 
 // Ledger is the evidence of a campaign. The zero value is empty. It is not safe for concurrent use, and
@@ -77,33 +82,36 @@ type Ledger struct {
 	Cases    Table[Case, Recheck]        `json:"cases,omitempty"`
 	// Gaps are the parts of the campaign that should have happened and did not, as sentences.
 	Gaps []string `json:"gaps,omitempty"`
-	// Omitted is what a default left out, as sentences.
+	// Omitted has the omissions that an earlier release stored as sentences.
 	Omitted     []string `json:"omitted,omitempty"`
 	Interrupted bool     `json:"interrupted,omitempty"`
+	// Cells are not stored, because each report stores its projection of them.
+	Cells Table[Cell, Sum] `json:"-"`
 }
 
 // Add enters a run.
 func (l *Ledger) Add(r Run) {
+	if r.Ignored {
+		l.Counts.add(r.Series, Count{Tally: tally.Tally{Runs: 1}})
+		l.addToCell(&r)
+		return
+	}
 	for _, f := range r.Findings {
 		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason}
 		l.Failures.add(KeyOf(r.Series.Setting, f.Kind), Failure{Runs: 1, First: first})
 	}
 	if r.ClientWarning != "" { // A campaign does not print the reports of the runs that held.
-		l.Omit("a blind spot of the client: %s", textfmt.Printable(r.ClientWarning))
+		l.Plan(Part(Scope{}, Feature, "a blind spot of the client"), Plan{Obstacle: textfmt.Printable(r.ClientWarning)})
 	}
-	count := Count{Tally: tally.Tally{Runs: 1}}
-	switch r.Status() {
-	case tally.Interrupted:
+	if r.Status() == tally.Interrupted {
 		return
-	case tally.Broken:
-		count.Broken = 1
-	case tally.Failed:
-		count.Failed = 1
-	case tally.Unknown:
-		count.Undecided = 1
+	}
+	count := Count{Tally: r.tally()}
+	if count.Undecided > 0 {
 		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason()}
 	}
 	l.Counts.add(r.Series, count)
+	l.addToCell(&r)
 	for _, a := range r.Answers {
 		if r.Series.Extra && a.Verdict == checkers.Unknown {
 			continue
@@ -121,22 +129,9 @@ func (l *Ledger) Add(r Run) {
 	}
 }
 
-// AddIgnored counts a run that is neither evidence nor a failure, in an extra series.
-func (l *Ledger) AddIgnored(scope Scope, name string) {
-	l.Counts.add(Series{Scope: scope, Name: name, Extra: true}, Count{Tally: tally.Tally{Runs: 1}})
-}
-
-// Expect enters an extra series that is named as an omission unless it gets a run.
-func (l *Ledger) Expect(s Series) { l.Counts.add(s, Count{}) }
-
 // Gap records that a requested part of the campaign is missing, which keeps it from holding.
 func (l *Ledger) Gap(format string, args ...any) {
 	l.Gaps = union(l.Gaps, fmt.Sprintf(format, args...))
-}
-
-// Omit records what a default leaves out. It is named beside the verdict, and does not change it.
-func (l *Ledger) Omit(format string, args ...any) {
-	l.Omitted = union(l.Omitted, fmt.Sprintf(format, args...))
 }
 
 // Interrupt records that the user ended the campaign.
@@ -148,6 +143,7 @@ func (l *Ledger) Merge(other *Ledger) {
 	l.Counts.addAll(other.Counts)
 	l.Failures.addAll(other.Failures)
 	l.Cases.addAll(other.Cases)
+	l.Cells.addAll(other.Cells)
 	l.Gaps = union(l.Gaps, other.Gaps...)
 	l.Omitted = union(l.Omitted, other.Omitted...)
 	l.Interrupted = l.Interrupted || other.Interrupted

@@ -85,7 +85,7 @@ func TestTheWarningOfAClientIsNamedOnce(t *testing.T) {
 	l.Require(Obligation{scope, checkers.Linearizable, "kill"}, Required)
 	l.Add(e.run(0))
 	l.Add(e.run(1))
-	require.Equal(t, []string{"Not tested: a blind spot of the client: it reads one sibling."}, l.Remarks())
+	require.Equal(t, []string{"Not tested: a blind spot of the client, because it reads one sibling."}, l.Remarks())
 }
 
 func TestAnotherKillDoesNotVerifyASite(t *testing.T) {

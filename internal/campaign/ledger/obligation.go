@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 )
@@ -52,8 +53,8 @@ func (e Evidence) merge(other Evidence) Evidence {
 // Decided reports whether some run decided the obligation.
 func (e Evidence) Decided() bool { return e.Held+e.Broken > 0 }
 
-// blocks reports whether the lack of evidence keeps the campaign from holding.
-func (e Evidence) blocks() bool {
+// Blocks reports whether the lack of evidence keeps the campaign from holding.
+func (e Evidence) Blocks() bool {
 	triedInVain := e.Need == Default && e.Undecided > 0
 	return !e.Decided() && (e.Need == Required || triedInVain)
 }
@@ -81,14 +82,20 @@ func (l *Ledger) Unmet() []Obligation {
 	return l.obligations(func(e Evidence) bool { return e.Need >= Default && !e.Decided() })
 }
 
+// UnmetIn returns those of one scope, beginning with the blocking ones.
+func (l *Ledger) UnmetIn(scope Scope) []Obligation {
+	return slices.DeleteFunc(append(l.Blocking(), l.Unmet()...), func(o Obligation) bool { return o.Scope != scope })
+}
+
 // Blocking returns the unmet obligations that keep the campaign from holding.
-func (l *Ledger) Blocking() []Obligation { return l.obligations(Evidence.blocks) }
+func (l *Ledger) Blocking() []Obligation { return l.obligations(Evidence.Blocks) }
 
 func (l *Ledger) obligations(selected func(Evidence) bool) (all []Obligation) {
-	for _, o := range l.Evidence.Keys() {
-		if selected(l.Evidence[o]) {
+	for o, e := range l.Evidence {
+		if selected(e) {
 			all = append(all, o)
 		}
 	}
+	slices.SortFunc(all, Obligation.compare)
 	return all
 }

@@ -12,6 +12,10 @@ import (
 // Run is a classified run: all that a verdict may depend on.
 type Run struct {
 	Series Series
+	Cell   Cell
+	// Ignored means that the run is neither evidence nor a failure. Only its cell shows its results.
+	Ignored bool
+	Facts
 	// Number orders the runs of a campaign, independently of when they finish. Name breaks ties.
 	Number int
 	Name   string
@@ -46,6 +50,7 @@ type Answer struct {
 	Claim   checkers.Claim
 	Verdict checkers.Verdict
 	Reason  string
+	Code    checkers.Code
 }
 
 // Verdict returns the verdict on a claim, which is unknown if the claim did not count.
@@ -93,6 +98,19 @@ func (r *Run) Reason() string {
 		}
 	}
 	return ""
+}
+
+func (r *Run) tally() tally.Tally {
+	t := tally.Tally{Runs: 1}
+	switch r.Status() {
+	case tally.Broken:
+		t.Broken = 1
+	case tally.Failed:
+		t.Failed = 1
+	case tally.Unknown:
+		t.Undecided = 1
+	}
+	return t
 }
 
 func (r *Run) evidence(a Answer) Evidence {

@@ -60,6 +60,16 @@ func (t *Table[K, V]) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
+// merged returns a new map with the entries of two.
+func merged[K comparable, V mergeable[V]](a, b map[K]V) map[K]V {
+	all := make(map[K]V, len(a))
+	maps.Copy(all, a)
+	for key, value := range b {
+		all[key] = all[key].merge(value)
+	}
+	return all
+}
+
 // union returns a new sorted set.
 func union(set []string, more ...string) []string {
 	all := slices.Concat(set, more)

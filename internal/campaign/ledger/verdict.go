@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -36,6 +35,9 @@ func (l *Ledger) Doubts() []string {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 	}
+	for _, o := range l.omissions(func(_ Series, c Count) bool { return c.Needed && c.Runs == 0 }) {
+		all = append(all, "needed runs are missing: "+o.String())
+	}
 	all = append(all, l.describe(l.Blocking(), "decided")...)
 	met := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Decided() })
 	if len(all) == 0 && len(met) == 0 {
@@ -46,8 +48,10 @@ func (l *Ledger) Doubts() []string {
 
 // Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
 func (l *Ledger) Omissions() []string {
-	left := l.obligations(func(e Evidence) bool { return e.Need > 0 && !e.Decided() && !e.blocks() })
-	return slices.Concat(l.Omitted, l.describe(left, "decided"), l.undecidedExtras(), l.unreachedExtras())
+	left := l.obligations(func(e Evidence) bool { return e.Need > 0 && !e.Decided() && !e.Blocks() })
+	unstarted := l.unstarted() // These are named as a whole.
+	left = slices.DeleteFunc(left, func(o Obligation) bool { return unstarted[o.Scope] })
+	return slices.Concat(l.Omitted, Sentences(l.Missing()), l.describe(left, "decided"))
 }
 
 // AlwaysBroken describes the obligations that were broken in every run that decided them, as sentences. anyHeld
@@ -56,51 +60,6 @@ func (l *Ledger) AlwaysBroken() (sentences []string, anyHeld bool) {
 	broken := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Broken > 0 && e.Held == 0 })
 	held := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Held > 0 })
 	return l.describe(broken, "held"), len(held) > 0
-}
-
-// unreachedExtras returns a sentence for the expected series that had no run, if there are any.
-func (l *Ledger) unreachedExtras() []string {
-	var names []string
-	for s, c := range l.Counts {
-		if s.Extra && c.Runs == 0 {
-			names = union(names, s.Name)
-		}
-	}
-	if names == nil {
-		return nil
-	}
-	return []string{"the aimed runs " + textfmt.List(names) + ", which need a higher --for or --runs"}
-}
-
-// undecidedExtras describes the extra series in which no run was decided. Those with the same scope and reason share
-// a sentence.
-func (l *Ledger) undecidedExtras() (sentences []string) {
-	byName := map[string][]Series{}
-	for _, s := range l.Counts.Keys() {
-		if c := l.Counts[s]; s.Extra && !s.OneSided && c.Runs > 0 && c.Undecided == c.Runs {
-			byName[s.Name] = append(byName[s.Name], s)
-		}
-	}
-	type group struct{ where, reason string }
-	var groups []group
-	names := map[group][]string{}
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		first, others := byName[name][0], len(byName[name])-1
-		where := first.Scope.String()
-		if others > 0 {
-			where += " and " + textfmt.Plural(others, "other setting")
-		}
-		g := group{where, l.Counts[first].FirstUndecided.Reason}
-		if names[g] == nil {
-			groups = append(groups, g)
-		}
-		names[g] = append(names[g], name)
-	}
-	for _, g := range groups {
-		sentences = append(sentences, fmt.Sprintf("%s: the runs of %s were undecided (%s)",
-			g.where, textfmt.List(names[g]), g.reason))
-	}
-	return sentences
 }
 
 // Remarks returns the doubts and the omissions as the lines that are shown beside the verdict. There are

@@ -10,18 +10,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -41,6 +38,12 @@ func Mixes(world string) []Mix {
 	}
 	return append(mixes, MixOf("power"), MixOf("pause"), MixOf("clock"), MixOf("all"))
 }
+
+// These mixes destroy the data of a node that may have the only copy, and so show what W buys. The second is for
+// fixed members: a node is cut off, and before the partition heals, its disk reverts to an earlier state.
+var replaceMix, rollbackMix = MixOf("partition,replace"), Mix{"partition+rollback", "disk:rollback:one,partition:same"}
+
+func losesData(m Mix) bool { return m == replaceMix || m == rollbackMix }
 
 // Config says what to compare.
 type Config struct {
@@ -70,10 +73,9 @@ type Config struct {
 	// further runs, until one does or they are too many for chance; see
 	// sentinel.go.
 	Insist bool
-	// Aim adds the aimed runs of the catalogue, for the claims that the ordinary runs of a cell have not broken.
+	// Aim adds the aimed runs of the catalogue.
 	Aim bool
-	// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data. In a
-	// simulator, it also adds runs for each promise and fault that no mix tests together.
+	// ExtendMixes is for default Mixes. It adds a mix in which a node of a quorum store loses its data.
 	ExtendMixes bool
 	// Prices: measure also what each setting costs, see price.go.
 	Prices bool
@@ -101,7 +103,7 @@ type Config struct {
 	// Building: see experiment.Options.
 	Building func(doing string)
 
-	diskLoss *Mix // the mix that ExtendMixes added, or nil
+	added map[Mix]bool // see [Config.addMixes]
 
 	// Tests replace these; nil means experiment.Execute and campaign.Save.
 	save    func(context.Context, experiment.Spec, campaign.SaveOptions) (campaign.Saved, error)
@@ -130,51 +132,6 @@ func (p Progress) String() string {
 	return textfmt.Count(p.Runs) + " of " + textfmt.Plural(p.Of, "run")
 }
 
-// cell has the results of one setting under one mix of faults.
-type cell struct {
-	row   row
-	mix   Mix
-	runs  []judged                   // by seed; empty if the faults do not apply to the setting
-	first map[checkers.Claim]witness // the first run that broke a claim
-
-	planner *planner.Planner // nil if it has no runs
-	kinds   []string         // of its faults
-	added   int              // extra runs that were planned
-	extra   []*extraRun
-
-	// exploratory means that nobody asked for the mix and no promise covers it, so the verdict ignores the cell.
-	exploratory bool
-}
-
-// witness is a run that broke a claim.
-type witness struct {
-	number int // within its cell
-	run    *judged
-	spec   experiment.Spec
-	out    *trial.Outcome
-}
-
-// allRuns returns the ordinary runs and the extra ones.
-func (cl *cell) allRuns() []judged {
-	all := slices.Clone(cl.runs)
-	for _, r := range cl.extra {
-		all = append(all, r.judged)
-	}
-	return all
-}
-
-// judged is what is kept of one run.
-type judged struct {
-	done    bool       // false: not begun, or interrupted without a violation
-	verdict ledger.Run // on the promises
-	results []checkers.Result
-	err     error
-	ops     int
-	hash    string       // of the history
-	proved  []string     // the kinds of fault whose effect and healing were verified
-	dir     *results.Dir // nil unless it was saved at once
-}
-
 // Run runs the matrix. The result depends on the config alone, not on timing.
 // An error means that it could not be carried out; a run that failed by itself
 // is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
@@ -196,9 +153,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.ExtendMixes {
-		c.addDiskLoss(rows)
-	}
+	c.addMixes(rows)
 	if err := c.affordable(rows, c.pool().Workers()); err != nil {
 		return nil, err
 	}
@@ -210,48 +165,12 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if c.save == nil {
 		c.save = campaign.Save
 	}
-	p := sweep{Config: &c}
-	mixes := len(c.Mixes) // begin removes those that apply to no setting
-	p.m = c.begin(rows, cells)
-	err = p.run(ctx, rows, c.plan(p.m, cells, mixes))
+	p := sweep{Config: &c, m: c.begin(rows, cells)}
+	err = p.run(ctx, rows, cells)
 	if err != nil && p.m.ExitStatus() != tally.Broken {
 		return nil, err
 	}
 	return p.m, cmp.Or(err, ctx.Err(), p.priceErr)
-}
-
-// cells returns an empty cell for each row and mix.
-func (c *Config) cells(rows []row) []*cell {
-	var cells []*cell
-	for _, r := range rows {
-		for _, m := range c.Mixes {
-			cells = append(cells, c.newCell(r, m))
-		}
-	}
-	return cells
-}
-
-func (c *Config) newCell(r row, m Mix) *cell {
-	cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
-	s := c.spec(r, m, 0)
-	cl.kinds = kindsOf(&s)
-	if !s.Unfit() && !c.omits(r, m) {
-		cl.runs = make([]judged, c.Runs)
-		cl.planner = c.newPlanner(cl)
-	}
-	if c.addedDiskLoss(m) {
-		cl.exploratory = c.explores(m, r)
-		cl.runs = cl.runs[:min(len(cl.runs), c.addedRuns())]
-	}
-	return cl
-}
-
-// addedRuns returns the number of runs of a cell that ExtendMixes adds. Four tolerate one undecided run.
-func (c *Config) addedRuns() int { return max(c.Runs/5, min(c.Runs, 4)) }
-
-// tried returns the cells that have runs.
-func tried(cells []*cell) []*cell {
-	return slices.DeleteFunc(slices.Clone(cells), func(cl *cell) bool { return len(cl.runs) == 0 })
 }
 
 // spec returns run i of a cell.
@@ -259,7 +178,8 @@ func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s := r.spec
 	s.Nemesis = m.Nemesis
 	if m == rollbackMix {
-		s.Nemesis = timedRollback(s.During)
+		step := min(s.During/8, time.Second).Truncate(time.Millisecond)
+		s.Nemesis = fmt.Sprintf("disk:rollback:one:%v@0s-%v,partition:same@%v-%v", 4*step, 2*step, step, 7*step)
 	}
 	s.Seed += uint64(i)
 	s.Adjust(experiment.DropFaults | experiment.AddNodes)
@@ -269,99 +189,6 @@ func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 }
 
 func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
-
-// count records how much a run tested.
-func (r *judged) count(h *history.History) {
-	r.ops = len(h.Ops)
-	for i := range h.Faults {
-		if f := &h.Faults[i]; f.Felt().OK && f.Recovery.OK {
-			r.proved = append(r.proved, f.Kind)
-		}
-	}
-}
-
-// tested sums up how much all runs tested.
-func tested(cells []*cell) string {
-	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
-	for _, cl := range cells {
-		isUndecided := func(x checkers.Result) bool {
-			return x.Verdict == checkers.Unknown && !slices.Contains(cl.row.compared, x.Claim)
-		}
-		for i, r := range cl.allRuns() {
-			if !r.done {
-				continue
-			}
-			runs++
-			ops += r.ops
-			ordinary := i < len(cl.runs) // no verdict rests on an aimed run
-			if ordinary && slices.ContainsFunc(r.results, isUndecided) {
-				undecided++
-			}
-			for _, kind := range r.proved {
-				faults[kind]++
-			}
-		}
-	}
-	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " +
-		textfmt.Plural(ops, "operation")
-	for i, kind := range slices.Sorted(maps.Keys(faults)) {
-		if i == 0 {
-			text += "; faults that took effect and were healed:"
-		} else {
-			text += ","
-		}
-		text += " " + textfmt.Count(faults[kind]) + " " + kind
-	}
-	return text
-}
-
-// runSpec executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
-func (c *Config) runSpec(ctx context.Context, cl *cell, i int, run planner.Run) (r judged, out *trial.Outcome) {
-	s := run.Spec
-	if !experiment.Simulated(c.Base.World) && c.Out != "" {
-		r.dir, r.err = results.Create(c.Out, cl.name(c, i))
-	}
-	o := experiment.Options{Dir: r.dir, Building: c.Building, FailFastOnAll: true}
-	if c.Building != nil { // Notices say why a start is slow.
-		o.Logf = func(format string, args ...any) { c.Building(fmt.Sprintf(format, args...)) }
-	}
-	if r.err == nil {
-		out, r.err = c.execute(ctx, s, o)
-	}
-	promised := planner.Promises(&s)
-	r.verdict = run.Classify(ctx, out, r.err, func(c checkers.Claim) bool {
-		excused := slices.Contains(cl.row.compared, c) && out.Result(c).Verdict == checkers.Unknown
-		return promised(c) && !excused && !cl.exploratory
-	})
-	r.verdict.Series.Scope = cl.row.scope()
-	r.verdict.Series.Name = cmp.Or(r.verdict.Series.Name, cl.mix.Name)
-	r.verdict.Number, r.verdict.Name = i, cl.name(c, i)
-	r.done = r.verdict.Status() != tally.Interrupted
-	if out != nil {
-		r.results, r.hash = out.Results, out.Hash
-		r.count(out.Run.History)
-	}
-	return r, out
-}
-
-// result returns the result of a claim, or an unknown one if there is none.
-func (r *judged) result(c checkers.Claim) checkers.Result {
-	out := trial.Outcome{Results: r.results}
-	return out.Result(c)
-}
-
-// breaks reports whether the run counts as breaking a claim. After an error, only a promise does.
-func (r *judged) breaks(c checkers.Claim) bool {
-	if r.err != nil {
-		return r.verdict.Verdict(c) == checkers.Broken
-	}
-	return r.result(c).Verdict == checkers.Broken
-}
-
-// name returns the name of a run's directory.
-func (cl *cell) name(c *Config, i int) string {
-	return fmt.Sprintf("%s-%s-%d", cl.row.file, c.fileName(cl.mix), c.Base.Seed+uint64(i))
-}
 
 // fileName returns a mix's part of a directory name. Mixes that differ only in punctuation are numbered.
 func (c *Config) fileName(m Mix) string {
@@ -387,9 +214,9 @@ func (c *Config) unfelt(cells []*cell) (says string) {
 		for _, cl := range cells {
 			switch name := cl.row.spec.Setting; {
 			case cl.mix != m:
-			case len(cl.runs) > 0:
+			case cl.applies:
 				felt = true
-			case !slices.Contains(deaf, name):
+			case !slices.Contains(deaf, name) && (!c.added[m] || losesData(m)):
 				deaf = append(deaf, name)
 			}
 		}
@@ -429,9 +256,6 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		if s := &r.spec; s.N != max(c.Base.N, c.Grid) && s.Nodes != s.N { // nodes were added
 			others += fmt.Sprintf("; %s: %d nodes, %d replicas of a key", r.label, s.Nodes, s.N)
 		}
-	}
-	if c.diskLoss != nil && c.addedRuns() < c.Runs {
-		others += fmt.Sprintf("; %s under %s", textfmt.Plural(c.addedRuns(), "run"), c.diskLoss.Name)
 	}
 	others += c.unfelt(cells)
 	seeds := fmt.Sprintf("seeds %d to %d", c.Base.Seed, c.Base.Seed+uint64(c.Runs)-1)
@@ -474,56 +298,6 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		}
 	}
 	return m
-}
-
-// entry counts the runs of a cell for one claim.
-func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err error) {
-	s := c.spec(cl.row, cl.mix, 0)
-	x, err := s.Expect(claim)
-	if err != nil {
-		return e, err
-	}
-	if x.Holds && cl.exploratory {
-		x = subject.Expectation{Reason: "a promise covers the loss of a node's data only if --nemesis names that mix"}
-	}
-	brokePromise := func(r judged) bool { return r.verdict.Verdict(claim) == checkers.Broken }
-	if !x.Holds && slices.ContainsFunc(cl.allRuns(), brokePromise) {
-		x = subject.Expectation{Holds: true, Reason: "a run broke it without the faults that its promise excepts"}
-	}
-	e.Expected = results.Breaks
-	if x.Holds {
-		e.Expected = results.Holds
-	}
-	e.Note, e.Enough = x.Reason, Enough(&s, claim)
-	for i, r := range cl.runs {
-		incomplete := r.err != nil && !r.breaks(claim)
-		if !r.done || (incomplete && r.verdict.Stopped) {
-			continue
-		}
-		if incomplete {
-			e.Failed++
-			e.Cause = fmt.Sprintf("seed %d failed: %v", s.Seed+uint64(i), r.err)
-			continue
-		}
-		e.Runs++
-		e.Ops += r.ops
-		switch res := r.result(claim); res.Verdict {
-		case checkers.Broken:
-			e.Broken++
-		case checkers.Unknown:
-			e.Unknown++
-			why := res.Reason
-			if res.Code == checkers.Untested { // the same for all claims
-				why = "the run did not test enough: " + r.result(checkers.Tested).Reason
-			}
-			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
-		}
-	}
-	cl.countExtra(&e, claim)
-	if e.Cause != "" && e.Broken == 0 { // otherwise the cause does not explain the cell's verdict
-		e.Note += ". " + e.Cause
-	}
-	return e, nil
 }
 
 // Base returns the spec of a matrix run in the world sim.

@@ -12,12 +12,12 @@ func (w *sweep) noteIgnoredQuorums() {
 	var keys []string
 	labels := map[string][]string{}
 	for i, r := range w.rows {
-		row, hashes := &r.cells[0].row, ""
+		row, hashes := r.row, ""
 		cost := w.m.Setups[i].Cost
 		faulted := cost.Served != nil // Without a fault, a store that waits for every live replica needs no quorum.
 		for _, cl := range tried(r.cells) {
-			hashes += cl.runs[0].hash
-			faulted = faulted || len(cl.runs[0].proved) > 0
+			hashes += cl.firstHash
+			faulted = faulted || len(w.m.Ledger.Cells[cl.key(false)].Healed) > 0
 		}
 		key := fmt.Sprintln(row.spec.Setting, row.sizes.N, row.detail, hashes, *cmp.Or(cost.Served, new(0.0)))
 		labels[key] = append(labels[key], row.label)

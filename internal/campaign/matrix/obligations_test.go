@@ -3,6 +3,7 @@ package matrix
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -51,10 +53,13 @@ func TestDefaultMatrixAddsNoRunsAndOmitsNothing(t *testing.T) {
 		c := Config{Base: u.Base, Settings: sut.Subject().Names(), Nodes: u.Nodes, Mixes: Mixes(world), Runs: 1}
 		rows, err := c.rows()
 		require.NoError(t, err)
-		m := &results.Matrix{Ledger: new(ledger.Ledger)}
-		c.plan(m, c.cells(rows), len(c.Mixes))
-		require.Empty(t, m.Columns, world)
-		require.Empty(t, m.Ledger.Omitted)
+		c.addMixes(rows)
+		require.Empty(t, c.added, world)
+		var l ledger.Ledger
+		for cells := range slices.Chunk(c.cells(rows), len(c.Mixes)) {
+			c.expectFaults(&l, cells)
+		}
+		require.Empty(t, l.Omissions())
 	}
 }
 
@@ -95,9 +100,11 @@ func TestAnnouncementNamesAnEnlargedCluster(t *testing.T) {
 	for nodes, want := range map[int]string{3: ": abd under partition", 5: ": abd on 5 nodes under partition"} {
 		var announced string
 		w := sweep{Config: &Config{Announce: func(line string) { announced = line }}}
-		x := witness{run: new(judged), spec: ordinary}
-		x.spec.Nodes = nodes
-		w.announce(t.Context(), cl, x, []checkers.Claim{checkers.Linearizable})
+		run := planner.Result{Spec: ordinary}
+		run.Spec.Nodes = nodes
+		run.Answers = []ledger.Answer{{Claim: checkers.Linearizable, Verdict: checkers.Broken}}
+		cl.witnesses = map[checkers.Claim]*planner.Result{}
+		w.noteFailures(t.Context(), cl, &run)
 		require.Contains(t, announced, want)
 	}
 }

@@ -1,56 +1,42 @@
 package matrix
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"slices"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/workpool"
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
-// priceJob measures a cost. Its run is no evidence for a promise, but can break one.
-func (w *sweep) priceJob(r *rowRuns, p *priceRun) campaign.Job {
-	r.waiting++
-	s, cells := p.listed(), tried(r.cells)
-	hasFault := func(cl *cell) bool { return s.Nemesis == "" || slices.Contains(cl.kinds, s.Nemesis) }
-	counts := !w.OptionalPrices || slices.ContainsFunc(cells, hasFault)
-	return func(ctx context.Context) campaign.Delivery {
-		run, out := w.runPrice(ctx, p, counts)
-		run.verdict.Series = ledger.Series{Scope: r.cells[0].row.scope(), Name: "costs", Extra: true}
-		return w.counted(func() {
-			if counts && run.verdict.Status() != tally.Failed { // enterCosts reports a failed measurement
-				w.m.Ledger.Add(run.verdict)
-			} else if !run.verdict.Stopped {
-				w.m.Ledger.AddIgnored(run.verdict.Series.Scope, "ignored costs")
-			}
-			if run.verdict.Status() == tally.Broken {
-				w.showBrokenPrice(ctx, narrowest(cells, &s), &extraRun{run, s, "the load that measures costs"}, out)
-			}
-			r.waiting--
-			w.advance(ctx, r)
-		})
+// requestPrice measures a cost. Its run is no evidence for a promise, but can break one.
+func (w *sweep) requestPrice(ctx context.Context, r *rowRuns, p *priceRun) {
+	s := p.listed()
+	request := planner.Request{Spec: s, Series: ledger.Part(r.scope(), ledger.Feature, "costs"), Stated: s.Claims}
+	request.Series.OneSided, request.Optional = true, true
+	request.Execute = func(ctx context.Context, run planner.Run) planner.Result { return w.runPrice(ctx, r, p, run) }
+	request.Each = func(run planner.Result) bool {
+		if !run.Ignored {
+			w.showBrokenPrice(ctx, &run)
+		}
+		if p == &r.prices[len(r.prices)-1] && !p.ofClients && splitsIdle(r.prices) {
+			w.cutClients(ctx, r)
+		}
+		return w.note(ctx, r, &run)
 	}
+	w.series.Add(request)
 }
 
 // cutClients repeats the splits of a row between the clients and the lost nodes, if the nodes exchanged no messages.
 // That is the case when clients contact the replicas themselves.
-func (w *sweep) cutClients(r *rowRuns) (jobs []campaign.Job) {
-	if !splitsIdle(r.prices) {
-		return nil
-	}
+func (w *sweep) cutClients(ctx context.Context, r *rowRuns) {
 	for i, p := range r.prices {
-		if p.kind != split || p.ofClients {
+		if p.kind != split {
 			continue
 		}
 		again := priceRun{situation: p.situation, spec: p.spec}
@@ -58,62 +44,39 @@ func (w *sweep) cutClients(r *rowRuns) (jobs []campaign.Job) {
 		again.spec.Schedule = []harness.Episode{{For: p.spec.During, Fault: again.fault(p.spec.Nodes)}}
 		if listed := again.listed(); !listed.Unfit() {
 			r.prices[i] = again
-			jobs = append(jobs, w.priceJob(r, &r.prices[i]))
+			w.requestPrice(ctx, r, &r.prices[i])
 		}
 	}
-	w.total += len(jobs)
-	return jobs
 }
 
 // runPrice executes a cost run. One in real time is saved as it happens, and kept if it breaks a promise.
-func (c *Config) runPrice(ctx context.Context, p *priceRun, counts bool) (r judged, out *trial.Outcome) {
-	s := p.listed()
+func (c *Config) runPrice(ctx context.Context, of *rowRuns, p *priceRun, run planner.Run) planner.Result {
+	s, name := &run.Spec, of.file+"-costs-"+experiment.FaultsInName(p.name)
+	var dir *results.Dir
 	if !experiment.Simulated(s.World) && c.Out != "" {
-		r.dir, _ = results.Create(c.Out, s.Name()) // the runs of the cells have reported an unusable directory
+		dir, _ = results.Create(c.Out, name) // the runs of the cells have reported an unusable directory
 	}
-	out, r.err = p.run(workpool.Alone(ctx), r.dir) // other clusters would add to its latency
-	promised := planner.Promises(&s)
-	r.verdict = campaign.Classify(ctx, &s, out, r.err, func(c checkers.Claim) bool {
-		return counts && promised(c)
-	})
-	if r.verdict.Status() != tally.Broken {
-		r.verdict.Verified = nil
-		if r.dir != nil {
-			_ = os.RemoveAll(r.dir.Path()) // a directory that remains is harmless
-		}
-		return r, out
+	out, err := p.run(workpool.Alone(ctx), dir) // other clusters would add to its latency
+	r := run.Classify(ctx, out, err)
+	r.Name, r.Dir, r.Flags, r.Uncounted = name, dir, "the load that measures costs", nil
+	hasFault := func(cl *cell) bool { return s.Nemesis == "" || slices.Contains(cl.kinds, s.Nemesis) }
+	unasked := c.OptionalPrices && !slices.ContainsFunc(tried(of.cells), hasFault)
+	r.Ignored = unasked || r.Status() != tally.Broken // enterCosts reports a failed measurement
+	if r.Ignored {
+		r.Discard()
+	} else if cl := cellFor(s, of.cells, nil); cl != nil {
+		r.Cell = cl.key(true)
 	}
-	r.done = true
-	r.count(out.Run.History)
-	for _, f := range r.verdict.Findings {
-		r.results = append(r.results, out.Result(f.Claim))
-	}
-	return r, out
+	return r
 }
 
-// showBrokenPrice reports a cost run that broke a promise. cl is the cell that has its fault, or nil.
-func (w *sweep) showBrokenPrice(ctx context.Context, cl *cell, run *extraRun, out *trial.Outcome) {
+// showBrokenPrice reports a cost run that broke a promise, unless a cell does.
+func (w *sweep) showBrokenPrice(ctx context.Context, run *planner.Result) {
 	if w.Observe != nil {
-		w.Observe(run.spec, out, run.err)
+		w.Observe(run.Spec, run.Outcome, run.Err)
 	}
-	if w.Out != "" && experiment.Simulated(run.spec.World) {
-		saved, err := w.save(context.WithoutCancel(ctx), run.spec, campaign.SaveOptions{Root: w.Out})
-		run.dir = saved.Dir
-		if run.dir == nil {
-			w.err = cmp.Or(w.err, err)
-		}
-	}
-	if cl != nil {
-		w.addExtra(ctx, cl, 0, run, out)
-		return
-	}
-	line := fmt.Sprintf("BROKEN  %s: %s, while its costs were measured: %s",
-		run.verdict.Findings[0].Claim, run.verdict.Series.Setting, run.verdict.Reason())
-	if run.dir != nil {
-		line += "; see " + run.dir.Path()
-	}
-	w.m.Notes = append(w.m.Notes, line)
-	if w.Announce != nil {
-		w.Announce(line)
+	if run.Cell.Name == "" {
+		w.m.Notes = append(w.m.Notes, w.announce(ctx, run, fmt.Sprintf("%s: %s, while its costs were measured: %s",
+			run.Findings[0].Claim, run.Series.Setting, run.Reason())))
 	}
 }

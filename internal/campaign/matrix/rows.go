@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -20,7 +21,11 @@ type row struct {
 	spec   experiment.Spec
 	// compared are the claims that are checked only for comparison. They may stay undecided.
 	compared []checkers.Claim
+	// added are the mixes that it has beside the requested ones.
+	added []Mix
 }
+
+func (r *row) scope() ledger.Scope { return ledger.Scope{World: r.spec.World, Setting: r.label} }
 
 // rows returns a row for each setting, cluster size and workload, and with Grid for each R and W. It omits a
 // workload that a setting does not support, unless no other was requested.

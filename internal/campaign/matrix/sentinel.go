@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -36,13 +36,10 @@ func likeMeasured(s *experiment.Spec) bool {
 	return reflect.DeepEqual(&like, s)
 }
 
-// inDoubt reports whether a canary of the cell is unbroken, possibly by chance.
-func (c *Config) inDoubt(cl *cell) bool {
-	s := c.spec(cl.row, cl.mix, 0)
-	return slices.ContainsFunc(s.Claims, func(claim checkers.Claim) bool {
-		enough := Enough(&s, claim)
-		return len(cl.runs) < enough && !slices.ContainsFunc(cl.runs,
-			func(r judged) bool { return r.result(claim).Verdict == checkers.Broken })
+// inDoubt reports whether the ordinary runs of a cell have ended, and left a canary unbroken, possibly by chance.
+func inDoubt(p *planner.Plan, runs ledger.Sum) bool {
+	return runs.Runs == p.Runs && slices.ContainsFunc(p.Spec.Claims, func(claim checkers.Claim) bool {
+		return runs.Runs < Enough(&p.Spec, claim) && runs.On(claim).Broken.Count == 0
 	})
 }
 
@@ -63,23 +60,19 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.execute = experiment.Execute
+	c.execute, c.Aim = experiment.Execute, false
 	cells := c.cells(rows)
-	var jobs []campaign.Job
+	series := planner.Series{Ledger: new(ledger.Ledger), Pool: c.pool()}
 	for _, cl := range cells {
 		known, enough := c.known(cl)
 		cl.row.spec.Seed = first + uint64(known)
-		if cl.runs = nil; !enough {
-			cl.runs = make([]judged, c.Runs)
-		}
-		for i := range cl.runs {
-			jobs = append(jobs, func(ctx context.Context) campaign.Delivery {
-				cl.runs[i], _ = c.runSpec(ctx, cl, i, planner.Run{Spec: c.spec(cl.row, cl.mix, i)})
-				return func() bool { return true }
-			})
+		if !enough {
+			request := c.request(cl, nil)
+			request.Series.Extra, request.Each = true, func(planner.Result) bool { return true }
+			series.Add(request)
 		}
 	}
-	c.pool().Run(ctx, campaign.Each(jobs))
+	series.Run(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -89,7 +82,7 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 			if !slices.Contains(c.judged(&cl.row), claim) {
 				continue
 			}
-			e, err := c.entry(cl, claim)
+			e, err := c.entry(series.Ledger, cl, claim)
 			if err != nil {
 				return nil, err
 			}

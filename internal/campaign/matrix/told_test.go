@@ -33,6 +33,7 @@ func TestWhatIsToldOfRunsIsTheirs(t *testing.T) {
 			}
 			out.Results = append(out.Results, r)
 		}
+		out.Results = append(out.Results, checkers.Result{Claim: checkers.Tested, Verdict: checkers.Held})
 		return out, nil
 	}
 	c.save = func(_ context.Context, s experiment.Spec, o campaign.SaveOptions) (campaign.Saved, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -126,7 +127,7 @@ func spreadOfSingles(pairs []cellPair) spread {
 		d := (p.second.Availability.mean() - p.first.Availability.mean()) / math.Sqrt2
 		changes.add(Availability{1, d, d * d})
 	}
-	if changes.Runs < enoughRuns { // A real change would dominate the estimate.
+	if changes.Runs < planner.EnoughRuns { // A real change would dominate the estimate.
 		return spread{}
 	}
 	return spread{}.with(changes)
@@ -148,7 +149,7 @@ func availabilityRows(stage string, pairs []cellPair) []results.ComparisonRow {
 		prior := priorDeviation(a, b)
 		// A few runs can agree by chance, so the variance of all cells with these faults is a lower bound.
 		variance := max(spread{}.with(a, b).variance(prior), byFaults[p.Faults].variance(prior))
-		if byFaults[p.Faults].degrees < enoughRuns {
+		if byFaults[p.Faults].degrees < planner.EnoughRuns {
 			variance = max(variance, unmeasured.variance(prior))
 		}
 		s := shift{1, a.mean(), b.mean(), variance/float64(a.Runs) + variance/float64(b.Runs)}

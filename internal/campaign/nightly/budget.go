@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -63,10 +64,41 @@ func (n *night) within(until time.Time) time.Time {
 	return until
 }
 
-// withDeadline returns a context that ends at a time of the system's clock. The clock of a test has no timers.
+// pace returns the time by which a simulated run lengthens a stage.
+func (n *night) pace() time.Duration {
+	for _, st := range n.summary.Stages {
+		if runs := n.summary.runs(st.Name); st.Name == n.simulated() && runs > 0 {
+			return max(1, st.Took/time.Duration(runs))
+		}
+	}
+	return 50 * time.Millisecond
+}
+
+// estimate returns how long a run will take, from the latest run in its world.
+func (n *night) estimate(s *experiment.Spec) time.Duration {
+	nominal := campaign.NominalTime(s)
+	return nominal + cmp.Or(n.overhead[s.World], nominal/2)
+}
+
+// fits reports whether a run should end by a time, and even a slow one before the end of the search.
+func (n *night) fits(s *experiment.Spec, until time.Time) bool {
+	now, expected := n.cfg.now(), n.estimate(s)
+	return now.Add(expected).Before(until) && now.Add(expected*3/2).Before(n.searchEnd())
+}
+
+// fitsAtAll is for a run that the verdict needs. It may use the reserve for the triage, if nothing has failed.
+func (n *night) fitsAtAll(s *experiment.Spec) bool {
+	end := n.deadline()
+	if len(n.summary.Failures) > 0 {
+		end = n.searchEnd()
+	}
+	return n.left(end) > campaign.NominalTime(s)+n.overhead[s.World]
+}
+
+// withDeadline returns a context that ends at a time of the budget's clock. The clock of a test has no timers.
 func (n *night) withDeadline(ctx context.Context, at time.Time) (context.Context, context.CancelFunc) {
 	if n.cfg.clock != nil {
 		return context.WithCancel(ctx)
 	}
-	return context.WithDeadline(ctx, at)
+	return budgetclock.WithDeadline(ctx, at)
 }

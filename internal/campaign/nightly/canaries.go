@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -15,13 +16,13 @@ import (
 type canaries map[string]*results.Cell
 
 // see counts a run for the canaries that it belongs to.
-func (all canaries) see(run *executed) {
-	for _, r := range run.out.Results {
-		enough := matrix.Enough(&run.spec, r.Claim)
+func (all canaries) see(run *planner.Result) {
+	for _, r := range run.Uncounted {
+		enough := matrix.Enough(&run.Spec, r.Claim)
 		if enough == 0 || r.Verdict == checkers.Unknown {
 			continue // an undecided run is no evidence
 		}
-		name := fmt.Sprintf("%s of %s", r.Claim, run.scope.label())
+		name := fmt.Sprintf("%s of %s", r.Claim, run.Cell.Name)
 		if all[name] == nil {
 			all[name] = &results.Cell{Expected: results.Breaks, Enough: enough}
 		}

@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // Cell is the runs of one setting under one mix of faults.
@@ -89,67 +88,26 @@ func (st *Stage) cell(scope Scope) *Cell {
 	return st.Cells[at]
 }
 
-// add counts a run in its cell.
-func (st *Stage) add(r *executed) {
-	c := st.cell(r.scope)
-	before := c.gravity()
-	c.Runs++
-	c.Took += r.took
-	c.Promises += len(r.Answers)
-	if r.out != nil {
-		c.Promises++ // checkers.Tested
-		c.Ops += len(r.out.Run.History.Ops)
-		if r.err == nil && r.known == nil && !r.Series.Extra {
-			c.Availability.add(availabilityOf(r.out.Run.History))
-		}
+// project sets the counts of a cell, and its undecided runs, from the ledger.
+func (st *Stage) project(c *Cell, sum ledger.Sum) {
+	*c = Cell{
+		Name: c.Name, Scope: c.Scope, Availability: c.Availability, Took: sum.Elapsed,
+		Runs: sum.Runs, Ops: sum.Ops, Failed: sum.Failed, Undecided: sum.Undecided,
+		Promises: sum.Runs - sum.Failed, // checkers.Tested
 	}
-	why := r.Reason()
-	switch status := r.Status(); {
-	case r.excused():
-	case status == tally.Broken:
-		c.Broken += len(r.Findings)
-		why = fmt.Sprintf("%s broken: %s", r.Findings[0].Claim, why)
-	case status == tally.Failed:
-		c.Failed++
-	case status == tally.Unknown:
-		st.addUndecided(c, r)
-	case !experiment.Simulated(r.spec.World):
-		test := r.out.Record()
-		st.addPass(r.scope, &test, r.Answers)
+	for _, v := range sum.Claims {
+		c.Promises += v.Total()
+		c.Broken += v.Broken.Count
+		c.Unknown += min(v.Unknown().Count, sum.Undecided)
 	}
-	if c.gravity() > before {
-		c.Why, c.Command = fmt.Sprintf("seed %d: %s", r.spec.Seed, why), r.command()
+	if first := cmp.Or(sum.Statuses[tally.Broken], sum.Statuses[tally.Failed], sum.Statuses[tally.Unknown]); first.Count > 0 {
+		c.Why, c.Command = fmt.Sprintf("seed %d: %s", first.Seed, first.Reason), first.Command
 	}
-}
-
-// addHunt shows the hunt of a setting as one cell.
-func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration) {
-	t := report.Total()
-	count := report.Ledger().Total()
-	c := st.cell(Scope{Setting: setting, Faults: randomFaults})
-	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, count.Undecided
-	undecided := func(cause string, runs int, reason string) {
-		st.Undecided = append(st.Undecided, Undecided{Cell: c.Name, Cause: cause, Runs: runs, Reason: reason})
-		c.Why = cmp.Or(c.Why, reason)
-	}
-	for _, u := range t.Uncounted {
-		undecided(string(u.Cause), u.Runs, u.Reason)
-	}
-	for _, claim := range slices.Sorted(maps.Keys(t.Claims)) {
-		a := t.Claims[claim]
-		c.Promises += a.Held + a.Broken + a.Unknown
-		c.Broken += a.Broken
-		c.Unknown += min(a.Unknown, c.Undecided)
-		if a.Unknown > 0 {
-			undecided(string(claim), a.Unknown, string(claim)+": "+a.Why)
-		}
-	}
-	c.Why = cmp.Or(c.Why, count.FirstUndecided.Reason) // The tally omits the unknown answers of aimed runs.
-	for _, f := range t.Failures {
-		c.Why = f.String()
-		if f.Claim == "" {
-			c.Failed += f.Runs
-		}
+	st.Undecided = slices.DeleteFunc(st.Undecided, func(u Undecided) bool { return u.Cell == c.Name })
+	byFirstRun := func(a, b string) int { return cmp.Or(sum.Causes[a].Number-sum.Causes[b].Number, cmp.Compare(a, b)) }
+	for _, cause := range slices.SortedFunc(maps.Keys(sum.Causes), byFirstRun) {
+		runs := sum.Causes[cause]
+		st.Undecided = append(st.Undecided, Undecided{c.Name, cause, runs.Count, runs.Reason, runs.Command, runs.Path})
 	}
 }
 

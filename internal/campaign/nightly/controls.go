@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -55,7 +56,7 @@ func (n *night) runControls(ctx context.Context) {
 				continue
 			}
 			n.progress("repeating %s without %s", n.summary.Failures[i].Name, need)
-			r := n.execute(ctx, control, n.cfg.withSelf(experiment.Options{}))
+			r := n.execute(ctx, planner.Run{Spec: control}, experiment.Options{})
 			s.noteControl(need, r.Verdict(s.symptom.Claim))
 		}
 	}

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -101,8 +103,8 @@ func (s *Summary) distinct() (all []Failure) {
 }
 
 // newFailure describes one finding of a run.
-func newFailure(stage *Stage, r *executed, kind failure.Kind) Failure {
-	f := Failure{Stage: stage.Name, Cell: r.scope.label(), Test: hunt.Record(r.spec), Detail: kind.Detail}
+func newFailure(r *planner.Result, kind failure.Kind) Failure {
+	f := Failure{Stage: r.Cell.Group, Cell: r.Cell.Name, Test: hunt.Record(r.Spec), Detail: kind.Detail}
 	f.addKind(kind)
 	f.describe(r)
 	return f
@@ -171,8 +173,8 @@ func counterpart(all []Failure, f *Failure) *Failure {
 }
 
 // describe takes the reason, the command and the directory from a run.
-func (f *Failure) describe(r *executed) {
-	f.Command, f.Path = r.command(), ""
+func (f *Failure) describe(r *planner.Result) {
+	f.Command, f.Path = results.JoinCommand(r.Spec.Command()), ""
 	kinds := f.Test.Failures
 	at := slices.IndexFunc(r.Findings, func(x ledger.Finding) bool { return x.Claim == kinds[0].Claim })
 	if at >= 0 {
@@ -180,17 +182,17 @@ func (f *Failure) describe(r *executed) {
 	} else {
 		f.Reason += " (the saved repetition of the run did not fail in this way)"
 	}
-	if r.dir == nil {
+	if r.Dir == nil {
 		return
 	}
-	if files, _ := os.ReadDir(r.dir.Path()); len(files) > 0 { // The disk may have been full.
-		f.Path = r.path()
+	if files, _ := os.ReadDir(r.Dir.Path()); len(files) > 0 { // The disk may have been full.
+		f.Path = filepath.ToSlash(r.Dir.Path())
 	}
-	if run, err := results.Peek(r.dir.Path()); err == nil {
+	if run, err := results.Peek(r.Dir.Path()); err == nil {
 		f.Test, f.Command = run.Test, run.Test.ReplayCommand()
 		f.Test.Failures = kinds
-		if r.out != nil {
-			saved := campaign.CaseOf(r.out)
+		if r.Outcome != nil {
+			saved := campaign.CaseOf(r.Outcome)
 			f.Test.HistoryHash, f.Test.Recurrence = saved.HistoryHash, saved.Recurrence
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -24,31 +25,26 @@ func (n *night) hunt(ctx context.Context, until time.Time) error {
 func (n *night) huntIn(ctx context.Context, name, world string, settings []string, until time.Time) error {
 	stage, end := n.begin(name)
 	defer end()
-	var skipped []string
 	for i, setting := range settings {
 		began := n.cfg.now()
 		share := n.within(until).Sub(began) / time.Duration(len(settings)-i)
 		if share <= 0 || ctx.Err() != nil {
-			skipped = append(skipped, setting)
-			continue
+			break
 		}
 		report, failed, err := n.huntSetting(ctx, world, setting, began.Add(share))
 		switch {
 		case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-			skipped = append(skipped, setting)
 		case err != nil:
 			n.ledger.Gap("the hunt of %s could not start: %v", setting, err)
-		case tooShort(report):
-			skipped = append(skipped, setting)
-		default:
-			stage.addHunt(setting, report, n.cfg.now().Sub(began))
+		case !tooShort(report):
+			n.ledger.Plan(part(world, huntPart, setting), ledger.Plan{Delegated: true})
+			sum := report.Ledger().AllCells()
+			sum.Elapsed = n.cfg.now().Sub(began)
+			stage.project(stage.cell(Scope{Setting: setting, Faults: randomFaults}), sum)
 			if err := n.mergeHunt(ctx, stage, report, failed...); err != nil {
 				return err
 			}
 		}
-	}
-	if skipped != nil {
-		n.ledger.Omit("hunts, for lack of time: %s", textfmt.List(skipped))
 	}
 	return nil
 }
@@ -61,15 +57,13 @@ func tooShort(report *hunt.Report) bool {
 	}
 	t := tally.Tally{Runs: report.Total().Runs, Undecided: l.Total().Undecided}
 	least, _ := checkers.Wilson(t.Undecided, t.Runs)
-	byChance := t.Runs < enoughRuns || tally.Tolerated(int(least*float64(t.Runs)), t.Runs)
+	byChance := t.Runs < planner.EnoughRuns || tally.Tolerated(int(least*float64(t.Runs)), t.Runs)
 	return t.Status() == tally.Unknown && byChance
 }
 
 // mergeHunt adds the ledger of a hunt, and its failing runs.
 func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report, failed ...hunt.Failure) error {
 	n.ledger.Merge(report.Ledger().WithoutNeeds()) // A short hunt would list most of its faults as skipped.
-	total := report.Total()
-	n.summary.CrossCheck.Add(total.CrossCheck)
 	for _, note := range report.Notes {
 		n.summary.Notes = appendNew(n.summary.Notes, note)
 	}
@@ -78,15 +72,13 @@ func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report
 		if err != nil {
 			return fmt.Errorf("repeating the failure of a hunt (%s): %w", &hunted, err)
 		}
-		r := newExecuted(ctx, planner.Run{Spec: s}, hunted.Outcome(), nil)
-		r.Findings = hunted.Findings
+		r := n.classify(ctx, planner.Run{Spec: s}, hunted.Outcome(), nil)
+		r.Findings, r.Cell.Group = hunted.Findings, stage.Name
 		if hunted.Path != "" {
-			r.dir, err = results.Open(hunted.Path)
+			r.Dir, err = results.Open(hunted.Path)
 			n.saveErr = cmp.Or(n.saveErr, err)
 		}
-		r.Number = n.counted
-		n.counted++
-		n.see(stage, &r)
+		n.see(&r, nil)
 	}
 	n.publish(ctx)
 	return nil

@@ -16,12 +16,14 @@ import (
 )
 
 func TestJUnitReportsTheGravestProblem(t *testing.T) {
-	st := &Stage{Name: "sim", Took: 10 * time.Second}
+	n := newNight(config(t))
+	st := n.summary.stage("sim")
+	st.Took = 10 * time.Second
 	add := func(seed uint64, v checkers.Verdict, runErr error) experiment.Spec {
 		s := abd("kill")
 		s.Seed = seed
-		r := newExecuted(t.Context(), planner.Run{Spec: s}, outcome(v, checkers.Linearizable), runErr)
-		st.add(&r)
+		r := n.classify(t.Context(), planner.Run{Spec: s}, outcome(v, checkers.Linearizable), runErr)
+		count(n, &r)
 		return s
 	}
 	add(1, checkers.Unknown, nil)

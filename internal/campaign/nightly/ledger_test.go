@@ -3,6 +3,7 @@ package nightly
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -59,12 +60,12 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		listed[0].Test.Recurrence = &rundir.Recurrence{Failed: 7, Runs: 7}
 		n, s := knowing(t, listed), abd("kill")
 		record(n, s, undecided(checkers.Linearizable, "no answer"))
-		n.recheck(t.Context(), repetition{s, n.entries[0]}, n.deadline(), func(s experiment.Spec, _ bool) executed {
+		n.recheck(t.Context(), n.entries[0], s, n.deadline(), func(s experiment.Spec, _ bool) planner.Result {
 			if !answers {
-				return newExecuted(t.Context(), planner.Run{Spec: s}, undecided(checkers.Linearizable, "no answer"), nil)
+				return n.classify(t.Context(), planner.Run{Spec: s}, undecided(checkers.Linearizable, "no answer"), nil)
 			}
-			r := n.execute(t.Context(), s, experiment.Options{})
-			n.count(n.summary.stage("sim"), &r)
+			r := n.execute(t.Context(), planner.Run{Spec: s}, experiment.Options{})
+			count(n, &r)
 			return r
 		})
 		next := knowing(t, n.learn(listed))
@@ -77,8 +78,8 @@ func TestFixedNeedsEvidence(t *testing.T) {
 
 func TestViolationOfAStoppedRunCounts(t *testing.T) {
 	n := newNight(config(t))
-	r := newExecuted(t.Context(), planner.Run{Spec: abd("kill")}, crash("late"), context.Canceled)
-	require.True(t, n.count(n.summary.stage("sim"), &r))
+	r := n.classify(t.Context(), planner.Run{Spec: abd("kill")}, crash("late"), context.Canceled)
+	count(n, &r)
 	n.ledger.Interrupt()
 	require.Equal(t, results.ExitBroken, n.report().ExitStatus())
 }
@@ -97,11 +98,10 @@ func TestUndecidedAimedRunOfAHuntHasItsReason(t *testing.T) {
 	var l ledger.Ledger
 	unknown := ledger.Answer{Claim: checkers.Converges, Verdict: checkers.Unknown, Reason: "no replica was read"}
 	l.Add(ledger.Run{Series: ledger.Series{Name: "long-outage", Extra: true}, Answers: []ledger.Answer{unknown}})
-	var stage Stage
-	stage.addHunt("abd", &hunt.Report{Blocks: []*hunt.Tally{{Runs: 1, Tested: 1, Ledger: &l}}}, 0)
-	listed := stage.undecidedOf(stage.Cells[0])
-	require.Len(t, listed, 1)
-	require.Contains(t, listed[0].Reason, unknown.Reason)
+	n := newNight(config(t))
+	report := &hunt.Report{Blocks: []*hunt.Tally{{Runs: 1, Tested: 1, Ledger: &l}}}
+	require.NoError(t, n.mergeHunt(t.Context(), n.summary.stage(huntStage), report))
+	require.Regexp(t, unknown.Reason, n.report().Skipped)
 }
 
 func TestHuntThatCannotStartIsAGap(t *testing.T) {
@@ -115,8 +115,8 @@ func TestExceptedPromiseGetsARun(t *testing.T) {
 	n := newNight(config(t))
 	s := abd("partition,clock")
 	s.Setting = "majority-lww"
-	n.require(s)
-	n.settle(t.Context(), n.summary.stage("sim"))
+	n.cfg.Settings, n.cfg.Overrides.Nemesis = []string{s.Setting}, s.Nemesis
+	runNeeded(t, n, math.MaxInt)
 	o := ledger.Obligation{Scope: campaign.ScopeOf(&s), Claim: checkers.NoLostWrites, Fault: "partition"}
 	require.Positive(t, n.ledger.Evidence[o].Held)
 	require.Empty(t, n.ledger.Unmet())
@@ -124,10 +124,10 @@ func TestExceptedPromiseGetsARun(t *testing.T) {
 
 func TestOmissionsAreSkippedCases(t *testing.T) {
 	n := newNight(config(t))
-	n.ledger.Omit("power")
+	n.expect("sim", "hunts", []string{"abd"}, "")
 	var junit strings.Builder
 	require.NoError(t, n.report().JUnit(&junit))
-	require.Contains(t, junit.String(), `<skipped message="power">`)
+	require.Contains(t, junit.String(), `<skipped message="hunts, for lack of time">`)
 }
 
 // Both campaigns start before either has a failure, and neither finishes.
@@ -148,8 +148,8 @@ func TestFailuresAreStoredWhenFound(t *testing.T) {
 				require.Contains(t, string(text), message)
 			}
 		}
-		r := newExecuted(t.Context(), planner.Run{Spec: abd("kill")}, crash(message), nil)
-		n.enter(t.Context(), n.summary.stage("sim"), &r)
+		r := n.classify(t.Context(), planner.Run{Spec: abd("kill")}, crash(message), nil)
+		n.enter(t.Context(), &r, nil)
 		require.DirExists(t, n.summary.Failures[0].Path)
 	}
 	require.Equal(t, 2, announced)
@@ -174,11 +174,9 @@ func TestAFailureWithoutARateIsFixedByQuietNights(t *testing.T) {
 }
 
 func TestAPromiseThatAllFaultsSuspendIsNamed(t *testing.T) {
-	n, s := newNight(config(t)), abd("power")
-	s.Setting = "abd-nofsync"
-	require.NoError(t, n.makeDir())
-	n.require(s)
-	summary, err := n.finish(nil)
-	require.NoError(t, err)
-	require.Regexp(t, "linearizable.*which the setting abd-nofsync does not promise", summary.Skipped)
+	cfg := config(t)
+	cfg.Worlds, cfg.Settings, cfg.Overrides.Nemesis = []string{experiment.Docker}, []string{"abd-nofsync"}, "power"
+	n := newNight(cfg)
+	n.plan(t.Context(), experiment.Docker)
+	require.Regexp(t, "linearizable[^:]*does not promise", n.report().Skipped)
 }

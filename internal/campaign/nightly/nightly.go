@@ -2,8 +2,8 @@
 // summaries for people and programs, JUnit XML, and a run directory per distinct failure. Its stages:
 //
 //	known     the failures of earlier nightly runs and hunts
-//	docker    runs in containers (or local: in plain processes), and hunts there if time allows
-//	sim       fresh seeds from the date, over all settings and mixes of faults, and then aimed runs
+//	docker    a series in containers (or local: in plain processes), and hunts there if time allows
+//	sim       a series with fresh seeds from the date, over all settings and mixes of faults (requests.go)
 //	hunt      a guided search of each setting
 //	matrix    as many runs per cell as there is time for
 //	sim       the rest of the time, except a reserve for the triage (budget.go)
@@ -11,10 +11,9 @@
 // Failing runs become sightings, and the sightings that one reproducer explains become one failure (group.go). The
 // triage tests those groups by experiment, and shrinks their reproducers. known.go then updates the list of failures.
 //
-// Stages only plan runs: one ledger decides the verdict. Only
-// promised claims count. A nightly run is unknown unless it repeats the known failures, runs in each of its
-// worlds, and simulates each setting under each mix of faults. Other work that does not fit into the budget
-// is listed as skipped. All files are written again after each stage, and as soon as a failure is found.
+// One ledger decides the verdict, and only promised claims count. A nightly run is unknown unless it repeats the known
+// failures, injects the headline faults in each of its worlds, and simulates each setting under each mix. Other work
+// that does not fit is listed as skipped. All files are written after each stage, and when a failure is found.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
@@ -30,12 +29,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -48,7 +47,7 @@ type Config struct {
 	// Others are subjects whose nights may be kept in the same Dir: what broke in these is
 	// left to them.
 	Others []*subject.Subject
-	// Budget is how long the nightly run may take, including the time reserved for shrinking.
+	// Budget is how long the nightly run may take, including the time reserved for shrinking, but not builds.
 	Budget time.Duration
 	// Date names the night, as 2006-01-02, and decides its seeds.
 	Date string
@@ -96,7 +95,7 @@ func (c *Config) now() time.Time {
 	if c.clock != nil {
 		return c.clock()
 	}
-	return time.Now()
+	return budgetclock.Now()
 }
 
 // night has the state of a nightly run.
@@ -105,7 +104,6 @@ type night struct {
 	realTimeBase experiment.Spec
 	// simulatedBase is copied for each simulated run, so that the client is checked once.
 	simulatedBase experiment.Spec
-	simulatedOnce sync.Once
 	// abort ends the stages with an error.
 	abort context.CancelCauseFunc
 	// progressMu serializes Config.Progress, which real-time runs call from their workers.
@@ -114,18 +112,13 @@ type night struct {
 	cfg      Config
 	start    time.Time
 	ledger   ledger.Ledger
-	summary  Summary // without what report takes from the ledger
-	dir      string  // of this night
-	pace     time.Duration
-	next     int // of the fresh seeds
+	summary  Summary                  // without what report takes from the ledger
+	dir      string                   // of this night
+	overhead map[string]time.Duration // of the latest run in each world, beyond its nominal time
 	canaries canaries
 	survey   survey
-	settled  int                // seeds that nextNeeded has used
-	counted  int                // runs outside hunts
-	planners []*planner.Planner // one for each setting, world and list of faults
-	// aimedLate means that aimed runs took the time of later stages, which must not make the verdict unknown.
-	aimedLate bool
-	saveErr   error // the first; the search goes on
+	counted  int   // runs
+	saveErr  error // the first; the search goes on
 
 	sightings []*sighting
 	current   []*group       // parallel to summary.Failures
@@ -133,20 +126,22 @@ type night struct {
 	saved     []string       // run directories
 	accepted  []acceptance
 
-	entries       []*entry
-	names         map[string]bool    // of the failures that this nightly run did not add to the list
-	written       map[entryID]*entry // what it has written to the list, and what each replaced
-	realTimeKnown []repetition       // known failures that wait for the real-time stage
-	earlier       []*Summary         // the oldest first
+	entries []*entry
+	names   map[string]bool    // of the failures that this nightly run did not add to the list
+	written map[entryID]*entry // what it has written to the list, and what each replaced
+	earlier []*Summary         // the oldest first
 }
 
 func newNight(cfg Config) *night {
 	n := &night{
-		cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{},
+		cfg: cfg, start: cfg.now(), overhead: map[string]time.Duration{}, canaries: canaries{},
 		ordinary: map[string]int{}, names: map[string]bool{}, written: map[entryID]*entry{},
 	}
+	simulated, _ := campaign.Defaults(cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
+	n.simulatedBase = cfg.withWaits(simulated)
+	n.realTimeBase = cfg.withWaits(experiment.Default(cfg.Subject, n.realTime()))
 	n.summary = Summary{
-		Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
+		Schema: formats.Nightly.Current, Date: cfg.Date, Started: time.Now().UTC(),
 		Budget: cfg.Budget, Assay: results.ThisBuild(),
 	}
 	return n
@@ -166,7 +161,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	}
 	n := newNight(cfg)
 	n.accepted = accepted
-	n.realTimeBase = experiment.WithDiskProbe(ctx, experiment.Default(cfg.Subject, n.realTime()))
+	n.realTimeBase = experiment.WithDiskProbe(ctx, n.realTimeBase)
 	if err := n.makeDir(); err != nil {
 		return nil, err
 	}
@@ -187,21 +182,11 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	}
 	for _, name := range requested {
 		if !slices.Contains(cfg.Settings, name) {
-			n.ledger.Omit("%s, which promises nothing", name)
+			n.ledger.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, name), ledger.Plan{Obstacle: "nothing is promised there"})
 		}
 	}
 	n.checkpoint()
-	stages, abort := context.WithCancelCause(ctx)
-	defer abort(nil)
-	n.abort = abort
-	err = n.runStages(stages)
-	if ctx.Err() == nil {
-		err = cmp.Or(context.Cause(stages), err)
-	}
-	n.triage(ctx)
-	if spare := n.left(n.searchEnd()) > cfg.Budget/10; spare && err == nil && n.simulated() != "" {
-		err = n.resume(ctx)
-	}
+	err = n.runStages(ctx)
 	err = errors.Join(err, n.saveErr)
 	if err != nil {
 		why := err.Error()
@@ -312,14 +297,6 @@ func (n *night) realTime() string {
 	return ""
 }
 
-// base returns the spec from which the simulated runs derive.
-func (n *night) base() experiment.Spec {
-	n.simulatedOnce.Do(func() {
-		n.simulatedBase, _ = campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
-	})
-	return n.cfg.withWaits(n.simulatedBase)
-}
-
 // withWaits returns a spec with the time bounds of the configuration.
 func (c *Config) withWaits(s experiment.Spec) experiment.Spec {
 	s.RecoverWithin, s.StartTimeout = c.RecoverWithin, c.StartTimeout
@@ -347,18 +324,10 @@ func (n *night) note(format string, args ...any) {
 // finish writes the results of the nightly run.
 func (n *night) finish(err error) (*Summary, error) {
 	if w := n.realTime(); w != "" && n.summary.runs(w) == 0 && len(n.ledger.Gaps) == 0 {
-		n.ledger.Gap("nothing was run %s", experiment.Where(w))
-	}
-	if n.simulated() != "" {
-		n.reportCoverage()
+		n.ledger.Gap("there was no time for a run %s; raise --for", experiment.Where(w))
 	}
 	for _, d := range n.canaries.doubts() {
 		n.ledger.Gap("%s", d)
-	}
-	for _, p := range n.planners {
-		s := p.Spec
-		s.Claims = nil
-		planner.OmitSuspended(&n.ledger, s)
 	}
 	listErr := campaign.UpdateList(n.cfg.Dir, n.learn)
 	n.accept()

@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,7 +68,8 @@ func TestNight(t *testing.T) {
 // The matrix of a night has as many runs as there is time for.
 func TestMatrixOfANight(t *testing.T) {
 	n := newNight(config(t))
-	n.pace = time.Hour
+	sim := n.summary.stage("sim")
+	sim.Took, sim.cell(Scope{Setting: "abd"}).Runs = time.Hour, 1
 	require.NoError(t, n.makeDir())
 	require.NoError(t, n.runMatrix(t.Context(), n.start.Add(40*time.Hour))) // 40 runs
 	require.Empty(t, n.ledger.Gaps)
@@ -78,7 +80,7 @@ func TestMatrixOfANight(t *testing.T) {
 
 	require.NoError(t, n.runMatrix(t.Context(), n.cfg.now().Add(time.Minute)))
 	require.Empty(t, n.ledger.Gaps)
-	require.Len(t, n.ledger.Omitted, 1)
+	require.Equal(t, 12, n.summary.runs("matrix"))
 }
 
 // A night asks nothing of a store that it cannot feel, nor of containers what they cannot
@@ -86,9 +88,9 @@ func TestMatrixOfANight(t *testing.T) {
 func TestNightLeavesOutWhatIsNotFelt(t *testing.T) {
 	store := sut.New(sut.Profiles()[0])
 	about := &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: store, Unfelt: "clock,pause"}}}
-	n := &night{cfg: Config{Subject: about, Date: "2026-11-25", Settings: []string{"only"}}}
-	for i := range 2 * len(matrix.Mixes(experiment.Sim)) {
-		s := n.fresh(i)
+	n := newNight(Config{Subject: about, Date: "2026-11-25", Settings: []string{"only"}})
+	for _, mix := range matrix.Mixes(experiment.Sim) {
+		s := n.simulatedSpec("only", 3, mix.Nemesis)
 		require.NoError(t, s.Validate(), s.Nemesis)
 		require.NotRegexp(t, "clock|pause", s.Nemesis)
 	}
@@ -109,8 +111,8 @@ func TestNightJudgesEveryPromise(t *testing.T) {
 	}}
 	require.NoError(t, about.Validate())
 	for _, set := range about.Settings {
-		n := &night{cfg: Config{Subject: about, Date: "2026-11-25", Settings: []string{set.Name}}}
-		s := n.fresh(0)
+		n := newNight(Config{Subject: about, Date: "2026-11-25", Settings: []string{set.Name}})
+		s := n.simulatedSpec(set.Name, 3, "")
 		require.NoError(t, s.Validate())
 		require.Equal(t, []checkers.Claim{set.Promises[0].Claim}, s.Claims)
 	}
@@ -127,20 +129,19 @@ func TestNightWithoutAPromise(t *testing.T) {
 	require.ErrorContains(t, cfg.validate(), "nothing to check")
 }
 
-// The seeds of two nights differ, and so do those of two runs.
-func TestSeeds(t *testing.T) {
-	n := &night{cfg: Config{Subject: sut.Subject(), Date: "2026-11-25", Settings: []string{"abd", "one-one"}}}
-	m := &night{cfg: Config{Subject: sut.Subject(), Date: "2026-11-26", Settings: []string{"abd", "one-one"}}}
+func TestRunsOfTwoDatesHaveDistinctSeeds(t *testing.T) {
 	seen := map[uint64]bool{}
-	cells := map[string]bool{}
-	for i := range 100 {
-		a, b := n.fresh(i), m.fresh(i)
-		require.NoError(t, a.Validate())
-		require.False(t, seen[a.Seed] || seen[b.Seed] || a.Seed == b.Seed)
-		seen[a.Seed], seen[b.Seed] = true, true
-		cells[newExecuted(t.Context(), planner.Run{Spec: a}, nil, nil).scope.label()] = true
+	for _, date := range []string{"2026-11-25", "2026-11-26"} {
+		n := newNight(config(t))
+		n.cfg.Date, n.cfg.Settings = date, []string{"abd", "one-one"}
+		runNeeded(t, n, math.MaxInt)
+		require.Greater(t, len(n.ledger.Cells), 2*len(matrix.Mixes(experiment.Sim)))
+		for _, sum := range n.ledger.Cells {
+			seed := sum.Statuses[results.ExitHeld].Seed
+			require.False(t, seen[seed])
+			seen[seed] = true
+		}
 	}
-	require.Len(t, cells, 2*2*len(matrix.Mixes(experiment.Sim)), "settings, sizes and mixes")
 }
 
 func outcome(v checkers.Verdict, c checkers.Claim) *trial.Outcome {
@@ -163,7 +164,8 @@ func TestStageCounts(t *testing.T) {
 	}
 	lww := s
 	lww.Setting = "majority-lww"
-	st := &Stage{Name: "sim"}
+	n := newNight(config(t))
+	st := n.summary.stage("sim")
 	for _, c := range []struct {
 		spec  *experiment.Spec
 		out   *trial.Outcome
@@ -177,8 +179,8 @@ func TestStageCounts(t *testing.T) {
 		{&lww, unpromised(checkers.Linearizable), nil, false},
 		{&s, nil, errors.New("no room"), true},
 	} {
-		r := newExecuted(t.Context(), planner.Run{Spec: *c.spec}, c.out, c.err)
-		st.add(&r)
+		r := n.classify(t.Context(), planner.Run{Spec: *c.spec}, c.out, c.err)
+		count(n, &r)
 		require.Equal(t, c.worse, len(r.Findings) > 0)
 	}
 	require.Len(t, st.Cells, 2)
@@ -218,10 +220,9 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	require.NoError(t, err)
 	_, err = experiment.Execute(t.Context(), s, experiment.Options{Dir: dir})
 	require.NoError(t, err)
-	stage := first.summary.stage("sim")
-	broken := newExecuted(t.Context(), planner.Run{Spec: s}, outcome(checkers.Broken, checkers.Linearizable), nil)
-	broken.dir = dir
-	first.count(stage, &broken)
+	broken := first.classify(t.Context(), planner.Run{Spec: s}, outcome(checkers.Broken, checkers.Linearizable), nil)
+	broken.Dir = dir
+	count(first, &broken)
 	first.regroup()
 	require.Len(t, first.summary.Failures, 1)
 	_, err = first.finish(nil)
@@ -351,7 +352,7 @@ func TestSilentSentinel(t *testing.T) {
 	s := abd("clock")
 	s.Setting = "majority-lww"
 	for _, verdict := range []checkers.Verdict{checkers.Held, checkers.Broken, checkers.Unknown} {
-		watch, run := canaries{}, newExecuted(t.Context(), planner.Run{Spec: s}, outcome(verdict, checkers.NoLostWrites), nil)
+		watch, run := canaries{}, newNight(config(t)).classify(t.Context(), planner.Run{Spec: s}, outcome(verdict, checkers.NoLostWrites), nil)
 		for range matrix.Enough(&s, checkers.NoLostWrites) - 1 {
 			watch.see(&run)
 		}

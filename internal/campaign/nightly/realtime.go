@@ -2,12 +2,13 @@ package nightly
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -23,28 +24,21 @@ func (n *night) realHuntBudget() time.Duration {
 	return 8 * shortestRealHunt
 }
 
-func (n *night) omitRealHunts() {
-	n.ledger.Omit("hunts %s, which need --for %.0fm", experiment.Where(n.realTime()), n.realHuntBudget().Minutes())
-}
-
 // huntInRealTime hunts in as many settings as the time allows.
 func (n *night) huntInRealTime(ctx context.Context, until time.Time) error {
 	world := n.realTime()
-	if n.summary.runs(world) == 0 { // The stage before has reported why.
-		return nil
-	}
 	settings, others := n.byLinearizability()
 	if settings == nil {
-		settings = others
-	} else if others != nil {
-		n.ledger.Omit("hunts %s: %s not promise linearizability",
-			experiment.Where(world), textfmt.Counted(len(others), "setting that does", "settings that do"))
+		settings, others = others, nil
 	}
-	hunted, skipped := takeTurns(settings, int(n.left(until)/shortestRealHunt), n.cfg.Date)
-	if len(skipped) > 0 {
-		n.ledger.Omit("hunts %s, for lack of time: %s", experiment.Where(world), textfmt.List(skipped))
+	if least := n.realHuntBudget(); n.cfg.Budget < least {
+		n.expect(world, huntPart, n.cfg.Settings, fmt.Sprintf("they need --for %.0fm", least.Minutes()))
+		return nil
 	}
-	if len(hunted) == 0 {
+	n.expect(world, huntPart, settings, "")
+	n.expect(world, huntPart, others, "other settings promise linearizability")
+	hunted, _ := takeTurns(settings, int(n.left(until)/shortestRealHunt), n.cfg.Date)
+	if len(hunted) == 0 || n.summary.runs(world) == 0 { // The stage before has reported why it had no run.
 		return nil
 	}
 	return n.huntIn(ctx, huntStage+"-"+world, world, hunted, until)
@@ -59,14 +53,11 @@ func takeTurns(settings []string, count int, date string) (chosen, others []stri
 	return settings[:count], settings[count:]
 }
 
-func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
-	if n.realTimeBase.Subject == nil {
-		n.realTimeBase = experiment.Default(n.cfg.Subject, n.realTime())
-	}
-	s := n.cfg.withWaits(n.realTimeBase)
+func (n *night) realTimeSpec(setting string) experiment.Spec {
+	s := n.realTimeBase
 	s.SetDuration(n.cfg.DockerDuration)
 	n.cfg.choose(&s, setting)
-	s.Nemesis, s.Seed = n.cfg.DockerNemesis, n.seed(realTimeSeeds+i)
+	s.Nemesis = n.cfg.DockerNemesis
 	pinned := n.cfg.override(&s)
 	campaign.LightenLoad(&s, pinned)
 	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
@@ -75,10 +66,10 @@ func (n *night) realTimeSpec(setting string, i int) experiment.Spec {
 
 // measureRates counts a run for the failures that its cell had before. A later nightly run needs their
 // rates to show that they are fixed.
-func (n *night) measureRates(stage *Stage, r *executed) {
+func (n *night) measureRates(r *planner.Result) {
 	for _, s := range n.sightings {
 		switch f := &s.example; {
-		case f.Stage != stage.Name || f.Cell != r.scope.label():
+		case f.Stage != r.Cell.Group || f.Cell != r.Cell.Name:
 		case f.Test.Recurrence == nil: // The run that found it would inflate the rate.
 			f.Test.Recurrence = &rundir.Recurrence{Activity: r.Activity}
 		case r.Has(s.symptom):
@@ -93,7 +84,7 @@ func (n *night) measureRates(stage *Stage, r *executed) {
 // byLinearizability separates the settings that promise linearizability under the real-time faults from the others.
 func (n *night) byLinearizability() (linearizable, others []string) {
 	for _, name := range n.cfg.Settings {
-		s := n.realTimeSpec(name, 0)
+		s := n.realTimeSpec(name)
 		if x, err := s.Expect(checkers.Linearizable); err == nil && x.Holds {
 			linearizable = append(linearizable, name)
 		} else {

@@ -10,22 +10,18 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
 
-// repetition is a run to execute, and the known failure that it repeats, if any.
-type repetition struct {
-	spec  experiment.Spec
-	known *entry
-}
-
-// replay rechecks the simulated known failures, and queues the others for their stage.
+// replay rechecks the known failures.
 func (n *night) replay(ctx context.Context, until time.Time) {
 	if len(n.entries) == 0 {
 		return
 	}
-	stage, end := n.begin(knownStage)
+	_, end := n.begin(knownStage)
 	defer end()
 	for i, e := range n.entries {
 		ownsIt := func(s *subject.Subject) bool { return s.Name == e.Test.Subject }
@@ -39,7 +35,6 @@ func (n *night) replay(ctx context.Context, until time.Time) {
 		}
 		_, noSetting := n.cfg.Subject.Setting(e.Test.Setting)
 		closed, origin := e.Passed != "", originOf(&e.Known)
-		simulated := experiment.Simulated(s.World)
 		switch {
 		case e.open && noSetting != nil:
 			e.retired = "the subject no longer has the setting " + e.Test.Setting
@@ -48,20 +43,15 @@ func (n *night) replay(ctx context.Context, until time.Time) {
 			n.ledger.Gap("the known failure of %s cannot be run again: %v", origin, err)
 		case !slices.Contains(n.cfg.Worlds, s.World):
 			n.ledger.Gap("the known failure of %s was not run again: it needs the %s world", origin, s.World)
-		case !simulated:
-			s.Budget = checkers.Budget{}
-			n.realTimeKnown = append(n.realTimeKnown, repetition{s, e})
-		case closed && n.left(until) == 0:
-			n.ledger.Omit("%s", omittedFixes)
-		case n.left(n.searchEnd()) == 0:
+		case closed && !n.fits(&s, until):
+			n.expect(s.World, "the reproducers of some fixed failures", []string{s.Setting}, "")
+		case !n.fitsAtAll(&s):
 			n.ledger.Gap("the known failure of %s was not run again: there was no time", origin)
 		default:
-			n.recheckSimulated(ctx, stage, repetition{s, e}, n.share(until, stillOpen(n.entries[i:])+1))
+			n.repeat(ctx, e, s, n.share(until, stillOpen(n.entries[i:])+1))
 		}
 	}
 }
-
-const omittedFixes = "the reproducers of some fixed failures, for lack of time"
 
 func stillOpen(entries []*entry) (open int) {
 	for _, e := range entries {
@@ -74,27 +64,34 @@ func stillOpen(entries []*entry) (open int) {
 
 func originOf(k *campaign.Known) string { return cmp.Or(k.First, k.Name) }
 
-// recheckSimulated counts the stored run in the stage, and a variation only if it fails. It then compares the
-// rate of a failure that has recurred with the stored one.
-func (n *night) recheckSimulated(ctx context.Context, stage *Stage, of repetition, until time.Time) {
-	n.recheck(ctx, of, until, func(s experiment.Spec, variation bool) executed {
-		if variation {
-			n.progress("known failures: varying %s", s.Name())
+// repeat counts the stored run, and a simulated variation only if it fails. It then compares the rate of a simulated
+// failure that has recurred with the stored one.
+func (n *night) repeat(ctx context.Context, e *entry, spec experiment.Spec, until time.Time) {
+	simulated := experiment.Simulated(spec.World)
+	if !simulated {
+		spec.Budget = checkers.Budget{}
+	}
+	n.recheck(ctx, e, spec, until, func(s experiment.Spec, variation bool) planner.Result {
+		n.progress("known failures: %s", s.Name())
+		r := n.executePlanned(ctx, planner.Run{Spec: s})
+		if simulated { // Passes in real time are counted in the stage of their world.
+			r.Cell.Group = knownStage
 		}
-		r := n.execute(ctx, s, experiment.Options{})
-		r.known = of.known
-		if !variation || len(r.Findings) > 0 {
-			n.enter(ctx, stage, &r)
+		r.Series.Name = r.Cell.Name + " (known failure)"
+		// A shrunk run may be too short to hold a claim, so it counts only if it is decided.
+		r.Ignored = (simulated || r.Activity.Small) && r.Status() == tally.Unknown
+		r.Cell.Extra = r.Ignored
+		if !simulated || !variation || len(r.Findings) > 0 {
+			n.enter(ctx, &r, e)
 		}
 		return r
 	})
-	e := of.known
-	if e.repeated == nil || selfEvident(e.symptom()) {
+	if !simulated || e.repeated == nil || selfEvident(e.symptom()) {
 		return
 	}
 	ctx, cancel := n.withDeadline(ctx, until)
 	defer cancel()
-	rate := e.Remeasure(ctx, of.spec, e.symptom())
+	rate := e.Remeasure(ctx, spec, e.symptom())
 	sameHistory := e.repeated.example.Test.HistoryHash == e.Test.HistoryHash
 	e.moreFrequent = clearlyBelow(e.Test.Recurrence, rate)
 	e.lessFrequent = !sameHistory && clearlyBelow(rate, e.Test.Recurrence)
@@ -102,17 +99,17 @@ func (n *night) recheckSimulated(ctx context.Context, stage *Stage, of repetitio
 
 // recheck repeats a known failure, varies it while there is time, and enters the evidence that it is fixed.
 func (n *night) recheck(
-	ctx context.Context, of repetition, until time.Time, run func(s experiment.Spec, variation bool) executed,
+	ctx context.Context, e *entry, spec experiment.Spec, until time.Time,
+	run func(s experiment.Spec, variation bool) planner.Result,
 ) {
-	e := of.known
-	k, checked := e.Known, of.spec.Answered()
+	k, checked := e.Known, spec.Answered()
 	k.Claims = slices.DeleteFunc(slices.Clone(k.Claims), func(c checkers.Claim) bool {
 		return !slices.Contains(checked, c) // A shrunk run checks only one claim.
 	})
-	var latest *executed
-	e.evidence = k.Recheck(ctx, of.spec, func(_ context.Context, s experiment.Spec) (ledger.Run, string) {
+	var latest *planner.Result
+	e.evidence = k.Recheck(ctx, spec, func(_ context.Context, s experiment.Spec) (ledger.Run, string) {
 		variation := latest != nil
-		if variation && (e.Passed != "" || n.left(until) <= latest.took) {
+		if variation && (e.Passed != "" || n.left(until) <= latest.Elapsed) {
 			return ledger.Run{Stopped: true}, ""
 		}
 		r := run(s, variation)
@@ -120,13 +117,13 @@ func (n *night) recheck(
 		if !r.Stopped {
 			e.passed = len(r.Findings) == 0
 		}
-		if r.out == nil {
+		if r.Outcome == nil {
 			return r.Run, ""
 		}
-		if change := k.Change(r.out.Hash); change != "" && !variation && !r.Stopped && e.Passed == "" {
+		if change := k.Change(r.Outcome.Hash); change != "" && !variation && !r.Stopped && e.Passed == "" {
 			n.note("known failure %s of %s: %s", cmp.Or(k.Label, s.Name()), originOf(&k), change)
 		}
-		return r.Run, r.out.Hash
+		return r.Run, r.Outcome.Hash
 	})
 	if e.open {
 		for _, c := range e.Cases() {

@@ -194,6 +194,20 @@ func (s *Summary) undecidedItems(tolerated bool) (items []report.Item) {
 	return items
 }
 
+// undecidedOf returns the causes of a cell's undecided runs. Earlier releases recorded only one.
+func (st *Stage) undecidedOf(c *Cell) (all []Undecided) {
+	for _, u := range st.Undecided {
+		if u.Cell == c.Name {
+			all = append(all, u)
+		}
+	}
+	if all == nil && c.undecided() > 0 && c.Broken+c.Failed == 0 {
+		why := cmp.Or(c.Why, "no reason was recorded")
+		return []Undecided{{Cell: c.Name, Cause: why, Runs: c.undecided(), Reason: why, Command: c.Command}}
+	}
+	return all
+}
+
 var legend = report.Titled("Legend", report.List{Class: "terms", Items: report.Items(
 	"✓ held: no promise was broken, except by accepted failures",
 	"✗ broken: a run broke a promise",

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
-	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -20,8 +19,16 @@ import (
 
 // record counts a made-up outcome in the simulator's stage.
 func record(n *night, s experiment.Spec, out *trial.Outcome) {
-	r := newExecuted(context.Background(), planner.Run{Spec: s}, out, nil)
-	n.count(n.summary.stage("sim"), &r)
+	r := n.classify(context.Background(), planner.Run{Spec: s}, out, nil)
+	count(n, &r)
+}
+
+// count enters a run without saving it.
+func count(n *night, r *planner.Result) {
+	r.Number, r.Series.Name = n.counted, r.Cell.Name
+	n.ledger.Add(r.Run)
+	n.show(r, nil)
+	n.see(r, nil)
 	n.regroup()
 }
 
@@ -54,7 +61,7 @@ func TestReportsLeadWithNewFailures(t *testing.T) {
 	record(n, abd("pause"), undecided(checkers.Linearizable, "out of memory"))
 	record(n, abd("pause"), undecided(checkers.Converges, "no replica answered"))
 	n.ledger.Gap("no engine")
-	n.ledger.Omit("the hunt")
+	n.expect("sim", "the hunt", []string{"abd"}, "")
 	s := n.report()
 	require.Contains(t, s.Headline(), "1 new failure and 1 known")
 
@@ -87,35 +94,13 @@ func knowing(t *testing.T, listed []campaign.Known) *night {
 	return n
 }
 
-func TestOneUndecidedRunGetsMoreSeeds(t *testing.T) {
-	for runs, want := range map[int]string{1: "held", 4: "unknown"} {
-		n := newNight(config(t))
-		n.require(abd("kill"))
-		for range runs {
-			record(n, abd("kill"), undecided(checkers.Linearizable, "by chance"))
-		}
-		n.settle(t.Context(), n.summary.stage("sim"))
-		require.Equal(t, want, n.report().Word())
-		require.Equal(t, max(4, runs+1), n.summary.runs("sim"))
-	}
-}
-
-func TestASettingThatWasNotRunIsUnknown(t *testing.T) {
-	n := newNight(config(t))
-	n.next = len(matrix.Mixes(experiment.Sim)) + 1
-	n.cfg.Settings = []string{"abd", "one-one"}
-	n.reportCoverage()
-	require.Len(t, n.ledger.Gaps, 1)
-	require.Contains(t, n.ledger.Gaps[0], "for one-one;")
-}
-
 func TestTheReserveGrowsWithTheFailures(t *testing.T) {
 	n := newNight(config(t))
 	reserve := func() time.Duration { return n.deadline().Sub(n.searchEnd()) }
 	share := reserve()
 	require.Positive(t, share, "the last run may fail")
 	record(n, abd("kill"), crash("nil map"))
-	require.Equal(t, 4*share+4*n.pace, reserve())
+	require.Equal(t, 4*share+4*n.pace(), reserve())
 	n.sightings[0].took = time.Minute
 	require.Greater(t, reserve(), 2*share+time.Minute, "saving repeats the run")
 }

@@ -1,7 +1,6 @@
 package nightly
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -30,13 +29,13 @@ func TestTheFirstScreen(t *testing.T) {
 	accepted := Failure{Name: "a", Since: "2027-01-02", Accepted: "reported upstream"}
 	s := summaryWith("2027-01-03", accepted, fresh)
 	s.Retired = []string{"c: its setting is gone"}
-	s.Skipped = []string{"hunts, for lack of time: abd", "a: disk cannot be applied", "b: disk cannot be applied"}
+	s.Skipped = []string{"a and b: disk cannot be applied"}
 	brief := Brief(s, []*Summary{summaryWith("2027-01-01"), summaryWith("2027-01-02", Failure{Name: "a"})})
 	require.Equal(t, `BROKEN: 1 new failure and 1 accepted in 11 runs with 0 operations (10 s).
 Failures since 2027-01-02 (broken): 1 new, 1 now accepted and 1 retired.
 Trend: ✓ ✗ ✗ (1 of 3 held; the latest is last)
 Tested: runs by stage: sim 11.
-Not tested: 1 part for lack of time (raise --for); a and b: disk cannot be applied.
+Not tested: a and b: disk cannot be applied.
 
 New failures
   ✗ b in abd
@@ -70,21 +69,4 @@ func TestJUnitHasOneCasePerFailure(t *testing.T) {
 	require.Zero(t, s.junitSuites()[1].Failures)
 	s.Ledger = &ledger.Ledger{Interrupted: true}
 	require.Equal(t, 1, s.junitSuites()[1].Failures)
-}
-
-func FuzzMergingOmissionsLosesNoWord(f *testing.F) {
-	f.Add("the default faults in sim leave out disk and power", "the default faults in sim leave out clock and disk")
-	f.Add("a: no deletes", "b: no deletes")
-	f.Fuzz(func(t *testing.T, a, b string) {
-		merged := strings.Join(mergeAlike([]string{a, b}), " ") + " and"
-		for _, word := range strings.FieldsFunc(a+" "+b, func(r rune) bool { return r < 'a' || r > 'z' }) {
-			require.Contains(t, merged, word)
-		}
-	})
-}
-
-func TestNearlyEqualOmissionsAreMerged(t *testing.T) {
-	left := func(faults string) string { return "random runs leave out " + faults + ", unless they are named" }
-	got := mergeAlike([]string{left("power:torn and link:rate"), left("link:rate and disk:zero")})
-	require.Equal(t, []string{left("power:torn, link:rate and disk:zero")}, got)
 }

@@ -1,7 +1,6 @@
 package nightly
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,50 +8,19 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// Summaries store omissions as sentences, so they are grouped by their wording. Any other sentence stays as it is.
-var (
-	needsTime = regexp.MustCompile(`, for lack of time|, which need (a higher )?--for`)
-	// Sentences of one shape are merged if they differ only in the second group, which is a list.
-	shapes = []*regexp.Regexp{
-		regexp.MustCompile(`^(the default faults in \S+ leave out )(.+)()$`),
-		regexp.MustCompile(`^(random runs leave out )(.+)(, unless they are named)$`),
-		regexp.MustCompile(`^()(.+?)(: .+| faults, which do not apply to .+)$`),
-	}
-)
-
 // omissions returns those that a larger budget would remove, and the others.
 func (s *Summary) omissions() (forTime, others []string) {
+	for _, o := range s.evidence().Missing() {
+		if o.Obstacle == "" {
+			forTime = append(forTime, o.String())
+		}
+	}
 	for _, text := range s.Skipped {
-		if needsTime.MatchString(text) {
-			forTime = append(forTime, strings.Replace(text, ", for lack of time", "", 1))
-		} else {
+		if !slices.Contains(forTime, text) {
 			others = append(others, text)
 		}
 	}
-	return mergeAlike(forTime), mergeAlike(others)
-}
-
-func mergeAlike(sentences []string) (merged []string) {
-	type frame struct{ before, after string }
-	var frames []frame
-	lists := map[frame][]string{}
-	for _, text := range sentences {
-		at := slices.IndexFunc(shapes, func(shape *regexp.Regexp) bool { return shape.MatchString(text) })
-		if at < 0 {
-			frames = appendNew(frames, frame{before: text})
-			continue
-		}
-		m := shapes[at].FindStringSubmatch(text)
-		f := frame{m[1], m[3]}
-		frames = appendNew(frames, f)
-		for name := range strings.SplitSeq(strings.ReplaceAll(m[2], " and ", ", "), ", ") {
-			lists[f] = appendNew(lists[f], name)
-		}
-	}
-	for _, f := range frames {
-		merged = append(merged, f.before+textfmt.List(lists[f])+f.after)
-	}
-	return merged
+	return forTime, others
 }
 
 // omissionsLine counts the omissions. It quotes a single short one that time would not remove.
@@ -77,5 +45,5 @@ func (s *Summary) omissionsLine() report.Paragraph {
 func (s *Summary) omissionsSection() report.Section {
 	forTime, others := s.omissions()
 	return report.Titled("Skipped, and not covered by the verdict", report.List{Items: report.Items(others...)},
-		report.List{Intro: "For lack of time (raise --for):", Items: report.Items(forTime...)})
+		report.List{Intro: "Raise --for to include these:", Items: report.Items(forTime...)})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -21,6 +22,7 @@ func (n *night) report(gaps ...string) *Summary {
 	s.Ledger = &ledger.Ledger{Gaps: gaps}
 	s.Ledger.Merge(&n.ledger)
 	s.Doubts, s.Skipped = s.Ledger.Doubts(), s.Ledger.Omissions()
+	s.CrossCheck = s.Ledger.AllCells().CrossCheck
 	s.Took = n.cfg.now().Sub(n.start)
 	return &s
 }
@@ -60,11 +62,11 @@ func (n *night) publish(ctx context.Context) {
 
 // adopt makes a saved run the example of a sighting.
 func (n *night) adopt(ctx context.Context, s *sighting, saved *campaign.Saved, runErr error) {
-	r := newExecuted(ctx, planner.Run{Spec: saved.Spec}, saved.Outcome, runErr)
-	r.dir = saved.Dir
+	r := n.classify(ctx, planner.Run{Spec: saved.Spec}, saved.Outcome, runErr)
+	r.Dir = saved.Dir
 	s.example.describe(&r)
 	s.published = true
-	n.saved = append(n.saved, r.path())
+	n.saved = append(n.saved, filepath.ToSlash(saved.Dir.Path()))
 }
 
 // removeUnusedRuns removes the saved runs that have turned out to be further examples of a failure.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -38,6 +39,17 @@ func scopeOf(p results.Plan) Scope {
 		s.Nodes = p.Nodes
 	}
 	return s
+}
+
+// scopeOfRun returns the scope of a run's cell. The simulated aimed runs of a row share one.
+func (c *Config) scopeOfRun(r *planner.Result) Scope {
+	if r.Entry != nil && experiment.Simulated(r.Spec.World) {
+		return Scope{Setting: c.rowOf(&r.Spec), Faults: "aimed faults"}
+	}
+	d, _ := r.Spec.Deployed() // An invalid spec is the cause of the run's error.
+	plan := r.Spec.Plan
+	plan.N, plan.R, plan.W = d.N, d.R, d.W
+	return scopeOf(plan)
 }
 
 // cluster returns the label without the faults, such as "sloppy 3/2/2 on 5 nodes".

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -45,8 +46,9 @@ type sightingKey struct {
 	repeats     *entry // nil unless the run is the reproducer of a known failure
 }
 
-// see records the findings of a run. It reports whether one of them is the first of its sighting.
-func (n *night) see(stage *Stage, r *executed) (first bool) {
+// see records the findings of a run, which may repeat a known failure. It reports whether one begins a sighting.
+func (n *night) see(r *planner.Result, known *entry) (first bool) {
+	n.counted++
 	if len(r.Findings) == 0 {
 		return false
 	}
@@ -54,29 +56,29 @@ func (n *night) see(stage *Stage, r *executed) (first bool) {
 	for _, found := range r.Findings {
 		symptoms = append(symptoms, found.Symptom())
 	}
-	ingredients, cutsNetwork := ingredient.Of(&r.spec), ingredient.CutsNetwork(&r.spec)
+	ingredients, cutsNetwork := ingredient.Of(&r.Spec), ingredient.CutsNetwork(&r.Spec)
 	for _, found := range r.Findings {
 		key := sightingKey{
-			symptom: found.Symptom(), series: r.Series, setting: n.cfg.rowOf(&r.spec),
+			symptom: found.Symptom(), series: r.Series, setting: n.cfg.rowOf(&r.Spec),
 			recipe: strings.Join(ingredients, ","), cutsNetwork: cutsNetwork, message: symptoms[0].Detail,
 		}
-		if r.known != nil && r.known.open && r.known.symptom().Covers(found.Kind) {
-			key.repeats = r.known
+		if known != nil && known.open && known.symptom().Covers(found.Kind) {
+			key.repeats = known
 		}
 		at := slices.IndexFunc(n.sightings, func(s *sighting) bool { return s.sightingKey == key })
 		if at < 0 {
 			at, first = len(n.sightings), true
 			n.sightings = append(n.sightings, &sighting{
 				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms),
-				spec: r.spec, took: cmp.Or(r.took, n.pace), example: newFailure(stage, r, found.Kind),
+				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: newFailure(r, found.Kind),
 				profile: ingredient.Profile{Maybe: ingredients}, settings: map[string]bool{key.setting: true},
 			})
 		}
 		s := n.sightings[at]
 		s.with = slices.DeleteFunc(s.with, func(k failure.Kind) bool { return !slices.Contains(symptoms, k) })
 		s.kinds = appendNew(s.kinds, found.Kind)
-		s.runs = append(s.runs, r.Number)
-		if r.ordinary {
+		s.runs = append(s.runs, n.counted)
+		if isOrdinary(r) {
 			s.ordinary++
 		}
 		if key.repeats != nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -69,8 +68,18 @@ type Stage struct {
 	Undecided []Undecided `json:"undecided,omitempty"`
 	// Passes counts the decided runs in real time that broke no promise, because they are not saved.
 	Passes []Passes `json:"passes,omitempty"`
+}
 
-	specs map[ledger.Series]experiment.Spec // an undecided run of each cell that has one
+// Undecided counts the runs of a cell that were undecided for one cause.
+type Undecided struct {
+	Cell string `json:"cell"`
+	// Cause is the claim that was unknown, or the class of reason for which the runs tested too little.
+	Cause string `json:"cause"`
+	Runs  int    `json:"runs"`
+	// Reason, Command and Path describe the first of the runs. Only a real-time run has a Path.
+	Reason  string `json:"reason"`
+	Command string `json:"command,omitempty"`
+	Path    string `json:"path,omitempty"`
 }
 
 // refersTo reports whether a run directory is the example of a failure or of undecided runs.

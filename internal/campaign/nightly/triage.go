@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -79,15 +80,15 @@ func mostVariations(world string) int {
 
 // vary executes the nth variation of a run with the checks of all its promises. It is not ok if the run cannot have
 // a symptom. Its findings are not entered, because an experiment may have faults that the user did not ask for.
-func (n *night) vary(ctx context.Context, s experiment.Spec, nth int, symptom failure.Kind) (_ executed, ok bool) {
+func (n *night) vary(ctx context.Context, s experiment.Spec, nth int, symptom failure.Kind) (_ planner.Result, ok bool) {
 	if nth > 0 {
 		s = campaign.Variation(s, nth)
 	}
 	s.Claims = nil
 	s.Claims = appendNew(s.Judged(), symptom.Claim)
-	r := n.execute(ctx, s, experiment.Options{})
+	r := n.execute(ctx, planner.Run{Spec: s}, experiment.Options{})
 	counted := slices.ContainsFunc(r.Answers, func(a ledger.Answer) bool { return a.Claim == symptom.Claim })
-	return r, r.err == nil && counted
+	return r, r.Err == nil && counted
 }
 
 // examine finds the ingredients that a sighting needs, and the symptoms that accompany it; see [ingredient.Examine].
@@ -103,7 +104,7 @@ func (n *night) examine(ctx context.Context, s *sighting, known ingredient.Known
 		for _, found := range r.Findings {
 			counts[found.Symptom()]++
 		}
-		return &r.spec, true
+		return &r.Spec, true
 	}
 	s.profile, s.spec = ingredient.Examine(s.spec, known, mostVariations(s.spec.World), try)
 	if len(counts) == 0 && s.repeats != nil { // A reproducer checks only one claim.

@@ -1,34 +1,47 @@
 package planner
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
 // The seeds of aimed runs are far from those of ordinary runs, and differ between requests with neighbouring seeds.
 const seedsPerRound, seedsPerEntry = 100_003, 1000
 
-// Aim returns the aimed runs of one round, counted from 0. The same request gives the same runs.
-func (r *Request) Aim(round int, can Abilities) (runs []Run) {
-	a := aimer{Request: r, can: can, round: round}
-	a.listed, _ = r.Spec.FaultList() // an invalid list fails the first run
-	a.wanted = r.Spec.Claims
-	if a.wanted == nil {
-		calm := withFaults(r.Spec, nil)
-		calm.Promised = true
-		a.wanted = calm.Claimed()
-	}
+// Aim returns the aimed runs of one round, counted from 0. The same request gives the same runs. The first round also
+// enters the scenarios that concern the request's claims and faults, and that its load rules out.
+func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
+	a := r.aimer(round, can)
 	for i, e := range catalogue.Aimed(r.Spec.World) {
-		if e.Shape.Check(r.Spec.Nodes) == nil && !(r.Brief && e.Optional) {
-			seed := r.Spec.Seed + uint64(round)*seedsPerRound + uint64((i+1)*seedsPerEntry)
-			runs = append(runs, a.expand(e, seed)...)
+		fitted := a.fit(e, a.seed(i), "")
+		if round == 0 && fitted == nil {
+			a.enterUnfit(l, e)
+		}
+		if e.Steps == "" {
+			runs = append(runs, fitted...)
+			continue
+		}
+		for _, step := range can.Steps[procedureOf(e)] {
+			if e.Steps.Match(step) {
+				runs = append(runs, a.fit(e, a.seed(i), step)...)
+			}
 		}
 	}
 	return runs
+}
+
+// Expect enters the series of some aimed runs, which are omissions until they get a run.
+func (r *Request) Expect(l *ledger.Ledger, runs []Run) {
+	for _, run := range runs {
+		l.Plan(run.series, ledger.Plan{Obstacle: r.Limit})
+	}
 }
 
 // An aimer fits the entries of the catalogue to a request.
@@ -38,24 +51,48 @@ type aimer struct {
 	round  int
 	listed []nemesis.Spec   // the faults of the request
 	wanted []checkers.Claim // those that it names, or else all promises
+	// lenient fits an entry even without the load that it needs.
+	lenient bool
 }
 
-// expand returns the runs of an entry. One with a pattern of steps has runs for each step that matches.
-func (a *aimer) expand(e *catalogue.Entry, seed uint64) (runs []Run) {
-	general := a.fit(e, seed, "")
-	if e.Steps == "" || len(general) == 0 {
-		return general
+func (r *Request) aimer(round int, can Abilities) aimer {
+	if r.AimAtPromises {
+		r = new(*r)
+		r.Spec = r.promises(r.Spec)
 	}
-	find := a.can.CompactionSteps
-	if e.InRecovery {
-		find = a.can.RecoverySteps
+	a := aimer{Request: r, can: can, round: round, wanted: r.Spec.Claims}
+	a.listed, _ = r.Spec.FaultList() // an invalid list fails the first run
+	if a.wanted == nil {
+		calm := withFaults(r.Spec, nil)
+		calm.Promised = true
+		a.wanted = calm.Claimed()
 	}
-	for _, step := range find(withFaults(general[0].Spec, nil)) {
-		if e.Steps.Match(step) {
-			runs = append(runs, a.fit(e, seed, step)...)
+	return a
+}
+
+func (a *aimer) seed(entry int) uint64 {
+	return a.Spec.Seed + uint64(a.round)*seedsPerRound + uint64((entry+1)*seedsPerEntry)
+}
+
+// enterUnfit enters a scenario that would have runs if it could choose its load.
+func (a aimer) enterUnfit(l *ledger.Ledger, e *catalogue.Entry) {
+	var flags []string
+	for _, flag := range slices.Sorted(maps.Keys(e.Load)) {
+		if a.pins(flag) {
+			flags = append(flags, flag)
 		}
 	}
-	return runs
+	if flags == nil {
+		flags = e.Needs
+	}
+	if flags == nil {
+		return
+	}
+	a.Request, a.lenient = new(*a.Request), true
+	a.Pinned = nil
+	for _, run := range a.fit(e, 0, "") {
+		l.Plan(run.series, ledger.Plan{Obstacle: "the " + textfmt.List(flags) + " of this test cannot be changed"})
+	}
 }
 
 // fit returns the run of an entry with all possible faults, and runs with fewer for the promises that those suspend.
@@ -63,14 +100,18 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 	exposed := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool {
 		return !e.Exposes(c) || !e.Checks(c)
 	})
-	if len(exposed) == 0 {
+	if len(exposed) == 0 || e.Shape.Check(a.Spec.Nodes) != nil {
 		return nil
 	}
 	loaded, ok := a.load(e, seed)
 	if !ok {
 		return nil
 	}
-	loaded.step = step
+	loaded.step, loaded.series = step, ledger.Part(a.scope(), ledger.Runs, e.Name)
+	loaded.series.OneSided = loaded.Spec.MaxOps > 0 // such a load ends before the recovery
+	if step != "" {
+		loaded.series.Name += " at " + step
+	}
 	var attacked []checkers.Claim
 	for _, promise := range append([]checkers.Claim{anyClaim}, exposed...) {
 		if slices.Contains(attacked, promise) {
@@ -90,7 +131,9 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 			run.Flags += " --nemesis " + run.Spec.Nemesis
 		}
 		run.Flags = strings.TrimSpace(run.Flags)
-		runs = append(runs, run)
+		if a.Skips == nil || !a.Skips(run) {
+			runs = append(runs, run)
+		}
 		attacked = append(attacked, mix.promised...)
 	}
 	return runs
@@ -99,8 +142,9 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 // claims returns the claims that a run checks: its promises, and any others that the request names.
 func (a *aimer) claims(e *catalogue.Entry, m *mix) []checkers.Claim {
 	return slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool {
-		named := a.Spec.Claims != nil && !a.Spec.Promised && !slices.Contains(m.disputed, c)
-		counts := named || slices.Contains(m.promised, c)
+		named := a.Spec.Claims != nil && !a.Spec.Promised
+		open := !slices.Contains(m.disputed, c) && !slices.Contains(a.can.refuted, c)
+		counts := (named && open) || slices.Contains(m.promised, c)
 		return !counts || !e.Checks(c)
 	})
 }

@@ -24,9 +24,9 @@ import (
 // aimed returns two rounds of aimed runs of a subject that can do everything.
 func aimed(t *testing.T, r Request) []Run {
 	all := Abilities{Deletes: true, ExtraNodes: true}
-	all.CompactionSteps = withSteps("after-rename/data/log")
-	all.RecoverySteps = withSteps("after-truncate/data/log")
-	runs := append(r.Aim(0, all), r.Aim(1, all)...)
+	all.Steps = map[procedure][]string{compaction: {"after-rename/data/log"}, recovery: {"after-truncate/data/log"}}
+	var l ledger.Ledger
+	runs := append(r.Aim(&l, 0, all), r.Aim(&l, 1, all)...)
 	require.NotEmpty(t, runs)
 	return runs
 }
@@ -104,10 +104,10 @@ func TestExceptionsExtendToRelatedFaults(t *testing.T) {
 
 func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 	for err, want := range map[error]int{errors.ErrUnsupported: tally.Held, harness.ErrStandstill: tally.Failed} {
-		p := NewSeries(Request{Spec: exceptClock(t, "abd", "kill"), Budget: Budget{Runs: 1, Rounds: 1}})
+		p := newSingle(Request{Spec: exceptClock(t, "abd", "kill"), Budget: Budget{Runs: 1, Rounds: 1}})
 		p.Run(t.Context(), campaign.Pool{Jobs: 1}, func(ctx context.Context, run Run) Result {
 			if run.Entry != nil {
-				return Result{Err: err}
+				return run.Classify(ctx, nil, err)
 			}
 			return execute(ctx, run)
 		}, untilFailure)
@@ -118,15 +118,22 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 	}
 }
 
-func TestShortKeepsTheRunsThatTheVerdictNeeds(t *testing.T) {
-	for chosen, want := range map[bool]int{false: 4, true: 6} {
-		budget := Budget{Runs: 4, Rounds: 1, Chosen: chosen, Short: true}
-		p := NewSeries(Request{Spec: exceptClock(t, "abd", "kill,clock"), Budget: budget})
-		p.Run(t.Context(), campaign.Pool{Jobs: 1}, execute, untilFailure)
-		require.Equal(t, tally.Held, p.Ledger.Status())
-		require.Equal(t, want, p.Ledger.Total().Runs)
-		require.True(t, p.CutShort())
+func TestScenariosThatAFlagRulesOutAreNamed(t *testing.T) {
+	var l ledger.Ledger
+	r := Request{Spec: reference(experiment.Program, "partition")}
+	all := r.Aim(&l, 0, Abilities{})
+	require.Empty(t, l.Omissions())
+
+	r.Pinned = []string{"duration"}
+	require.Less(t, len(r.Aim(&l, 0, Abilities{})), len(all))
+	require.Regexp(t, "the aimed runs hot-key and long-outage, because the duration", l.Omissions())
+}
+
+func probe(t *testing.T, r Request, l *ledger.Ledger) (can Abilities) {
+	for _, run := range r.Probes(l, &can) {
+		run.Learn(new(execute(t.Context(), run)))
 	}
+	return can
 }
 
 func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
@@ -141,8 +148,8 @@ func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
 		}
 		var l ledger.Ledger
 		r := Request{Spec: s}
-		require.Equal(t, want, r.Probe(t.Context(), &l).ExtraNodes, l.Omitted)
-		require.Equal(t, !want, strings.Contains(strings.Join(l.Omitted, " "), "more nodes than N"))
+		require.Equal(t, want, probe(t, r, &l).ExtraNodes, l.Omissions())
+		require.Equal(t, !want, strings.Contains(strings.Join(l.Omissions(), " "), "more nodes than N"))
 	}
 }
 
@@ -155,6 +162,6 @@ func TestAClusterThatCannotGrowIsNamed(t *testing.T) {
 	setting.Configure = func(subject.Configuration) (harness.System, error) { return sut.New(profile.For(3)), nil }
 	var l ledger.Ledger
 	r := Request{Spec: s}
-	require.False(t, r.Probe(t.Context(), &l).ExtraNodes)
-	require.Regexp(t, "more nodes than N, because the cluster has a fixed size", l.Omitted)
+	require.False(t, probe(t, r, &l).ExtraNodes)
+	require.Regexp(t, "more nodes than N, because the cluster has a fixed size", l.Omissions())
 }

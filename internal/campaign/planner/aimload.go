@@ -44,7 +44,7 @@ func (a *aimer) load(e *catalogue.Entry, seed uint64) (loadedRun, bool) {
 		value := e.Load[flag][a.round%len(e.Load[flag])]
 		if a.set(s, flag, value) {
 			run.Flags += " --" + flag + " " + catalogue.FlagsOf(s).Lookup(flag).Value.String()
-		} else if slices.Contains(e.Needs, flag) {
+		} else if slices.Contains(e.Needs, flag) && !a.lenient {
 			return run, false
 		}
 		if timed, err := time.ParseDuration(value); err == nil && flag == "duration" {

@@ -3,12 +3,14 @@ package planner
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -27,15 +29,33 @@ func exceptClock(t *testing.T, profile, faults string) experiment.Spec {
 	return s
 }
 
-func execute(ctx context.Context, run Run) (r Result) {
-	r.Outcome, r.Err = experiment.Execute(ctx, run.Spec, experiment.Options{})
-	return r
+func execute(ctx context.Context, run Run) Result {
+	out, err := experiment.Execute(ctx, run.Spec, experiment.Options{})
+	return run.Classify(ctx, out, err)
 }
 
 func untilFailure(r Result) bool { return len(r.Findings) == 0 }
 
-func seriesOf(s experiment.Spec, runs int) *Series {
-	return NewSeries(Request{Spec: s, Budget: Budget{Runs: runs}})
+// single is a series with one request.
+type single struct {
+	*Series
+	*Plan
+}
+
+func newSingle(r Request) single {
+	s := &Series{Ledger: new(ledger.Ledger)}
+	ExpectDefaults(s.Ledger, r.Spec, "")
+	return single{s, s.Add(r)}
+}
+
+func seriesOf(s experiment.Spec, runs int) single {
+	return newSingle(Request{Spec: s, Budget: Budget{Runs: runs}})
+}
+
+func (s single) Run(ctx context.Context, pool campaign.Pool, execute func(context.Context, Run) Result, each func(Result) bool) {
+	s.Pool, s.Execute, s.Each = pool, execute, each
+	s.Series.Run(ctx)
+	s.Conclude(ctx)
 }
 
 func TestSuspendedPromiseGetsRuns(t *testing.T) {
@@ -56,14 +76,14 @@ func TestSuspendedPromiseGetsRuns(t *testing.T) {
 
 func TestShorterListKeepsItsTiming(t *testing.T) {
 	p := seriesOf(exceptClock(t, "abd", "partition@1x,clock,kill@after=clock"), 1)
-	require.Equal(t, "partition@1x,kill", p.shares[1].spec.Nemesis)
+	require.Equal(t, "partition@1x,kill", p.shares[1].Spec.Nemesis)
 }
 
 func TestPromiseThatEveryFaultSuspendsIsNamed(t *testing.T) {
 	p := seriesOf(exceptClock(t, "abd", "clock"), 1)
 	require.Equal(t, 1, p.Runs)
-	require.Equal(t, []string{"linearizable, no-lost-write, which the setting only does not promise under these faults in sim"},
-		p.Ledger.Omitted)
+	require.Equal(t, []string{"linearizable and no-lost-write, because the setting does not promise that under these faults"},
+		ledger.Sentences(p.Ledger.Missing()))
 }
 
 // The reference store promises availability under clock faults alone, which gets one run of six.
@@ -96,14 +116,54 @@ func TestViolationAfterTheEndCounts(t *testing.T) {
 				if interrupted {
 					interrupt()
 				}
-				return Result{Err: errors.New("no space left on device")}
+				return run.Classify(ctx, nil, errors.New("no space left on device"))
 			}
 			r := execute(ctx, run)
 			close(violated)
 			<-ctx.Done()
-			r.Err = ctx.Err()
-			return r
+			return run.Classify(ctx, r.Outcome, ctx.Err())
 		}, untilFailure)
 		require.Equal(t, tally.Broken, p.Ledger.Status())
+	}
+}
+
+func TestBudgetAndJobsDoNotChangeThePlan(t *testing.T) {
+	made := func(jobs, most int) (runs []string, l *ledger.Ledger) {
+		p := newSingle(Request{Spec: exceptClock(t, "abd", "kill,clock"), Budget: Budget{Runs: 4, Rounds: 1}})
+		p.Admits = func(*Run) bool {
+			most--
+			return most >= 0
+		}
+		p.Run(t.Context(), campaign.Pool{Jobs: jobs}, execute, func(r Result) bool {
+			count := p.Ledger.Counts[r.Series]
+			require.LessOrEqual(t, count.Runs, count.Planned, "the run was entered before it started")
+			runs = append(runs, fmt.Sprint(r.Seed, r.Spec.Nemesis))
+			return true
+		})
+		return runs, p.Ledger
+	}
+	all, l := made(1, 1000)
+	require.Equal(t, len(all), l.Total().Planned)
+
+	some, l := made(3, 5)
+	require.Equal(t, all[:5], some)
+	require.Equal(t, tally.Held, l.Status())
+	require.Regexp(t, "the aimed runs .*no-quorum.*, for lack of time", l.Omissions())
+
+	_, l = made(1, 0)
+	require.Regexp(t, "needed runs are missing: all runs", l.Doubts())
+}
+
+func TestFlexibleBudgetOutweighsFewUndecidedRuns(t *testing.T) {
+	for undecided, want := range map[int]int{1: tally.Held, 4: tally.Unknown} {
+		p := newSingle(Request{Spec: exceptClock(t, "abd", "kill"), Budget: Budget{Flexible: true}})
+		p.Run(t.Context(), campaign.Pool{Jobs: 1}, func(ctx context.Context, run Run) Result {
+			if run.Index < undecided {
+				run.Spec.Rate = 1
+			}
+			return execute(ctx, run)
+		}, untilFailure)
+		require.Equal(t, want, p.Ledger.Status())
+		require.Equal(t, 4, p.Ledger.Total().Runs)
 	}
 }

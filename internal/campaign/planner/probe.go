@@ -2,18 +2,17 @@ package planner
 
 import (
 	"cmp"
-	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // Abilities are what aimed runs may ask of a subject beyond its ordinary runs.
@@ -21,79 +20,99 @@ type Abilities struct {
 	Deletes    bool
 	ExtraNodes bool // the cluster may have more nodes than a key has replicas
 
-	CompactionSteps, RecoverySteps StepFinder
-}
+	// Steps has the steps of a compaction and of a recovery; see steps.go.
+	Steps map[procedure][]string
 
-// Probe tries the abilities that a subject may only appear to have, in short runs without faults. For example, the
-// HTTP driver assumes a DELETE route. It enters those that do not work as omissions.
-func (r *Request) Probe(ctx context.Context, l *ledger.Ledger) (can Abilities) {
-	calm := withFaults(r.Spec, nil)
-	calm.Claims, calm.Promised = nil, true
-	calm.Claims = append(calm.Claimed(), checkers.NoCrash)
-	calm.Claims = checkers.SortClaims(calm.Claims)
-	calm.Keys, calm.ColdKeys, calm.Burst = 1, false, 0
-	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
-	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
-
-	deleting := calm
-	deleting.Deletes = 0.2
-	setting, _ := calm.Subject.Setting(calm.Setting)                                     // the request is valid
-	declared := setting.Deploy != nil || experiment.WorldNamed(calm.World).StateMachines // no driver has assumed it
-	switch {
-	case r.pins("deletes") || deleting.Validate() != nil:
-	case !calm.Subject.Deletes:
-		l.Omit("deletes, which the subject does not declare")
-	case declared || r.deletesWork(ctx, deleting):
-		can.Deletes = true
-	case ctx.Err() == nil:
-		l.Omit("%s: deletes, because none removed a value in a run without faults", r.scope())
-	}
-
-	if larger, ok := r.grown(calm); ok {
-		why := r.whyNotLarger(ctx, larger)
-		can.ExtraNodes = why == ""
-		if why != "" {
-			l.Omit("%s: more nodes than N, because a run on %d nodes %s", r.scope(), larger.Nodes, why)
-		}
-	} else if setting.Quorums != "" && hasFixedSize(calm) && r.replicatesEverywhere(calm) {
-		l.Omit("more nodes than N, because the cluster has a fixed size (if it can grow, set scales or MinNodes)")
-	}
-	can.CompactionSteps, can.RecoverySteps = r.StepFinders(ctx, l)
-	return can
+	refuted []checkers.Claim // unpromised claims that need no further counterexample
 }
 
 // The size of a probe.
 const probeRate, probeOps = 60, 120
 
-// probe makes a run that shows what the subject does. A crash in it is a violation.
-func (r *Request) probe(ctx context.Context, s experiment.Spec, name, doc string) (*trial.Outcome, error) {
-	s.Claims, s.Sampled = []checkers.Claim{checkers.NoCrash}, true
+var (
+	deleteProbe = probeEntry("delete-probe", "Clients write, delete and read one key, without faults.")
+	// A store that was written for one size may copy each key to all nodes, and its quorums would then not overlap.
+	// It may even crash, so a failure on a size that nobody declared is no violation.
+	sizeProbe = probeEntry("size-probe", "The cluster has more nodes than N, and no faults.")
+)
+
+func probeEntry(name, doc string) *catalogue.Entry {
+	return &catalogue.Entry{Scenario: catalogue.Scenario{Name: name, Doc: doc}}
+}
+
+// A prober plans the probes of a request.
+type prober struct {
+	*Request
+	ledger *ledger.Ledger
+	can    *Abilities
+	runs   []Run
+}
+
+// Probes returns short runs that try the abilities which a subject may only appear to have. For example, the HTTP
+// driver assumes a DELETE route. Their results complete can, and enter what the subject lacks; see [Run.Learn].
+func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
+	calm := withFaults(r.Spec, nil)
+	calm.Claims, calm.Promised = nil, true
+	calm.Claims = checkers.SortClaims(append(calm.Claimed(), checkers.NoCrash))
+	calm.Keys, calm.ColdKeys, calm.Burst = 1, false, 0
+	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
+	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
+
+	p := &prober{Request: r, ledger: l, can: can}
+	p.probeDeletes(calm)
+	p.probeSize(calm)
+	p.probeSteps()
+	return p.runs
+}
+
+// add plans a probe. Only a crash in it is a violation, because the subject may lack what it tries.
+func (p *prober) add(e *catalogue.Entry, s experiment.Spec, learn func(*Result)) {
+	if e != sizeProbe {
+		s.Claims, s.Sampled = []checkers.Claim{checkers.NoCrash}, true
+	}
+	run := Run{Spec: s, Entry: e, Flags: "the load of " + e.Name, Learn: learn}
+	run.series = ledger.Series{Scope: p.scope(), Name: e.Name, Extra: true, OneSided: true}
 	if err := s.Validate(); err != nil {
-		return nil, err
+		learn(&Result{Err: err})
+		return
 	}
-	if r.RunProbe == nil {
-		return experiment.Execute(ctx, s, r.Options)
+	p.runs = append(p.runs, run)
+}
+
+// lacks enters a feature that can get no run.
+func (p *prober) lacks(feature, obstacle string) {
+	p.ledger.Plan(ledger.Part(p.scope(), ledger.Feature, feature), ledger.Plan{Obstacle: obstacle})
+}
+
+func (p *prober) probeDeletes(s experiment.Spec) {
+	s.Deletes = 0.2
+	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
+	switch {
+	case p.pins("deletes") || s.Validate() != nil:
+	case !s.Subject.Deletes:
+		p.lacks("deletes", "the subject does not declare them")
+	case setting.Deploy != nil || experiment.WorldNamed(s.World).StateMachines: // no driver has assumed them
+		p.can.Deletes = true
+	default:
+		p.add(deleteProbe, s, func(r *Result) {
+			crashed := r.Status() == tally.Broken // The subject has deletes, and a bug.
+			p.can.Deletes = crashed || (r.Err == nil && deletesWork(r.Outcome.Run.History))
+			if !p.can.Deletes {
+				p.lacks("deletes", "none removed a value in a run without faults")
+			}
+		})
 	}
-	entry := &catalogue.Entry{Scenario: catalogue.Scenario{Name: name, Doc: doc}}
-	return r.RunProbe(ctx, Run{Spec: s, Entry: entry, Flags: "the load of " + name, probe: true})
 }
 
 // deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
 // without a DELETE route may acknowledge the request and ignore it, or store an empty value.
-func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
-	out, err := r.probe(ctx, s, "delete-probe", "Clients write, delete and read one key, without faults.")
-	if out != nil && out.Verdict == checkers.Broken { // The subject has deletes, and a bug.
-		return true
-	}
-	if err != nil {
-		return false
-	}
+func deletesWork(h *history.History) bool {
 	type replica struct {
 		key  int32
 		node int16
 	}
 	seen, deleted, removals := map[replica]bool{}, map[int32]bool{}, 0
-	for _, op := range out.Run.History.Ops {
+	for _, op := range h.Ops {
 		at := replica{op.Key, op.Node}
 		switch {
 		case op.Outcome != history.OK:
@@ -111,26 +130,34 @@ func (r *Request) deletesWork(ctx context.Context, s experiment.Spec) bool {
 	return removals > 1
 }
 
-// whyNotLarger returns why a store is not known to keep N replicas on a larger cluster, or "". A store that was written
-// for one size may copy each key to all nodes, and its quorums would then not overlap. It may even crash, so a failure
-// on a size that nobody declared is no violation.
-func (r *Request) whyNotLarger(ctx context.Context, s experiment.Spec) string {
-	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+// probeSize finds out whether a store keeps N replicas on a larger cluster.
+func (p *prober) probeSize(calm experiment.Spec) {
+	const feature = "more nodes than N"
+	setting, _ := calm.Subject.Setting(calm.Setting) // the spec is valid
+	s, ok := p.grown(calm)
+	if !ok {
+		if setting.Quorums != "" && hasFixedSize(calm) && p.replicatesEverywhere(calm) {
+			p.lacks(feature, "the cluster has a fixed size (if it can grow, set scales or MinNodes)")
+		}
+		return
+	}
 	unsized := s
 	unsized.N = 0
 	byDefault, err := unsized.Deployed()
 	deploysN := setting.Deploy != nil && err == nil && byDefault.N != s.N
 	if setting.MinNodes > 0 || deploysN {
-		return ""
-	}
-	out, err := experiment.Execute(ctx, s, r.Options)
-	run := campaign.Classify(ctx, &s, out, err, nil)
-	if err != nil || len(run.Findings) > 0 {
-		return "failed without faults (" + run.Reason() + ")"
+		p.can.ExtraNodes = true
+		return
 	}
 	elsewhere := func(replica harness.Replica) bool { return replica.Elsewhere }
-	if !slices.ContainsFunc(slices.Concat(out.Run.Replicas...), elsewhere) {
-		return "did not show that only N nodes hold a key (set MinNodes if they do)"
-	}
-	return ""
+	p.add(sizeProbe, s, func(r *Result) {
+		switch run := fmt.Sprintf("a run on %d nodes", s.Nodes); {
+		case r.Err != nil || r.Outcome.Verdict == checkers.Broken:
+			p.lacks(feature, run+" failed without faults ("+r.Reason()+")")
+		case !slices.ContainsFunc(slices.Concat(r.Outcome.Run.Replicas...), elsewhere):
+			p.lacks(feature, run+" did not show that only N nodes hold a key (set MinNodes if they do)")
+		default:
+			p.can.ExtraNodes = true
+		}
+	})
 }

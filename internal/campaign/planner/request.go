@@ -1,12 +1,13 @@
-// Package planner turns a request into obligations and runs.
+// Package planner turns requests into obligations and runs, and carries them out.
 //
-// A front end describes what to test as a [Request]. A [Planner] enters its obligations into a ledger, and yields
-// these runs in order:
+// A front end describes what to test as some values of [Request], and adds them to a [Series]. The plan of a request
+// does not depend on the clock. It has these runs, in order:
 //
-//  1. One ordinary run with all faults of the request, and one without each fault that suspends a promise.
-//  2. The aimed runs: the entries of package catalogue, fitted to the subject and the user's choices (aim.go).
-//  3. Ordinary runs with further seeds.
-//  4. Ordinary runs for the obligations that still lack evidence.
+//  1. One ordinary run with each mix of faults, and one without each fault that suspends a promise.
+//  2. The probes, which show what the subject can do (probe.go).
+//  3. The aimed runs: the entries of package catalogue, fitted to the subject and the user's choices (aim.go).
+//  4. Ordinary runs with further seeds, and further rounds of aimed runs.
+//  5. Ordinary runs for the obligations that still lack evidence.
 //
 // An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, so an aimed
 // run that does not suit a subject is named, and never makes the verdict unknown.
@@ -15,27 +16,32 @@ package planner
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // Request is what a front end wants tested in one setting and world.
 type Request struct {
-	// Spec is the first ordinary run.
+	// Spec is the first ordinary run, and the base of the aimed runs.
 	Spec experiment.Spec
-	// Scope is where the evidence goes. The default is the spec's setting and world.
-	Scope ledger.Scope
+	// Mixes are further ordinary runs, which take turns with Spec.
+	Mixes []experiment.Spec
+	// Series is where the ordinary runs are counted. The default scope is the spec's setting and world.
+	// A request whose series is extra has no obligations.
+	Series ledger.Series
+	// NamedByFaults gives the ordinary runs of each fault list a series of their own.
+	NamedByFaults bool
+	// Stated, if not nil, are the claims whose promises are obligations. The spec's other claims are checked for
+	// comparison: they count only if they are promised and decided.
+	Stated []checkers.Claim
+	// AimAtPromises keeps aimed runs from checking any other claim.
+	AimAtPromises bool
+	// Skips, if not nil, selects the aimed runs that are no part of the plan.
+	Skips func(Run) bool
 	// Pinned names the flags whose values the user chose. No run changes them, except that aimed runs choose
 	// variants, targets and times within the kinds of a fault list.
 	Pinned []string
@@ -43,27 +49,31 @@ type Request struct {
 	DefaultFaults string
 	// AnyFault means that neither the user nor the setting chose faults. Aimed runs may then add those of [related].
 	AnyFault bool
-	// RunProbe executes a run whose outcome the plan depends on, and enters it like any aimed run. It is called on the
-	// planner's goroutine. If it is nil, probes are executed with Options, and are not entered.
-	RunProbe func(context.Context, Run) (*trial.Outcome, error)
-	Options  experiment.Options
 	Budget
+
+	// Execute makes and classifies a run, on any goroutine; see [Run.Classify].
+	Execute func(context.Context, Run) Result
+	// Each receives the entered runs on the caller's goroutine, in the order of their starts. It returns false to
+	// end the series.
+	Each func(Result) (proceed bool)
+	// Dropped receives the runs that do not count, because the series had ended. The default is [Result.Discard].
+	Dropped func(*Result)
 }
 
-// Budget bounds the runs of a request.
+// Budget sizes the plan of a request.
 type Budget struct {
 	// Runs is the number of ordinary runs.
 	Runs int
 	// Rounds is how often the catalogue is run.
 	Rounds int
-	// Brief leaves out the optional entries of the catalogue.
-	Brief bool
-	// Until continues with further seeds and rounds up to this time.
-	Until time.Time
-	// Short limits the runs in all to Runs, apart from probes and those that a verdict needs.
-	Short bool
-	// Chosen means that the user chose Runs or Until. Short then limits only the aimed runs.
-	Chosen bool
+	// Endless continues with [Further] runs.
+	Endless bool
+	// Optional means that the campaign can hold without any run of the request.
+	Optional bool
+	// Flexible adds ordinary runs while chance may explain why too many are undecided.
+	Flexible bool
+	// Limit says why [Series.Admits] refuses aimed runs, unless it does so for lack of time; see [ledger.Plan].
+	Limit string
 }
 
 // runsPerRound returns the number of ordinary runs for each round of the catalogue.
@@ -84,57 +94,14 @@ func RunsToReach(aimed *experiment.Spec, first uint64) int {
 	return max(2, round*runsPerRound(aimed.World)+1)
 }
 
-func (r *Request) scope() ledger.Scope { return cmp.Or(r.Scope, campaign.ScopeOf(&r.Spec)) }
+func (r *Request) scope() ledger.Scope { return cmp.Or(r.Series.Scope, campaign.ScopeOf(&r.Spec)) }
 
 func (r *Request) pins(flag string) bool { return slices.Contains(r.Pinned, flag) }
 
-// Run is a planned run.
-type Run struct {
-	Spec experiment.Spec
-	// Entry is the scenario of an aimed run, and nil in an ordinary one.
-	Entry *catalogue.Entry
-	// Flags are those in which an aimed run differs from an ordinary one.
-	Flags string
-
-	step  string // the site of its crash, if the entry has Steps
-	probe bool
-}
-
-// Classify classifies what experiment.Execute returned for the run; see [campaign.Classify].
-func (r *Run) Classify(
-	ctx context.Context, out *trial.Outcome, err error, counts func(checkers.Claim) bool,
-) ledger.Run {
-	run := campaign.Classify(ctx, &r.Spec, out, err, counts)
-	if r.Entry == nil {
-		return run
+// promises returns a spec whose counted claims are those of the request's obligations.
+func (r *Request) promises(s experiment.Spec) experiment.Spec {
+	if r.Stated != nil {
+		s.Claims, s.Promised = r.Stated, true
 	}
-	r.MarkAimed(&run)
-	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
-	subjectLacksOperation := r.probe && errors.Is(err, clientcheck.ErrClient)
-	if (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed {
-		run.Untested = run.Reason()
-		run.Findings = nil
-	}
-	return run
-}
-
-// MarkAimed moves the result of an aimed run to the extra series of its entry.
-func (r *Run) MarkAimed(run *ledger.Run) {
-	run.Series.Name, run.Series.Extra = r.Entry.Name, true
-	if r.step != "" {
-		run.Series.Name += " at " + r.step
-	}
-	run.Series.OneSided = r.probe || r.Spec.MaxOps > 0 // such a load ends before the recovery
-	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
-	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
-		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
-	})
-	switch {
-	case r.Entry.InRecovery && run.SitesUnreached: // the other faults only prepare that crash
-		run.Untested = "the restarted node did not reach that step"
-	case r.step != "" && run.SitesUnreached:
-		run.Untested = "the server did not reach that step in time; " + compactOften
-	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
-		run.Untested = "no fault was seen to take effect"
-	}
+	return s
 }

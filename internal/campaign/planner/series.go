@@ -1,174 +1,135 @@
 package planner
 
 import (
+	"cmp"
 	"context"
-	"os"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
-	"github.com/assay-chaos/assay/results"
 )
 
-// Result is a run that has ended. Outcome and Dir may be nil.
-type Result struct {
-	// Run, Spec and Entry are set by the planner.
-	ledger.Run
-	Spec    experiment.Spec
-	Entry   *catalogue.Entry
-	Outcome *trial.Outcome
-	Err     error
-	Dir     *results.Dir
-	// Elapsed and CPU are optional.
-	Elapsed, CPU time.Duration
-}
-
-// Discard removes the run's directory.
-func (r *Result) Discard() {
-	if r.Dir != nil {
-		_ = os.RemoveAll(r.Dir.Path()) // a directory that remains is harmless
-	}
-}
-
-// Series carries out one request, with a ledger of its own.
+// Series carries out some requests. It is the only loop that does so.
 type Series struct {
-	*Planner
-	created, entered int
-	probes           int  // among those
-	cutShort         bool // by Budget.Short
-	extended         bool // Budget.Until has added a round
+	Ledger *ledger.Ledger
+	Pool   campaign.Pool
+	// Admits, if not nil, is the budget. It reports whether a run may start, which the run then does.
+	Admits func(*Run) bool
+	// InTurns gives the requests one run each in turn, after their needed ones. Otherwise earlier ones go first.
+	InTurns bool
+
+	plans  []*Plan
+	scopes map[ledger.Scope]*scopeState
+	reruns []campaign.Job
+	ended  bool
 }
 
-// NewSeries enters the obligations of a request, and what its defaults leave out.
-func NewSeries(r Request) *Series {
-	p := New(new(ledger.Ledger), r)
-	OmitFaults(p.Ledger, r.Spec, r.DefaultFaults)
-	OmitUnnamedFaults(p.Ledger, r.Spec)
-	OmitPromises(p.Ledger, r.Spec)
-	return &Series{Planner: p}
+// scopeState is what the plans of one scope share.
+type scopeState struct {
+	plans            []*Plan
+	can              Abilities
+	seen             map[runID]bool // probes and aimed runs
+	probing, running int
 }
 
-// Run carries out the series. It calls execute on any goroutine, and each on the caller's, in the order
-// of the plan. each returns false to end the series. A run that was stopped, or that the pool drains,
-// is entered only if it breaks a further claim; otherwise its directory is removed.
-func (s *Series) Run(
-	ctx context.Context, pool campaign.Pool,
-	execute func(context.Context, Run) Result, each func(Result) (proceed bool),
-) {
-	proceed := true
-	perform := func(ctx context.Context, run Run) Result {
-		r := execute(ctx, run)
-		r.Spec, r.Entry = run.Spec, run.Entry
-		r.Run = run.Classify(ctx, r.Outcome, r.Err, nil)
-		return r
+// Add enters the obligations and the runs of a request. It may be called from [Request.Each].
+func (s *Series) Add(r Request) *Plan {
+	if s.scopes == nil {
+		s.scopes = map[ledger.Scope]*scopeState{}
 	}
-	enter := func(r Result, number int) bool {
-		r.Number = number
-		counts := (proceed && r.Status() != tally.Interrupted) || s.breaksMore(r.Run)
-		if !counts {
-			r.Discard()
-			proceed = false
-			return false
-		}
-		s.entered++
-		s.Ledger.Add(r.Run)
-		proceed = each(r) && proceed
-		return proceed
-	}
-	s.RunProbe = func(ctx context.Context, run Run) (*trial.Outcome, error) {
-		if !proceed {
-			return nil, context.Canceled
-		}
-		r := perform(ctx, run)
-		enter(r, s.created)
-		s.created++
-		s.probes++
-		return r.Outcome, r.Err
-	}
-	pool.Run(ctx, func() campaign.Job {
-		run, ok := s.next(ctx)
-		if !ok || !proceed { // a probe may have ended the series
+	shared := cmp.Or(s.scopes[r.scope()], &scopeState{seen: map[runID]bool{}})
+	s.scopes[r.scope()] = shared
+	p := newPlan(s.Ledger, r, shared)
+	shared.plans = append(shared.plans, p)
+	s.plans = append(s.plans, p)
+	return p
+}
+
+// Rerun queues a job that repeats an entered run, for example to save it.
+func (s *Series) Rerun(job campaign.Job) { s.reruns = append(s.reruns, job) }
+
+// Run makes runs until none is left that the budget admits. It may be called again with another budget.
+func (s *Series) Run(ctx context.Context) {
+	s.Pool.Run(ctx, func() (job campaign.Job) {
+		if s.ended || ctx.Err() != nil {
 			return nil
 		}
-		number := s.created
-		s.created++
-		s.Runs = max(s.Runs, s.ordinary)
-		return func(ctx context.Context) campaign.Delivery {
-			r := perform(ctx, run)
-			return func() bool { return enter(r, number) }
+		if len(s.reruns) > 0 {
+			job, s.reruns = s.reruns[0], s.reruns[1:]
+			return job
 		}
+		for i, p := range s.plans {
+			if run, ok := p.next(s.admits); ok {
+				if s.InTurns && run.Priority != Needed {
+					s.plans = slices.Concat(s.plans[i+1:], s.plans[:i+1])
+				}
+				return s.start(p, run)
+			}
+		}
+		return nil
 	})
-	planned := s.created + s.Runs - s.ordinary
-	switch {
+}
+
+// Conclude keeps a series from holding if it has ended early without a failure.
+func (s *Series) Conclude(ctx context.Context) {
+	switch total := s.Ledger.Total(); {
 	case ctx.Err() != nil:
 		s.Ledger.Interrupt()
-	case !proceed && s.entered < planned && len(s.Ledger.Failures) == 0:
-		s.Ledger.Gap("the series ended after %d of %d runs", s.entered, planned)
+	case s.ended && len(s.Ledger.Failures) == 0:
+		s.Ledger.Gap("the series ended after %d of %d runs", total.Runs, total.Planned)
 	}
 }
 
-// CutShort reports whether [Budget.Short] kept a run from starting.
-func (s *Series) CutShort() bool {
-	return s.cutShort && (s.ordinary < s.Runs || s.rounds < s.Rounds || len(s.aimed) > 0)
-}
+func (s *Series) admits(run *Run) bool { return s.Admits == nil || s.Admits(run) }
 
-// OrdinaryRuns counts the ordinary runs that were entered.
-func (s *Series) OrdinaryRuns() tally.Tally {
-	return s.Ledger.Counts[ledger.Series{Scope: s.scope()}].Tally
-}
-
-// breaksMore reports whether a run broke a claim that no earlier run has broken.
-func (s *Series) breaksMore(r ledger.Run) bool {
-	return slices.ContainsFunc(r.Findings, func(f ledger.Finding) bool {
-		sameClaim := func(k ledger.Key) bool { return k.Claim == f.Claim }
-		return f.Claim != "" && !slices.ContainsFunc(s.Ledger.Failures.Keys(), sameClaim)
-	})
-}
-
-func (s *Series) next(ctx context.Context) (Run, bool) {
-	if s.ordinary < len(s.shares) {
-		return s.Ordinary(), true
-	}
-	if s.Rounds > 0 && s.entered < len(s.shares) { // a subject that cannot start needs no probe
-		return Run{}, false
-	}
-	s.cutShort = s.cutShort || (s.Short && s.created-s.probes >= s.Runs)
-	if s.cutShort && !s.Chosen {
-		return s.needed()
-	}
-	hasTime := time.Now().Before(s.Until)
-	if hasTime && s.Rounds > 0 && RoundsFor(s.Spec.World, s.ordinary) > s.Rounds {
-		s.Rounds++
-		s.extended = true
-	}
-	if s.extended && !hasTime {
-		return s.needed()
-	}
-	if !s.cutShort {
-		if run, ok := s.Aimed(ctx); ok {
-			return run, true
+func (s *Series) start(p *Plan, run Run) campaign.Job {
+	run.Index, run.Stated = p.started, p.Stated
+	p.started++
+	p.shared.running++
+	return func(ctx context.Context) campaign.Delivery {
+		r := p.Execute(ctx, run)
+		r.Number = run.Index
+		return func() bool {
+			proceed := s.enter(p, &run, r)
+			s.ended = s.ended || !proceed
+			return !s.ended
 		}
 	}
-	if hasTime || s.ordinary < s.Runs {
-		return s.Ordinary(), true
-	}
-	return s.needed()
 }
 
-// needed returns a run that may still let the series hold, once all others have ended.
-func (s *Series) needed() (Run, bool) {
-	switch {
-	case s.entered < s.created:
-		return Run{}, false
-	case s.OrdinaryRuns().Status() == tally.Held:
-		return s.Retry(s.Ledger.Unmet())
-	case s.ordinary < s.Runs:
-		return s.Ordinary(), true
+// enter counts a run. One that was stopped, or that the pool drains, counts only if it has a further violation.
+func (s *Series) enter(p *Plan, run *Run, r Result) (proceed bool) {
+	isNew := func(f ledger.Finding) bool {
+		return f.Claim != "" && s.Ledger.Failures[ledger.KeyOf(r.Series.Setting, f.Kind)].Runs == 0
 	}
-	return Run{}, false
+	if (s.ended || r.Stopped) && !slices.ContainsFunc(r.Findings, isNew) {
+		p.Dropped(&r)
+		return false
+	}
+	s.Ledger.Add(r.Run)
+	p.learn(run, &r)
+	proceed = p.Each(r)
+	if s.Done(p.scope()) { // A large matrix would spend its time on asking finished plans.
+		s.plans = slices.DeleteFunc(s.plans, func(other *Plan) bool { return other.shared == p.shared })
+	}
+	return proceed
+}
+
+// Done reports whether no run of a scope is left, or under way.
+func (s *Series) Done(scope ledger.Scope) bool {
+	shared := s.scopes[scope]
+	if shared == nil {
+		return true
+	}
+	hasRuns := func(p *Plan) bool { return p.Endless || p.Left() > 0 }
+	hasRetry := func(p *Plan) bool { return p.retry() != nil }
+	return !slices.ContainsFunc(shared.plans, hasRuns) && !slices.ContainsFunc(shared.plans, hasRetry)
+}
+
+// Left estimates how many planned runs have not ended.
+func (s *Series) Left() (runs int) {
+	for _, p := range s.plans {
+		runs += p.Left()
+	}
+	return runs
 }

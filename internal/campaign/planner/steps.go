@@ -2,13 +2,12 @@ package planner
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -17,50 +16,77 @@ const mostSteps = 12
 
 const compactOften = "make it compact about every 200 writes"
 
-// A StepFinder returns the steps of a compaction or a recovery, given a spec without faults. A step is a site at which
-// node 0 creates, truncates, renames or removes a file.
-type StepFinder func(experiment.Spec) []string
+// A procedure changes files in steps. A step is a site at which node 0 creates, truncates, renames or removes a file.
+type procedure string
 
-// StepFinders returns finders that probe the subject when they are first called, and enter their omissions into l.
-func (r *Request) StepFinders(ctx context.Context, l *ledger.Ledger) (compaction, recovery StepFinder) {
-	compaction = findOnce(func(s experiment.Spec) []string { return r.probeCompactions(ctx, l, s) })
-	recovery = findOnce(func(s experiment.Spec) []string { return r.probeRecovery(ctx, l, s) })
-	return compaction, recovery
+const compaction, recovery procedure = "compaction", "recovery"
+
+func procedureOf(e *catalogue.Entry) procedure {
+	if e.InRecovery {
+		return recovery
+	}
+	return compaction
 }
 
-// findOnce returns a StepFinder that repeats the first result of find.
-func findOnce(find StepFinder) StepFinder {
-	var steps []string
-	found := false
-	return func(s experiment.Spec) []string {
-		if !found {
-			steps = find(s)
-			found = true
+// probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
+func (p *prober) probeSteps() {
+	a := p.aimer(0, Abilities{})
+	probed := map[procedure]bool{}
+	for i, e := range catalogue.Aimed(p.Spec.World) {
+		if e.Steps == "" || probed[procedureOf(e)] {
+			continue
 		}
-		return steps
+		if runs := a.fit(e, a.seed(i), ""); runs != nil {
+			probed[procedureOf(e)] = true
+			p.probeProcedure(procedureOf(e), withFaults(runs[0].Spec, nil))
+		}
 	}
 }
 
-func (r *Request) probeCompactions(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
-	sites, ok := r.sitesOf(ctx, l, s, "compaction")
-	if !ok { // A hunt does not enter its probes, so an aimed run has to repeat the load.
-		return []string{string(harness.AfterRename) + "/*"}
+func (p *prober) probeProcedure(of procedure, s experiment.Spec) {
+	if of == recovery {
+		const operations = 40 // too few for a compaction
+		s.Nemesis = "kill:quick:n0@1x"
+		s.Rate, s.Burst = operations/s.Duration().Seconds(), 0
 	}
-	return r.compactionSteps(l, sites)
+	name := string(of)
+	p.add(probeEntry(name+"-probe", "The run records the file operations of a "+name+"."), s, func(r *Result) {
+		if r.Err != nil || r.Status() == tally.Broken {
+			p.lacks("crashes at each step of a "+name, "the run that finds the steps failed or was stopped")
+			return
+		}
+		onlyAtStart := func(site harness.Site) bool { return site.Last < int64(s.Before) }
+		p.learnSteps(of, slices.DeleteFunc(slices.Clone(r.Outcome.Run.Account.Sites), onlyAtStart))
+	})
 }
 
-func (r *Request) compactionSteps(l *ledger.Ledger, sites []harness.Site) []string {
+// learnSteps keeps the rarest steps among the sites that a probe has passed.
+func (p *prober) learnSteps(of procedure, sites []harness.Site) {
 	writes := func(site harness.Site) bool { return isAt(site, harness.AfterWrite) }
 	compacts := func(site harness.Site) bool { return isStep(site) && !isAt(site, harness.AfterCreate) }
-	if slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
-		l.Omit("%s: compactions, because node 0 renamed, truncated and removed no file (if your server can, %s)",
-			r.scope(), compactOften)
+	if of == compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
+		p.lacks("compactions", "node 0 renamed, truncated and removed no file (if your server can, "+compactOften+")")
 	}
-	if others := stepsOfOtherNodes(sites); len(others) > 0 {
-		l.Omit("%s: crashes at %s that node 0 did not perform, such as %s",
-			r.scope(), textfmt.Plural(len(others), "step"), textfmt.Printable(others[0]))
+	if others := stepsOfOtherNodes(sites); of == compaction && len(others) > 0 {
+		p.lacks("crashes at "+textfmt.Plural(len(others), "step")+" such as "+textfmt.Printable(others[0]),
+			"only node 0 is crashed")
 	}
-	return r.rarestSteps(l, sites, "compaction")
+	var steps []string
+	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })
+	for _, site := range sites {
+		if isStep(site) {
+			steps = append(steps, site.Name)
+		}
+	}
+	if further := len(steps) - mostSteps; further > 0 {
+		p.lacks("crashes at "+textfmt.Plural(further, "further step")+" of a "+string(of),
+			"only the crash points of a hunt try that many")
+		steps = steps[:mostSteps]
+	}
+	if p.can.Steps == nil {
+		p.can.Steps = map[procedure][]string{}
+	}
+	p.can.Steps[of] = steps
 }
 
 // stepsOfOtherNodes returns the names of the sites that would be steps if node 0 had passed them, in sorted order.
@@ -78,49 +104,6 @@ func stepsOfOtherNodes(sites []harness.Site) (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// probeRecovery restarts node 0 under a load that is too light for a compaction.
-func (r *Request) probeRecovery(ctx context.Context, l *ledger.Ledger, s experiment.Spec) []string {
-	const operations = 40
-	s.Nemesis = "kill:quick:n0@1x"
-	s.Rate, s.Burst = operations/s.Duration().Seconds(), 0
-	sites, ok := r.sitesOf(ctx, l, s, "recovery")
-	if !ok {
-		return nil
-	}
-	return r.rarestSteps(l, sites, "recovery")
-}
-
-// sitesOf makes a run, and returns the sites that were passed from its fault phase on. If the run fails or is
-// stopped, it enters the procedure as an omission.
-func (r *Request) sitesOf(
-	ctx context.Context, l *ledger.Ledger, s experiment.Spec, procedure string,
-) (sites []harness.Site, ok bool) {
-	out, err := r.probe(ctx, s, procedure+"-probe", "The run records the file operations of a "+procedure+".")
-	if err != nil || out.Verdict == checkers.Broken {
-		l.Omit("%s: crashes at each step of a %s, because the run that finds the steps failed or was stopped",
-			r.scope(), procedure)
-		return nil, false
-	}
-	onlyAtStart := func(site harness.Site) bool { return site.Last < int64(s.Before) }
-	return slices.DeleteFunc(out.Run.Account.Sites, onlyAtStart), true
-}
-
-// rarestSteps returns the steps among the sites of a procedure, and enters those beyond mostSteps as an omission.
-func (r *Request) rarestSteps(l *ledger.Ledger, sites []harness.Site, procedure string) (steps []string) {
-	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })
-	for _, site := range sites {
-		if isStep(site) {
-			steps = append(steps, site.Name)
-		}
-	}
-	if len(steps) > mostSteps {
-		l.Omit("%s: crashes at %s of a %s (the crash points of a hunt try more)",
-			r.scope(), textfmt.Plural(len(steps)-mostSteps, "further step"), procedure)
-		return steps[:mostSteps]
-	}
-	return steps
 }
 
 func isStep(site harness.Site) bool { return site.Node == 0 && changesFile(site) }

@@ -12,24 +12,20 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-func withSteps(steps ...string) StepFinder {
-	return func(experiment.Spec) []string { return steps }
-}
-
 func TestEachStepGetsARun(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "kill,power")}
-	can := Abilities{
-		CompactionSteps: withSteps("after-create/data/N.base", "after-rename/data/MANIFEST"),
-		RecoverySteps:   withSteps("after-truncate/data/log"),
-	}
+	can := Abilities{Steps: map[procedure][]string{
+		compaction: {"after-create/data/N.base", "after-rename/data/MANIFEST"},
+		recovery:   {"after-truncate/data/log"},
+	}}
 	var names []string
-	for _, run := range r.Aim(0, can) {
+	for _, run := range r.Aim(new(ledger.Ledger), 0, can) {
 		if run.Entry.Steps == "" {
 			continue
 		}
 		require.Contains(t, run.Spec.Nemesis, "="+run.step)
 		var result ledger.Run
-		run.MarkAimed(&result)
+		run.MarkAimed(&result, nil)
 		names = append(names, result.Series.Name)
 	}
 	require.Equal(t, []string{
@@ -42,11 +38,7 @@ func TestEachStepGetsARun(t *testing.T) {
 
 func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "partition")}
-	unexpected := func(experiment.Spec) []string {
-		t.Error("the steps were probed")
-		return nil
-	}
-	require.NotEmpty(t, r.Aim(0, Abilities{CompactionSteps: unexpected, RecoverySteps: unexpected}))
+	require.Empty(t, r.Probes(new(ledger.Ledger), new(Abilities)))
 }
 
 func TestCompactionSteps(t *testing.T) {
@@ -68,25 +60,24 @@ func TestCompactionSteps(t *testing.T) {
 		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
 		"another node": {[]harness.Site{write, peerRename}, 0, "compactions, because"},
 		"all nodes":    {[]harness.Site{write, rename, peerRename}, 1, "^$"},
-		"another role": {append(merges, write, rename), 1, "1 step that node 0 did not perform, such as after-remove/segment$"},
+		"another role": {append(merges, write, rename), 1, "1 step such as after-remove/segment, because only node 0"},
 		"a rename":     {[]harness.Site{write, {Name: "before-rename/log"}, rename}, 1, "^$"},
 		"too many":     {many, mostSteps, "2 further steps"},
 	} {
 		var l ledger.Ledger
 		r := Request{Spec: reference(experiment.Program, "kill")}
-		require.Len(t, r.compactionSteps(&l, c.sites), c.steps, name)
-		require.Regexp(t, c.omitted, strings.Join(l.Omitted, "\n"), name)
+		p := prober{Request: &r, ledger: &l, can: new(Abilities)}
+		p.learnSteps(compaction, c.sites)
+		require.Len(t, p.can.Steps[compaction], c.steps, name)
+		require.Regexp(t, c.omitted, strings.Join(l.Omissions(), "\n"), name)
 	}
 }
 
 func TestFailedProbesOfStepsAreReported(t *testing.T) {
 	var l ledger.Ledger
-	r := Request{Spec: reference(experiment.Program, "none")}
-	invalid := r.Spec
-	invalid.Setting = "absent"
-	require.Equal(t, []string{"after-rename/*"}, r.probeCompactions(t.Context(), &l, invalid))
-	require.Empty(t, r.probeRecovery(t.Context(), &l, invalid))
-	require.Len(t, l.Omitted, 2)
-	require.Contains(t, l.Omitted[0], "each step of a compaction")
-	require.Contains(t, l.Omitted[1], "each step of a recovery")
+	r := Request{Spec: reference(experiment.Program, "kill")}
+	for _, run := range r.Probes(&l, new(Abilities)) {
+		run.Learn(&Result{Err: harness.ErrStandstill})
+	}
+	require.Regexp(t, "each step of a compaction.*each step of a recovery", l.Omissions())
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
@@ -55,7 +56,7 @@ func (c *Config) Validate() error {
 
 func (c *Config) pool() campaign.Pool {
 	pool := campaign.PoolFor(c.Spec.World, c.Jobs)
-	pool.Jobs = min(pool.Workers(), c.Runs)
+	pool.Jobs, pool.Drain = min(pool.Workers(), c.Runs), true
 	return pool
 }
 
@@ -66,14 +67,12 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 		return nil, err
 	}
 	c.Spec.InSeries = c.Runs > 1
-	plan := planner.NewSeries(planner.Request{
-		Spec: c.Spec, DefaultFaults: c.DefaultFaults, Budget: planner.Budget{Runs: c.Runs},
-	})
 	report := &Report{Schema: reportSchema, World: c.Spec.World, Runs: []Run{}, Note: c.Spec.EmulationNote()}
 	var refusal error
-	pool := c.pool()
-	pool.Drain = true
-	plan.Run(ctx, pool, c.execute, func(r planner.Result) bool {
+	var plan *planner.Plan
+	request := planner.Request{Spec: c.Spec, DefaultFaults: c.DefaultFaults, Execute: c.execute}
+	request.Runs = c.Runs
+	request.Each = func(r planner.Result) bool {
 		if r.Dir == nil || Refused(r.Dir, r.Outcome, r.Err) { // as the other seeds would be
 			r.Discard()
 			refusal = r.Err
@@ -90,25 +89,30 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 			c.Each(run, plan.Runs)
 		}
 		return c.KeepGoing || len(r.Findings) == 0
-	})
-	report.conclude(plan.Ledger, plan.Runs)
+	}
+	series := planner.Series{Ledger: new(ledger.Ledger), Pool: c.pool()}
+	plan = series.Add(request)
+	planner.ExpectDefaults(series.Ledger, c.Spec, c.DefaultFaults)
+	series.Run(ctx)
+	series.Conclude(ctx)
+	report.conclude(series.Ledger, plan.Runs)
 	return report, refusal
 }
 
 // execute runs one seed. Every run writes its directory, because a run in real time cannot be
 // repeated once its verdict is known.
-func (c *Config) execute(ctx context.Context, run planner.Run) (r planner.Result) {
-	spec := run.Spec
-	r.Dir, r.Err = results.Create(c.Out, spec.Name())
-	if r.Err != nil {
-		return r
+func (c *Config) execute(ctx context.Context, run planner.Run) planner.Result {
+	dir, err := results.Create(c.Out, run.Spec.Name())
+	if err != nil {
+		return run.Classify(ctx, nil, err)
 	}
-	r.Dir.NoSync = experiment.Simulated(spec.World)
+	dir.NoSync = experiment.Simulated(run.Spec.World)
 	began, cpu := time.Now(), cputime.Used()
 	options := c.Options
-	options.Dir, options.Built = r.Dir, func() { began, cpu = time.Now(), cputime.Used() }
-	r.Outcome, r.Err = experiment.Execute(ctx, spec, options)
-	r.Elapsed = time.Since(began)
+	options.Dir, options.Built = dir, func() { began, cpu = time.Now(), cputime.Used() }
+	out, err := experiment.Execute(ctx, run.Spec, options)
+	r := run.Classify(ctx, out, err)
+	r.Dir, r.Elapsed = dir, time.Since(began)
 	if c.pool().Workers() == 1 {
 		r.CPU = cputime.Used() - cpu
 	}

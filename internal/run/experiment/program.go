@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -27,6 +28,7 @@ func (changedProgram) Unwrap() error { return ErrPrograms }
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
+	defer budgetclock.Build(fmt.Sprintln("programs", r.spec.Subject.Name, r.spec.Setting, o.Cover != nil))()
 	p, err := linked.Program.Build(ctx, linked.ProgramConfig{Cluster: r.cluster(), Args: o.Clients,
 		Building: o.Building, Cover: o.Cover, Calls: o.Calls, Cached: r.cachedPrograms()})
 	if err != nil {

@@ -22,7 +22,7 @@ func (m *Matrix) notes(all bool) []string {
 		return slices.Concat(remarks, m.Notes)
 	}
 	// The last remarks are about obligations without evidence. One line names their faults instead.
-	shown := min(mostRemarks, len(m.Ledger.Doubts())+len(m.Ledger.Omitted))
+	shown := min(mostRemarks, len(m.Ledger.Doubts())+len(m.Ledger.Omitted)+len(m.Ledger.Missing()))
 	more := fmt.Sprintf("For %d more such notes, see %s or add -v.", len(remarks)-shown, savedTable)
 	if faults := m.unmetFaults(); faults != nil {
 		more = fmt.Sprintf("Not tested: some promises under %s. For all %d notes, see %s or add -v.",

@@ -73,16 +73,16 @@ func TestDefaultsHavePowerOrReportWhyNot(t *testing.T) {
 			require.Equal(t, "kill,power", s.Felt("kill,power"), "a named fault stays")
 			s.Nemesis = s.Usual(defaults)
 			var l ledger.Ledger
-			planner.OmitFaults(&l, s, defaults)
+			planner.ExpectFaults(&l, s, defaults)
 			require.Equal(t, c.probes, world.probes)
 			if c.why == "" {
 				require.Equal(t, "partition,kill,power", s.Nemesis)
-				require.Empty(t, l.Omitted)
+				require.Empty(t, l.Omissions())
 				return
 			}
 			require.Equal(t, "partition,kill", s.Nemesis)
-			require.Len(t, l.Omitted, 1)
-			require.Contains(t, l.Omitted[0], c.why)
+			require.Len(t, l.Omissions(), 1)
+			require.Contains(t, l.Omissions()[0], c.why)
 		})
 	}
 }
@@ -90,9 +90,10 @@ func TestDefaultsHavePowerOrReportWhyNot(t *testing.T) {
 func TestUnnamedFaultsAreReported(t *testing.T) {
 	for faults, entries := range map[string]int{"": 1, "none": 0, "kill": 0} {
 		s := experiment.Default(sut.Subject(), experiment.Sim)
-		s.Nemesis = faults
+		s.Setting, s.Nemesis = "abd", faults
+		s.Claims = []checkers.Claim{checkers.Linearizable}
 		var l ledger.Ledger
-		planner.OmitUnnamedFaults(&l, s)
-		require.Len(t, l.Omitted, entries, "--nemesis %q", faults)
+		planner.ExpectDefaults(&l, s, "")
+		require.Len(t, l.Omissions(), entries, "--nemesis %q", faults)
 	}
 }

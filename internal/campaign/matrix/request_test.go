@@ -2,7 +2,6 @@ package matrix
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -73,24 +72,12 @@ func TestNoResurrectionGetsDeletes(t *testing.T) {
 	}
 }
 
-func TestNarrowMixesRepeatOnlyScenariosThatBrokeAClaim(t *testing.T) {
-	for verdict, runs := range map[checkers.Verdict]int{checkers.Held: 1, checkers.Broken: 2} {
-		c := aimedAt("abd", checkers.Linearizable, "partition,pause")
-		c.Mixes = append(c.Mixes, MixOf("pause"))
-		c.Nodes, c.Runs = []int{3}, 1
-		c.execute = func(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
-			out, err := experiment.Execute(ctx, s, o)
-			for i := range out.Results {
-				if r := &out.Results[i]; r.Claim == checkers.Linearizable && strings.HasPrefix(s.Nemesis, "partition:") {
-					r.Verdict = verdict
-				}
-			}
-			return out, err
-		}
-		m, err := Run(t.Context(), c)
-		require.NoError(t, err)
-		scope := ledger.Scope{World: experiment.Sim, Setting: m.Settings[0]}
-		series := ledger.Series{Scope: scope, Name: "lagging-replica", Extra: true}
-		require.Equal(t, runs, m.Ledger.Counts[series].Runs, verdict)
-	}
+func TestCellsOfARowShareIdenticalAimedRuns(t *testing.T) {
+	c := aimedAt("abd", checkers.Linearizable, "partition,pause")
+	c.Mixes = append(c.Mixes, MixOf("partition"), MixOf("pause"))
+	c.Nodes, c.Runs = []int{3}, 1
+	m, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	scope := ledger.Scope{World: experiment.Sim, Setting: m.Settings[0]}
+	require.Equal(t, 2, m.Ledger.Counts[ledger.Part(scope, ledger.Runs, "lagging-replica")].Runs)
 }

@@ -1,0 +1,186 @@
+package ledger
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// Topic is the kind of thing that a series tests.
+type Topic string
+
+const (
+	Runs    Topic = ""        // ordinary runs, or the aimed runs of a scenario
+	Fault   Topic = "fault"   // any evidence under that fault covers it
+	Claim   Topic = "claim"   // any obligation or evidence about that claim covers it
+	Feature Topic = "feature" // such as deletes or hunts
+)
+
+// Part returns the series of something that a complete campaign would test.
+func Part(scope Scope, topic Topic, name string) Series {
+	return Series{Scope: scope, Name: name, Extra: true, Topic: topic}
+}
+
+// Plan is what is known about a series before its runs. Any series in a ledger is expected to get at least one.
+type Plan struct {
+	Planned int `json:"planned,omitempty"`
+	// Needed means that the campaign cannot hold without a run of the series.
+	Needed bool `json:"needed,omitempty"`
+	// Delegated means that a merged ledger has its runs, in other series.
+	Delegated bool `json:"delegated,omitempty"`
+	// Obstacle says why runs may be missing, as a clause after "because". It is "" if only time limits them.
+	Obstacle string `json:"obstacle,omitempty"`
+}
+
+func (p Plan) merge(other Plan) Plan {
+	return Plan{
+		p.Planned + other.Planned, p.Needed || other.Needed, p.Delegated || other.Delegated, max(p.Obstacle, other.Obstacle),
+	}
+}
+
+// Plan enters a series, or further runs of it.
+func (l *Ledger) Plan(s Series, p Plan) {
+	if s.Topic == Runs || !l.covers(s) {
+		l.Counts.add(s, Count{Plan: p})
+	}
+}
+
+// An Omission is some series that lack evidence for the same reason.
+type Omission struct {
+	World           string
+	Settings, Names []string
+	Aimed           bool   // the names are those of aimed runs
+	Obstacle        string // see [Plan]
+	Undecided       bool   // they had runs, and Obstacle is why the first was undecided
+}
+
+// String returns a sentence such as "abd in docker: power, because node 2 has no data directory".
+func (o Omission) String() string {
+	text := textfmt.List(o.Names)
+	switch {
+	case o.Undecided:
+		text = "the runs of " + text + " were undecided (" + o.Obstacle + ")"
+	case o.Aimed && len(o.Names) == 1:
+		text = "the aimed run " + text
+	case o.Aimed:
+		text = "the aimed runs " + text
+	}
+	if o.Obstacle == "" {
+		text += ", for lack of time"
+	} else if !o.Undecided {
+		text += ", because " + o.Obstacle
+	}
+	if o.World == "" {
+		return text
+	}
+	return textfmt.List(o.Settings) + " in " + o.World + ": " + text
+}
+
+// Missing returns the series that lack runs or evidence, without those that keep the campaign from holding.
+func (l *Ledger) Missing() []Omission {
+	return l.omissions(func(s Series, c Count) bool {
+		if c.Runs == 0 {
+			return !c.Needed && !c.Delegated && !l.covers(s)
+		}
+		return c.Runs < c.Planned || inVain(s, c)
+	})
+}
+
+func inVain(s Series, c Count) bool {
+	return s.Extra && !s.OneSided && c.Runs > 0 && c.Undecided == c.Runs
+}
+
+// covers reports whether other series have tested a fault or a claim.
+func (l *Ledger) covers(s Series) bool {
+	for o, e := range l.Evidence {
+		sameFault := s.Topic == Fault && o.Fault == s.Name && e.Decided()
+		sameClaim := s.Topic == Claim && string(o.Claim) == s.Name
+		if o.Scope == s.Scope && (sameFault || sameClaim) {
+			return true
+		}
+	}
+	return false
+}
+
+// unstarted reports for each scope whether it has planned runs, and has made none.
+func (l *Ledger) unstarted() map[Scope]bool {
+	var totals Table[Scope, Count]
+	for s, c := range l.Counts {
+		totals.add(s.Scope, c)
+	}
+	scopes := map[Scope]bool{}
+	for scope, total := range totals {
+		scopes[scope] = total.Planned > 0 && total.Runs == 0
+	}
+	delete(scopes, Scope{})
+	return scopes
+}
+
+// omissions groups the selected series: first the names within a scope, and then the scopes that have the same names.
+func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
+	var byScope []Omission
+	unstarted := l.unstarted()
+	for _, s := range l.Counts.Keys() {
+		c := l.Counts[s]
+		if !selected(s, c) {
+			continue
+		}
+		o := Omission{
+			World: s.World, Settings: []string{s.Setting}, Names: []string{cmp.Or(s.Name, "further seeds")},
+			Aimed: s.Extra && s.Topic == Runs, Obstacle: c.Obstacle,
+		}
+		if len(unstarted) == 1 { // The campaign has no other scope.
+			o.World = ""
+		}
+		if inVain(s, c) {
+			o.Undecided, o.Obstacle = true, c.FirstUndecided.Reason
+		}
+		if unstarted[s.Scope] && s.Topic == Runs {
+			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, ""
+		}
+		byScope = o.join(byScope, func(x Omission) []string { return x.Settings })
+	}
+	for _, o := range byScope {
+		all = o.join(all, func(x Omission) []string { return x.Names })
+	}
+	return all
+}
+
+// join merges an omission into one that has the same reason and the same list, or else appends it.
+func (o Omission) join(all []Omission, list func(Omission) []string) []Omission {
+	for i, x := range all {
+		if x.World == o.World && x.Aimed == o.Aimed && x.Obstacle == o.Obstacle && slices.Equal(list(x), list(o)) {
+			all[i].Settings = union(x.Settings, o.Settings...)
+			all[i].Names = union(x.Names, o.Names...)
+			return all
+		}
+	}
+	return append(all, o)
+}
+
+// Sentences returns the text of each omission.
+func Sentences(all []Omission) (sentences []string) {
+	for _, o := range all {
+		sentences = append(sentences, o.String())
+	}
+	return sentences
+}
+
+// storedLedger has no methods. Its field omitted also has the derived sentences, for programs that read the JSON.
+type storedLedger Ledger
+
+// MarshalJSON implements json.Marshaler.
+func (l Ledger) MarshalJSON() ([]byte, error) {
+	l.Omitted = slices.Concat(l.Omitted, Sentences(l.Missing()))
+	return json.Marshal(storedLedger(l))
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (l *Ledger) UnmarshalJSON(text []byte) error {
+	err := json.Unmarshal(text, (*storedLedger)(l))
+	derived := Sentences(l.Missing())
+	l.Omitted = union(slices.DeleteFunc(l.Omitted, func(s string) bool { return slices.Contains(derived, s) }))
+	return err
+}

@@ -1,0 +1,130 @@
+package nightly
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// headlineFaults must take effect in each world to which they apply.
+var headlineFaults = []string{"partition", "kill", "clock"}
+
+// plan returns the series of a world. It has a request for the headline faults, and then one for each row.
+func (n *night) plan(ctx context.Context, world string) *planner.Series {
+	series := &planner.Series{Ledger: &n.ledger, Pool: campaign.PoolFor(world, n.cfg.Workers), InTurns: true}
+	series.Pool.Drain, series.Pool.Window = true, 2*series.Pool.Workers()-1
+	requests, firstSeed, seeds := n.realTimeRequests, realTimeSeeds, 100_000
+	if experiment.Simulated(world) {
+		requests, firstSeed, seeds = n.simulatedRequests, 0, matrixSeeds
+	}
+	rows := requests()
+	all := append(n.headlineRequests(rows), rows...)
+	for i, r := range all {
+		r.Spec.Seed = n.seed(firstSeed + i*(seeds/len(all)))
+		r.Execute = n.executePlanned
+		r.Each = func(run planner.Result) bool { return n.notePlanned(ctx, &run) }
+		r.Dropped = func(run *planner.Result) { n.noteDropped(ctx, run) }
+		series.Add(r)
+	}
+	for _, r := range rows {
+		planner.ExpectFaults(&n.ledger, r.Spec, cmp.Or(n.cfg.namedFaults(world), "all"))
+		r.Spec.Claims = nil
+		planner.ExpectPromises(&n.ledger, r.Spec)
+	}
+	return series
+}
+
+// request returns the request for a row's promises.
+func (n *night) request(s experiment.Spec) planner.Request {
+	checked := checkers.SortClaims(slices.Concat(s.Judged(), s.Claimed()))
+	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), NamedByFaults: true, AimAtPromises: true}
+	r.Stated = slices.DeleteFunc(checked, func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		return d.Incidental && len(checked) > 1
+	})
+	r.Budget = planner.Budget{Rounds: 1, Endless: true, Flexible: true}
+	if n.cfg.namedFaults(s.World) == "" {
+		r.DefaultFaults = "all"
+		allFaults := experiment.Simulated(s.World) || nemesis.IsAll(n.cfg.DockerNemesis)
+		r.AnyFault = allFaults && s.SettingDefaults().Nemesis == ""
+	}
+	return r
+}
+
+// headlineRequests requires each headline fault, and each that the user has named, of the first row that has it.
+func (n *night) headlineRequests(rows []planner.Request) (all []planner.Request) {
+	var covered []string
+	for _, r := range rows {
+		named := r.DefaultFaults == "" && !nemesis.IsAll(n.cfg.namedFaults(r.Spec.World))
+		faults, _ := r.Spec.FaultList() // an invalid list fails the first run
+		faults = slices.DeleteFunc(faults, func(f nemesis.Spec) bool {
+			wanted := named || slices.Contains(headlineFaults, f.Kind)
+			return !wanted || slices.Contains(covered, f.Kind)
+		})
+		if len(faults) == 0 {
+			continue
+		}
+		for _, f := range faults {
+			covered = append(covered, f.Kind)
+		}
+		r.Spec.Nemesis, r.Mixes, r.DefaultFaults = nemesis.List(faults), nil, ""
+		r.Budget = planner.Budget{Flexible: true}
+		all = append(all, r)
+	}
+	return all
+}
+
+// simulatedRequests has each row under each mix of faults. Clusters of five nodes are optional.
+func (n *night) simulatedRequests() (all []planner.Request) {
+	for _, nodes := range []int{3, 5} {
+		for _, row := range n.cfg.Settings {
+			var specs []experiment.Spec
+			for _, mix := range matrix.Mixes(experiment.Sim) {
+				specs = append(specs, n.simulatedSpec(row, nodes, mix.Nemesis))
+			}
+			last := len(specs) - 1 // It has all faults.
+			r := n.request(specs[last])
+			r.Mixes = specs[:last]
+			if nodes == 5 {
+				r.Optional, r.Rounds = true, 0
+			}
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+func (n *night) simulatedSpec(row string, nodes int, faults string) experiment.Spec {
+	s := n.simulatedBase
+	s.Nemesis, s.Nodes = faults, nodes
+	n.cfg.choose(&s, row)
+	if faults == "" {
+		n.cfg.override(&s, "nemesis")
+	} else {
+		n.cfg.override(&s)
+	}
+	s.Adjust(experiment.DefaultNodes | experiment.DropFaults)
+	if s.Unfit() {
+		s.Nemesis = "" // no fault of the mix applies
+	}
+	s.Claims = []checkers.Claim{experiment.AllClaims}
+	s.Adjust(experiment.AddNodes)
+	return s
+}
+
+// realTimeRequests are optional, because a short nightly run has time for only a few rows.
+func (n *night) realTimeRequests() (all []planner.Request) {
+	for _, row := range n.realTimeOrder() {
+		r := n.request(n.realTimeSpec(row))
+		r.Optional = true
+		all = append(all, r)
+	}
+	return all
+}

@@ -1,0 +1,61 @@
+package nightly
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// runNeeded makes at most so many simulated runs, of those that the verdict needs.
+func runNeeded(t *testing.T, n *night, most int) {
+	series := n.plan(t.Context(), experiment.Sim)
+	series.Admits = func(run *planner.Run) bool {
+		if run.Priority != planner.Needed {
+			return false
+		}
+		most--
+		return most >= 0
+	}
+	series.Run(t.Context())
+}
+
+func TestASettingThatWasNotSimulatedIsUnknown(t *testing.T) {
+	for runs, want := range map[int]string{8: "unknown", 100: "held"} {
+		n := newNight(config(t))
+		n.cfg.Settings = []string{"abd", "one-one"}
+		runNeeded(t, n, runs)
+		s := n.report()
+		require.Equal(t, want, s.Word())
+		require.Equal(t, want == "unknown", strings.Contains(fmt.Sprint(s.Doubts), "one-one in sim: all runs"), s.Doubts)
+		forTime, _ := s.omissions()
+		require.Regexp(t, "the aimed runs .*power-outages", forTime)
+	}
+}
+
+func TestHeadlineFaultsComeFirstAndAreRequired(t *testing.T) {
+	for named, want := range map[string]string{"": "partition,kill,clock", "all": "partition,kill,clock", "pause": "pause"} {
+		cfg := config(t)
+		cfg.Worlds, cfg.DockerNemesis, cfg.Overrides.Nemesis = []string{experiment.Docker}, "all", named
+		n := newNight(cfg)
+		series := n.plan(t.Context(), experiment.Docker)
+		first := ""
+		series.Admits = func(run *planner.Run) bool {
+			first = cmp.Or(first, run.Spec.Nemesis)
+			return false
+		}
+		series.Run(t.Context())
+		require.Equal(t, want, first)
+
+		var required []string
+		for _, o := range n.ledger.Blocking() {
+			required = appendNew(required, o.Fault)
+		}
+		require.ElementsMatch(t, strings.Split(want, ","), required)
+	}
+}

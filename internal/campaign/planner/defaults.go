@@ -1,0 +1,90 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// DefaultFaults returns the list from which a spec's faults are selected, or "" if the user named each of them.
+// given means that the spec has the user's list. Otherwise it is the setting's, the spec's or the fallback.
+func DefaultFaults(s *experiment.Spec, given bool, fallback string) string {
+	set, err := s.Subject.Setting(s.Setting)
+	switch {
+	case !given && err == nil:
+		return cmp.Or(set.Nemesis, s.Nemesis, fallback)
+	case nemesis.IsAll(s.Nemesis):
+		return s.Nemesis
+	}
+	return ""
+}
+
+// ExpectFaults enters the kinds of fault that a default list, such as "all", has lost in being fitted to a
+// setting and a world. The spec has the faults that remain.
+func ExpectFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
+	used, _ := s.FaultList() // an invalid list fails the first run
+	s.Nemesis = defaults
+	wanted, _ := s.FaultList()
+	for _, f := range wanted {
+		if slices.ContainsFunc(used, func(u nemesis.Spec) bool { return u.Kind == f.Kind }) {
+			continue
+		}
+		obstacle := "such faults cannot be applied"
+		alone := withFaults(s, []nemesis.Spec{f})
+		switch why := experiment.CheckDefault(s, f); {
+		case why != nil:
+			obstacle = why.Error()
+		case !alone.Unfit():
+			obstacle = "such faults are not among the defaults"
+		case f.Traits().Any(harness.Operates | harness.Upgrades): // these exist only if the subject defines them
+			continue
+		}
+		l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Fault, f.Kind), ledger.Plan{Obstacle: obstacle})
+	}
+}
+
+// ExpectPromises enters the promises of a spec's setting, unless the user chose the claims. Those that get no
+// obligation, because each of the campaign's faults suspends them, are omissions.
+func ExpectPromises(l *ledger.Ledger, s experiment.Spec) {
+	calm := withFaults(s, nil)
+	calm.Promised = true
+	expectClaims(l, s, countedClaims(&calm))
+}
+
+// ExpectDefaults enters what the runs of one spec may leave out: some default faults, and the claims that the setting
+// lists or that it promises under one of the spec's faults.
+func ExpectDefaults(l *ledger.Ledger, s experiment.Spec, defaultFaults string) {
+	ExpectFaults(l, s, defaultFaults)
+	if s.Nemesis == "" && s.Schedule == nil { // The list "none" is a deliberate choice.
+		l.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, "faults"),
+			ledger.Plan{Obstacle: "none was named (add --nemesis, such as partition,kill)"})
+	}
+	calm := withFaults(s, nil)
+	deployed, _ := calm.Deployed() // an invalid spec fails the first run
+	claims := slices.Clone(deployed.Claimed)
+	if len(claims) == 0 { // a Deploy function need not list them
+		claims = countedClaims(&calm)
+	}
+	var alone ledger.Ledger
+	Require(&alone, campaign.ScopeOf(&s), s, ledger.Default)
+	for _, o := range alone.Unmet() {
+		claims = append(claims, o.Claim)
+	}
+	counted := countedClaims(&s)
+	expectClaims(l, s, slices.DeleteFunc(claims, func(c checkers.Claim) bool { return slices.Contains(counted, c) }))
+}
+
+func expectClaims(l *ledger.Ledger, s experiment.Spec, claims []checkers.Claim) {
+	for _, c := range claims {
+		if s.Claims == nil && s.CanJudge(c) {
+			l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Claim, string(c)),
+				ledger.Plan{Obstacle: "the setting does not promise that under these faults"})
+		}
+	}
+}

@@ -1,0 +1,253 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// Plan has the runs of a request that have not started.
+type Plan struct {
+	Request
+	ledger *ledger.Ledger
+	shared *scopeState
+
+	shares  []*share
+	queue   []Run // probes, and then aimed runs
+	retries Attempts[retryID]
+	refuted []checkers.Claim // unpromised claims that the opening runs broke
+
+	started, ended   int
+	ordinary, rounds int  // that were started, and queued
+	stalled          bool // the budget has admitted none of its remaining runs
+}
+
+// share is one fault list of the ordinary runs. The lists share the runs in proportion to the obligations that they
+// serve, and each gets at least one.
+type share struct {
+	Run
+	obligations, runs int
+}
+
+// runID identifies a probe or an aimed run, which several requests of a scope may have.
+type runID struct {
+	series ledger.Series
+	seed   uint64
+	faults string
+}
+
+func newPlan(l *ledger.Ledger, r Request, shared *scopeState) *Plan {
+	p := &Plan{Request: r, ledger: l, shared: shared, retries: Attempts[retryID]{}}
+	if r.Dropped == nil {
+		p.Dropped = (*Result).Discard
+	}
+	p.enterShares()
+	p.Runs = len(p.shares)
+	p.AddRuns(r.Runs - p.Runs)
+	if r.Rounds > 0 {
+		p.enqueue(p.Probes(l, &shared.can))
+		shared.probing += len(p.queue)
+		// The final specs depend on the probes, and the runs for unpromised claims on the ordinary runs.
+		r.AimAtPromises = true
+		r.Expect(l, r.Aim(l, 0, Abilities{}))
+	}
+	return p
+}
+
+// enterShares enters the obligations, and the first ordinary run with each fault list.
+func (p *Plan) enterShares() {
+	specs := slices.Insert(slices.Clone(p.Mixes), 0, p.Spec)
+	need := ledger.Required
+	if p.DefaultFaults != "" || p.Optional {
+		need = ledger.Default
+	}
+	var own ledger.Ledger
+	for _, s := range specs {
+		if !p.Series.Extra {
+			Require(&own, p.scope(), p.promises(s), need)
+		}
+	}
+	p.ledger.Merge(&own)
+	unmet := own.Unmet()
+	add := func(s experiment.Spec, priority Priority) {
+		left := Unserved(p.promises(s), unmet)
+		x := &share{Run: p.ordinaryRun(s, priority), obligations: len(unmet) - len(left)}
+		if p.Mixes != nil {
+			x.obligations = 1
+		}
+		p.ledger.Plan(x.series, ledger.Plan{Planned: 1, Needed: x.Priority == Needed})
+		p.shares, unmet = append(p.shares, x), left
+	}
+	for _, s := range specs {
+		add(s, Needed)
+	}
+	if p.Series.Name != "" { // The name stands for all faults of the spec, so only retries may have fewer.
+		return
+	}
+	for _, s := range Cover(p.promises(p.Spec), unmet) {
+		s.Claims, s.Promised = p.Spec.Claims, p.Spec.Promised
+		add(s, Needed)
+	}
+}
+
+func (p *Plan) ordinaryRun(s experiment.Spec, priority Priority) Run {
+	run := Run{Spec: s, Priority: priority, series: p.Series}
+	run.series.Scope = p.scope()
+	if p.Optional {
+		run.Priority = Planned
+	}
+	if p.NamedByFaults {
+		faults := strings.ReplaceAll(cmp.Or(s.Nemesis, "no fault"), ",", "+")
+		run.series.Name = faults + " on " + textfmt.Plural(s.Nodes, "node")
+	}
+	return run
+}
+
+// AddRuns plans further ordinary runs.
+func (p *Plan) AddRuns(n int) {
+	if n > 0 {
+		p.Runs += n
+		p.ledger.Plan(p.shares[0].series, ledger.Plan{Planned: n, Obstacle: p.Limit})
+	}
+}
+
+// Left estimates how many planned runs have not ended. It is 0 only if there is none.
+func (p *Plan) Left() int {
+	unknown := max(0, p.Rounds-p.rounds) * len(catalogue.Aimed(p.Spec.World)) / 2
+	return p.started - p.ended + max(0, p.Runs-p.ordinary) + len(p.queue) + unknown
+}
+
+// OrdinaryRuns counts the ordinary runs of the request's spec that were entered.
+func (p *Plan) OrdinaryRuns() tally.Tally { return p.ledger.Counts[p.shares[0].series].Tally }
+
+// enqueue adds the runs that no other plan of the scope has, and enters them.
+func (p *Plan) enqueue(runs []Run) {
+	for _, run := range runs {
+		id := runID{run.series, run.Spec.Seed, run.Spec.Nemesis}
+		switch {
+		case p.shared.seen[id]:
+			continue
+		case p.rounds >= p.Rounds:
+			run.Priority = Further
+		default:
+			p.shared.seen[id] = true
+			p.ledger.Plan(run.series, ledger.Plan{Planned: 1, Obstacle: p.Limit})
+		}
+		p.queue = append(p.queue, run)
+	}
+}
+
+// opening reports whether an aimed run has to wait: a subject that cannot start needs no probe.
+func (p *Plan) opening() bool { return p.ended < len(p.shares) }
+
+// addRounds queues the rounds of the catalogue that are due, once the runs on which they depend have ended.
+func (p *Plan) addRounds() {
+	if p.Rounds == 0 || p.opening() || p.shared.probing > 0 {
+		return
+	}
+	due := p.Rounds
+	if p.Endless && len(p.queue) == 0 {
+		due = max(due, RoundsFor(p.Spec.World, p.ordinary/(1+len(p.Mixes))))
+	}
+	can := p.shared.can
+	can.refuted = p.refuted
+	for ; p.rounds < due; p.rounds++ {
+		p.enqueue(p.Aim(p.ledger, p.rounds, can))
+	}
+}
+
+// learn notes that a run has ended.
+func (p *Plan) learn(run *Run, r *Result) {
+	for _, a := range r.Uncounted {
+		if p.opening() && a.Verdict == checkers.Broken {
+			p.refuted = append(p.refuted, a.Claim)
+		}
+	}
+	p.ended++
+	p.shared.running--
+	if run.IsProbe() {
+		run.Learn(r)
+		p.shared.probing--
+	}
+	for _, other := range p.shared.plans {
+		other.addRounds()
+	}
+}
+
+// next returns the first run that can start and that the budget admits.
+func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
+	p.stalled = false
+	for i := 0; i < len(p.queue) && !p.opening(); i++ {
+		if run := p.queue[i]; admits(&run) {
+			p.queue = slices.Delete(p.queue, i, i+1)
+			p.expect(&run)
+			return run, true
+		}
+	}
+	aimedRunsFollow := p.ordinary >= len(p.shares) && p.rounds < p.Rounds
+	if aimedRunsFollow && p.shared.running > 0 {
+		return Run{}, false
+	}
+	if run, ok := p.nextOrdinary(admits); ok {
+		return run, true
+	}
+	p.stalled = true
+	return p.nextRetry(admits)
+}
+
+func (p *Plan) nextOrdinary(admits func(*Run) bool) (Run, bool) {
+	behind := slices.MinFunc(p.shares, func(a, b *share) int { return a.runs*b.obligations - b.runs*a.obligations })
+	if p.ordinary < len(p.shares) {
+		behind = p.shares[p.ordinary]
+	}
+	run := behind.Run
+	switch {
+	case behind.runs == 0:
+	case p.ordinary < p.Runs:
+		run.Priority = Planned
+	case p.Endless:
+		run.Priority = Further
+	default:
+		return run, false
+	}
+	if !admits(&run) {
+		return run, false
+	}
+	behind.runs++
+	p.expect(&run)
+	return p.seeded(run), true
+}
+
+func (p *Plan) seeded(run Run) Run {
+	run.Spec.Seed = p.Spec.Seed + uint64(p.ordinary)
+	p.ordinary++
+	return run
+}
+
+// expect enters a further run. It also enters the claims of an aimed run under the kinds of fault that it adds, so
+// that reports show their evidence, or name the lack of it.
+func (p *Plan) expect(run *Run) {
+	if run.Priority == Further {
+		p.ledger.Plan(run.series, ledger.Plan{Planned: 1})
+	}
+	compares := p.Stated != nil && !p.AimAtPromises
+	if !p.AnyFault || run.Entry == nil || compares {
+		return
+	}
+	faults, _ := run.Spec.FaultList() // the run is valid
+	for _, f := range faults {
+		if _, added := related[f.Kind]; !added {
+			continue
+		}
+		for _, c := range countedClaims(&run.Spec) {
+			p.ledger.Require(ledger.Obligation{Scope: p.scope(), Claim: c, Fault: f.Kind}, ledger.Incidental)
+		}
+	}
+}

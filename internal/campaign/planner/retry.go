@@ -1,0 +1,84 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+)
+
+// MostAttempts bounds the runs that are added for one purpose, because it may be impossible to achieve.
+const MostAttempts = 4
+
+// Attempts counts the runs that a campaign has added for lack of evidence, by purpose.
+type Attempts[K comparable] map[K]int
+
+// Take counts a further run, unless its purpose has had all of its attempts.
+func (a Attempts[K]) Take(purpose K) bool {
+	if a[purpose] == MostAttempts {
+		return false
+	}
+	a[purpose]++
+	return true
+}
+
+// EnoughRuns is the sample from which too many undecided runs are no longer attributed to chance.
+const EnoughRuns = 12
+
+// retryID identifies the obligations that share their attempts, because the same run serves them.
+type retryID struct{ fault, list string }
+
+type retryRun struct {
+	Run
+	id retryID
+}
+
+// nextRetry returns a run that may still let the campaign hold, once no other run of the scope can provide evidence.
+func (p *Plan) nextRetry(admits func(*Run) bool) (Run, bool) {
+	busy := func(other *Plan) bool { return !other.stalled && other.Left() > 0 }
+	if p.ended == 0 || p.shared.running > 0 || slices.ContainsFunc(p.shared.plans, busy) {
+		return Run{}, false
+	}
+	x := p.retry()
+	if x == nil || !admits(&x.Run) {
+		return Run{}, false
+	}
+	p.retries.Take(x.id)
+	p.ledger.Plan(x.series, ledger.Plan{Planned: 1})
+	p.Runs++
+	return p.seeded(x.Run), true
+}
+
+// retry returns a run for a series with too many undecided runs, or for an unmet obligation. It may return nil.
+func (p *Plan) retry() *retryRun {
+	if p.Series.Extra {
+		return nil
+	}
+	for _, x := range p.shares {
+		switch c := p.ledger.Counts[x.series]; {
+		case c.Failed == 0 && tally.Tolerated(c.Undecided, c.Runs):
+		case c.Failed == 0 && p.Flexible && tally.Tolerated(c.Undecided, EnoughRuns):
+			return &retryRun{Run: Run{Spec: x.Spec, Priority: Needed, series: x.series}}
+		default: // The campaign cannot hold.
+			return nil
+		}
+	}
+	for _, o := range p.ledger.UnmetIn(p.scope()) {
+		for _, x := range p.shares {
+			s, ok := Narrow(p.promises(x.Spec), o)
+			id := retryID{o.Fault, s.Nemesis}
+			if !ok || p.retries[id] == MostAttempts {
+				continue
+			}
+			run := Run{Spec: x.Spec, Flags: "--nemesis " + cmp.Or(s.Nemesis, catalogue.NoFault), series: x.series}
+			run.Spec.Nemesis, run.Spec.Schedule = s.Nemesis, s.Schedule
+			if p.ledger.Evidence[o].Blocks() {
+				run.Priority = Needed
+			}
+			return &retryRun{run, id}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Priority says how much the verdict depends on a run.
+type Priority int
+
+const (
+	Planned Priority = iota // it is named as an omission if it is not made
+	Needed                  // the campaign cannot hold without it
+	Further                 // it only uses spare time
+)
+
+// Run is a planned run.
+type Run struct {
+	Spec experiment.Spec
+	// Entry is the scenario of an aimed run or a probe, and nil in an ordinary run.
+	Entry *catalogue.Entry
+	// Flags are those in which the run differs from the request's spec and mixes, apart from its seed.
+	Flags    string
+	Priority Priority
+	// Index counts the earlier runs of the request.
+	Index int
+	// Stated is [Request.Stated].
+	Stated []checkers.Claim
+	// Learn receives the result of a probe. It is nil in other runs.
+	Learn func(*Result)
+
+	series ledger.Series
+	step   string // the site of its crash, if the entry has Steps
+}
+
+// IsProbe reports whether the plan depends on the result of the run.
+func (r *Run) IsProbe() bool { return r.Learn != nil }
+
+// Result is a run that has ended. Outcome and Dir may be nil.
+type Result struct {
+	ledger.Run
+	Spec    experiment.Spec
+	Entry   *catalogue.Entry
+	Flags   string
+	Outcome *trial.Outcome
+	Err     error
+	Dir     *results.Dir
+	// CPU is optional.
+	CPU time.Duration
+}
+
+// Discard removes the run's directory.
+func (r *Result) Discard() {
+	if r.Dir != nil {
+		_ = os.RemoveAll(r.Dir.Path()) // a directory that remains is harmless
+	}
+}
+
+// Classify returns the result for what experiment.Execute returned.
+func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Result {
+	var counts func(checkers.Claim) bool
+	if r.Stated != nil {
+		promised := Promises(&r.Spec)
+		counts = func(c checkers.Claim) bool {
+			return promised(c) && (slices.Contains(r.Stated, c) || out.Result(c).Verdict != checkers.Unknown)
+		}
+	}
+	run := campaign.Classify(ctx, &r.Spec, out, err, counts)
+	run.Series = cmp.Or(r.series, run.Series)
+	if r.Entry != nil {
+		r.MarkAimed(&run, err)
+	}
+	return Result{Run: run, Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err}
+}
+
+// MarkAimed moves the result of an aimed run or a probe to its extra series. err is the error that ended the run.
+func (r *Run) MarkAimed(run *ledger.Run, err error) {
+	run.Series = r.series
+	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
+	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
+		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
+	})
+	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
+	subjectLacksOperation := r.IsProbe() && errors.Is(err, clientcheck.ErrClient)
+	inapplicable := (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed
+	switch {
+	case inapplicable, r.Entry == sizeProbe && len(run.Findings) > 0:
+		run.Untested = run.Reason()
+		run.Findings, run.Answers, run.Uncounted = nil, nil, nil
+	case r.Entry.InRecovery && run.SitesUnreached: // the other faults only prepare that crash
+		run.Untested = "the restarted node did not reach that step"
+	case r.step != "" && run.SitesUnreached:
+		run.Untested = "the server did not reach that step in time; " + compactOften
+	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
+		run.Untested = "no fault was seen to take effect"
+	}
+}
