@@ -24,6 +24,7 @@ import "github.com/assay-chaos/assay/subject"
 //	Settings   []Setting           // the configurations to test, the weakest first
 //	Workloads  []string            // the workloads that its clients support, the default first; nil: register
 //	Deletes    bool                // its clients can delete keys
+//	ExplicitDeletes bool           // no driver has merely assumed that
 //	Variations []subject.Variation // optional changes to a setting
 //	Options    []subject.Option    // parameters that a run can set, and a hunt varies
 //	Releases   string              // what --release accepts; "": there is only one release

@@ -76,7 +76,11 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 		case lossesUndecided(in, r.Claim):
 			*r = notAwaited(*r)
 		case ImpliesDurability(r.Claim):
-			applyLosses(in, r, fresh())
+			losses := fresh()
+			if r.Claim == Linearizable && losses.Stale == nil {
+				losses.Stale = weak.FindComeback(o.understood(NoLostWrites, in), o.durability())
+			}
+			applyLosses(in, r, losses)
 		case r.Claim == NoLostElements && !isCustom(r.Claim):
 			applyLosses(in, r, o.losses(in, false))
 		}

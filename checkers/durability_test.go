@@ -1,6 +1,8 @@
 package checkers_test
 
 import (
+	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -162,4 +164,33 @@ func TestLostUpdatesAreNoLostTransfers(t *testing.T) {
 	require.Equal(t, Unknown, judge(history.List{9, 11}, move, move))
 	require.Equal(t, Held, judge(history.List{9, 11}, move))
 	require.Equal(t, Broken, judge(history.List{10, 10}, move))
+}
+
+// The verdict on a final read must be the one that the same read gets as the last operation of the history.
+func TestFinalReadsAreReads(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 0))
+	comebacks := 0
+	for range 3000 {
+		steps := []step{{f: history.Write, arg: 1, out: history.Nil, outcome: history.OK}}
+		written := history.Value(1)
+		anyValue := func() history.Value { return 1 + history.Value(rng.IntN(int(written))) }
+		for range 4 {
+			next := step{f: history.Read, out: anyValue(), outcome: history.OK}
+			if rng.IntN(2) == 0 {
+				written++
+				outcome := []history.Outcome{history.OK, history.Info}[rng.IntN(2)]
+				next = step{f: history.Write, arg: written, out: history.Nil, outcome: outcome}
+			}
+			steps = append(steps, next)
+		}
+		final := anyValue()
+		check := func(in Input) Result { return Check(in, []Claim{Linearizable}, Budget{}, JudgeOptions{})[0] }
+		want := check(Input{History: historyOf(append(steps, step{f: history.Read, out: final, outcome: history.OK})...)})
+		got := check(Input{History: historyOf(steps...), FinalReads: [][]harness.Replica{{{Present: true, Value: final}}}})
+		require.Equal(t, want.Verdict, got.Verdict, "%v, then %d: %s", steps, final, got.Reason)
+		if strings.Contains(got.Reason, "a final read returned") {
+			comebacks++
+		}
+	}
+	require.Positive(t, comebacks)
 }

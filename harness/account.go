@@ -44,6 +44,8 @@ type Account struct {
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
 	// QuietWaits are the waits of the quiet checks, in time order; see [Test.Quiet].
 	QuietWaits []QuietWait `json:"quiet_waits,omitempty"`
+	// MissedStep describes the first [Condition] that was not met in time, or is "".
+	MissedStep string `json:"missed_step,omitempty"`
 	// InferredReplicas is [Test.Replicas] if the replicas of each key were inferred from that number, and otherwise 0.
 	InferredReplicas int `json:"inferred_replicas,omitempty"`
 	// Leadership is nil if the run did not look for a leader.

@@ -49,10 +49,19 @@ type slot struct {
 	err      error      // of op, once it has completed
 	id       int        // op's ID in the recorder
 	route    uint64     // op's gen.Op.Route
+	extra    *extraRead // nil if op is the generator's
 
 	transcriber atomic.Pointer[transcriber] // of the latest operation that the worker started
 
 	goroutine string // of the worker, in a simulated world
+}
+
+// writes reports whether the slot's operation may change data.
+func (s *slot) writes() bool {
+	if s.txn != nil {
+		return s.txn.Writes()
+	}
+	return !s.op.F.ReadOnly()
 }
 
 // addSlots creates a slot at each of the given nodes, and then some spare slots that have no node yet.

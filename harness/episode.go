@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,6 +31,12 @@ type episode struct {
 	ended     atomic.Bool               // it is healed, or will not begin
 	done      atomic.Bool               // it has ended, and the wait for its nodes is over
 	readyAt   atomic.Int64              // when that wait ended; 0: it restarted no node
+
+	// Only a step uses these.
+	inPlace, proved atomic.Bool // Apply has returned, and so has its verification
+	mayHeal, undone atomic.Bool
+	disarm          atomic.Pointer[context.CancelFunc]
+	window          time.Duration // for its trigger
 
 	// Other tasks may read these once ended is set.
 	hits     *DiskHits
@@ -63,6 +70,14 @@ func (e *episode) faultID() int { return *e.id.Load() }
 func (e *episode) replaced() bool {
 	p := e.placement.Load()
 	return p != nil && p.replaced
+}
+
+// release lets a step heal its fault, or stop waiting for its trigger.
+func (e *episode) release() {
+	e.mayHeal.Store(true)
+	if disarm := e.disarm.Load(); disarm != nil {
+		(*disarm)()
+	}
 }
 
 // finish releases everything that waits for the episode.
@@ -102,6 +117,9 @@ type episodeList struct {
 // add appends an episode that is to stay in force for length.
 func (l *episodeList) add(plan Episode, length time.Duration) *episode {
 	e := &episode{Episode: plan, length: length, healed: history.Never}
+	if plan.Step != nil && plan.Traits.Any(Kills) {
+		e.Traits |= Brief
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.list = append(l.list, e)

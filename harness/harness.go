@@ -212,6 +212,8 @@ type Episode struct {
 	Traits Traits
 	// Retarget, if not nil, replaces Fault if some of its nodes have stopped for good.
 	Retarget Retargeter
+	// Step, if not nil, makes the episode a step. Either all episodes of a test are steps, or none.
+	Step *Waits
 }
 
 // Fault is one fault on specific targets, expressed as calls to a [World]. Every fault has a lease:

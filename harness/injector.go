@@ -145,6 +145,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 	lease := max(e.longest, time.Duration(e.end-e.started)) + in.opts.LeaseMargin
 	err := in.stepOf(ctx, f, func(ctx context.Context) error { return f.Apply(ctx, in.worldOf(e), lease) })
 	e.appliedAt, e.applyErr = in.now(), err
+	e.inPlace.Store(true)
 	if err != nil {
 		in.rec.FaultEffect(e.faultID(), in.proof("", err))
 		return
@@ -200,6 +201,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 	if e.endedOutage && err != nil { // its nodes may have refused to start
 		err = in.undo(ctx, e)
 	}
+	e.undone.Store(true)
 	var evidence string
 	if err == nil {
 		evidence, err = in.verify(ctx, e, Fault.ProveHealed)

@@ -32,6 +32,7 @@ type load struct {
 	stopping  *stopping
 	recovery  *recovery
 	clients   *clients
+	traffic   *traffic
 
 	gen     gen.Generator
 	genDone bool
@@ -71,7 +72,7 @@ func (l *load) run(ctx context.Context, end int64, over func() bool) error {
 	for !l.stopping.due(ctx) {
 		now := l.now()
 		wake := min(end, now+tick)
-		if l.bursts.enabled() {
+		if l.bursts.enabled() || l.traffic.enabled {
 			wake = min(wake, now+burstPoll)
 		}
 		if now >= end {
@@ -122,7 +123,7 @@ func (l *load) offer(now int64) (next int64, err error) {
 	if l.suspended {
 		return next, nil
 	}
-	if l.quiet.paused.Load() {
+	if l.quiet.paused.Load() || (l.traffic.enabled && l.offerReads()) {
 		return now + int64(quietPoll), nil
 	}
 	for !l.genDone && !l.idle.Empty() && !l.stopping.stopped {
@@ -242,6 +243,13 @@ func (l *load) completed(c *Completion) error {
 		l.rest(c.Worker, s.op.Return+int64(pause))
 	} else {
 		l.idle.Add(c.Worker)
+	}
+	if l.traffic.enabled {
+		l.traffic.completed(s)
+	}
+	if s.extra != nil {
+		s.extra = nil
+		return nil
 	}
 	return l.update(c.Worker)
 }

@@ -27,6 +27,7 @@ type manifest struct {
 	stopping   *stopping
 	clients    *clients
 	failFast   *failFast
+	stepper    *stepper
 	script     *ScriptRecord // nil without a script
 }
 
@@ -67,6 +68,9 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 	for _, c := range crashes {
 		c.At -= m.start
 		a.Crashes = append(a.Crashes, c)
+	}
+	if missed := m.stepper.missed.Load(); missed != nil {
+		a.MissedStep = *missed
 	}
 	a.Disks = m.files.diskUse(ctx)
 	a.Sites, a.QuietWaits = m.sites(), m.quiet.recorded()

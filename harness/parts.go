@@ -24,6 +24,7 @@ type run struct {
 	faults     *injector
 	quiet      *quiet
 	timetable  *timetable
+	stepper    *stepper
 	startup    *startup
 	stopping   *stopping
 	recovery   *recovery
@@ -76,6 +77,8 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		env: env, episodes: episodes, delay: delay, bursts: bursts, ready: ready, leaders: leaders, faults: faults,
 		quiet: quiet,
 	}
+	traffic := &traffic{roster: roster, enabled: t.stepped()}
+	stepper := &stepper{timetable: timetable, roster: roster, traffic: traffic}
 	startup := &startup{env: env, roster: roster, episodes: episodes, ready: ready}
 
 	// The clients and the load.
@@ -103,7 +106,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	load := &load{
 		env: env, roster: roster, bursts: bursts, progress: progress, sampler: sampler, quiet: quiet,
 		timetable: timetable, stopping: stopping, recovery: recovery, clients: clients, activity: activity,
-		gen: t.Workload.Generator, idle: gen.NewSet(t.Clients), places: places,
+		gen: t.Workload.Generator, idle: gen.NewSet(t.Clients), places: places, traffic: traffic,
 	}
 	director := &director{
 		env: env, roster: roster, episodes: episodes, targets: targets, faults: faults, stopping: stopping,
@@ -123,14 +126,14 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		env: env, roster: roster, episodes: episodes, delay: delay, replicas: replicas, crashes: crashes,
 		ready: ready, leaders: leaders, invariants: invariants, versions: versions, logs: logs, files: files,
 		overloads: overloads, outage: outage, quiet: quiet, stopping: stopping, clients: clients, failFast: failFast,
-		script: script,
+		script: script, stepper: stepper,
 	}
 	return &run{
 		env: env, roster: roster, bursts: bursts, leaders: leaders, progress: progress, sampler: sampler,
 		invariants: invariants, inspected: inspected, versions: versions, logs: logs, files: files,
 		overloads: overloads, faults: faults, quiet: quiet, timetable: timetable, startup: startup,
 		stopping: stopping, recovery: recovery, clients: clients, load: load, failFast: failFast, settler: settler,
-		manifest: manifest, director: director,
+		manifest: manifest, director: director, stepper: stepper,
 		result: result,
 	}
 }

@@ -19,7 +19,8 @@ import (
 //  2. The load resumes until every member has served an operation and one write has succeeded, for Test.RecoverWithin.
 //  3. The load stops again until the replicas agree on those writes.
 //
-// There is no check before an episode that is Eager or that begins as the previous one ends.
+// There is no check before an episode that is Eager or that begins as the previous one ends. A run whose
+// faults are steps has only the checks of the condition [Agreed].
 type QuietChecks struct {
 	// MustConverge and MustServe make a missed bound end the run. Otherwise the run continues, and omits
 	// that kind of wait from then on.
@@ -97,10 +98,7 @@ func (q *quiet) note(s *slot, done bool) {
 	if q.keys == nil {
 		q.keys = map[int32]bool{}
 	}
-	writes := !op.F.ReadOnly()
-	if s.txn != nil {
-		writes = s.txn.Writes()
-	}
+	writes := s.writes()
 	q.keys[op.Key], q.writes = true, q.writes || writes
 	for _, m := range s.txn {
 		q.keys[m.Key] = true
@@ -129,6 +127,14 @@ func (q *quiet) check(ctx context.Context) {
 	q.delay.heldSince.Store(history.Never)
 	q.delay.late.Add(q.now() - from)
 	q.paused.Store(q.missed.Load())
+}
+
+// compare performs the first wait of a check.
+func (q *quiet) compare(ctx context.Context) {
+	if q.membersUp(ctx) {
+		q.awaitAgreement(ctx)
+		q.paused.Store(q.missed.Load())
+	}
 }
 
 func (q *quiet) membersUp(ctx context.Context) bool {
@@ -176,7 +182,9 @@ func (q *quiet) awaitAgreement(ctx context.Context) bool {
 		for _, key := range slices.Sorted(maps.Keys(q.keys)) {
 			keys = append(keys, q.env.keys()[key])
 		}
-		clear(q.keys)
+		if !q.test.stepped() { // whose restarts may damage any key
+			clear(q.keys)
+		}
 	})
 	from, bound := q.now(), max(q.test.Settle, q.test.RecoverWithin)
 	var err error

@@ -315,7 +315,11 @@ func (r *run) followTimetable(ctx context.Context) error {
 		return nil
 	}
 	begin := r.phase(history.PhaseFaults)
-	r.timetable.begin(ctx, begin)
+	if t.stepped() {
+		r.stepper.begin(ctx, begin)
+	} else {
+		r.timetable.begin(ctx, begin)
+	}
 	return r.load.run(ctx, begin+int64(t.During), r.faults.over)
 }
 

@@ -22,6 +22,8 @@ type Site struct {
 	// First and Last are the times of the first and the last pass.
 	First int64 `json:"first"`
 	Last  int64 `json:"last"`
+	// Shrinks means that a pass of this [BeforeTruncate] site has made its file shorter.
+	Shrinks bool `json:"shrinks,omitempty"`
 }
 
 // SitePoint is the first part of the name of a [Site].

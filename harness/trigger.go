@@ -23,7 +23,12 @@ func (in *injector) awaitTrigger(ctx context.Context, armed *episode, t Triggere
 		ctx, cancel = in.world.Timeout(ctx, cutoff-time.Duration(in.now()))
 		defer cancel()
 	}
-	e.Fault, e.For = t.Await(ctx, in.world, armed.length, in.opts.LeaseMargin)
+	window, margin := armed.length, in.opts.LeaseMargin
+	if e.Step != nil {
+		window += armed.window
+		margin += in.longestStep(armed)
+	}
+	e.Fault, e.For = t.Await(ctx, in.world, window, margin)
 	e.At = time.Duration(in.now() - origin)
 	armed.triggered.Store(&e)
 	return e

@@ -73,7 +73,7 @@ func whose(f harness.Fault) string {
 
 // Variant returns "clients" or "replies" for a client partition, and "" for a partition among nodes.
 func (p *Partition) Variant() string {
-	if p.cutsClients() {
+	if p.cutsClients() || p.Shape == shapeDeaf {
 		return p.Shape
 	}
 	return ""

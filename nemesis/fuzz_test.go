@@ -11,7 +11,8 @@ import (
 
 // A list that is accepted prints as a list that parses to the same entries.
 func FuzzParse(f *testing.F) {
-	for _, seed := range []string{"", "all", "kill:one@500ms,survivable", "link:loss:n0-to-n1:60%@0s-2s", "power:unsynced:all:5ms", "kill:,"} {
+	for _, seed := range []string{"", "all", "kill:one@500ms,survivable", "link:loss:n0-to-n1:60%@0s-2s", "power:unsynced:all:5ms", "kill:,",
+		"kill:part=lead-left@0s-1s@first=5-writes@until=hit/serving@then=agreed@rounds=2@patient"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -59,7 +59,7 @@ func linksBetween(a, b []int) (links []harness.Link) {
 }
 
 func partitionConflicts(d Draw) error {
-	if d.namesGroup() && slices.Contains([]string{shapeHalves, shapeBridge, shapeRing}, d.Variant) {
+	if d.namesGroup() && slices.Contains([]string{shapeHalves, shapeBridge, shapeRing, shapeDeaf}, d.Variant) {
 		return errors.New("a zone or a list of nodes is one side of the partition: omit the shape, or use one-way")
 	}
 	return nil

@@ -20,6 +20,7 @@ const (
 	shapeBridge   = "bridge"   // two parts, and one node that sees both
 	shapeRing     = "ring"     // majorities-ring: every node sees a majority, no two the same one
 	shapeOneWay   = "one-way"  // one node can receive but not send
+	shapeDeaf     = "deaf"     // one node can send but not receive
 	shapeIsolated = "isolated" // for an entry with a target and no shape
 )
 
@@ -41,24 +42,29 @@ type Partition struct {
 	ownClients  bool // only a script's own clients use the links, so nothing can probe them
 }
 
-var nodeShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
+var (
+	drawnShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
+	nodeShapes  = append(slices.Clone(drawnShapes), shapeDeaf)
+)
 
 var partitionKind = Kind{
-	Name:          "partition",
-	Doc:           "cut the network between nodes",
-	Variants:      append(slices.Clone(nodeShapes), ofClients, ofReplies),
-	OnlyNamed:     []string{ofClients, ofReplies},
-	Options:       []Option{Target.For("", ofClients, ofReplies), OneOf(leader, same).For(nodeShapes...)},
-	conflicts:     partitionConflicts,
-	VariantNeeds:  map[string]harness.Capability{ofClients: harness.CanCutClients, ofReplies: harness.CanCutClients},
-	VariantTraits: map[string]harness.Traits{ofReplies: harness.Partitions | harness.NotHunted},
-	untold:        nodeShapes, // a shape may be replaced by another
-	Needs:         harness.CanCut,
-	Traits:        harness.Partitions,
-	On:            Network,
-	InAll:         true,
-	Draw:          drawPartition,
-	New:           func() harness.Fault { return &Partition{} },
+	Name:         "partition",
+	Doc:          "cut the network between nodes",
+	Variants:     append(slices.Clone(nodeShapes), ofClients, ofReplies),
+	OnlyNamed:    []string{shapeDeaf, ofClients, ofReplies},
+	Options:      []Option{Target.For("", ofClients, ofReplies), OneOf(leader, same).For(nodeShapes...)},
+	conflicts:    partitionConflicts,
+	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients, ofReplies: harness.CanCutClients},
+	VariantTraits: map[string]harness.Traits{
+		ofReplies: harness.Partitions | harness.NotHunted, shapeDeaf: harness.Partitions | harness.NotHunted,
+	},
+	untold: drawnShapes, // a shape may be replaced by another
+	Needs:  harness.CanCut,
+	Traits: harness.Partitions,
+	On:     Network,
+	InAll:  true,
+	Draw:   drawPartition,
+	New:    func() harness.Fault { return &Partition{} },
 }
 
 func drawPartition(d Draw) harness.Fault {
@@ -153,6 +159,11 @@ func NewPartition(id, shape string, order []int) *Partition {
 			p.Links = append(p.Links, harness.Link{From: order[0], To: b})
 		}
 		p.Text = nodeList(order[:1]) + " is not heard by " + nodeList(sorted(order[1:]))
+	case shapeDeaf:
+		for _, b := range order[1:] {
+			p.Links = append(p.Links, harness.Link{From: b, To: order[0]})
+		}
+		p.Text = nodeList(order[:1]) + " does not hear " + nodeList(sorted(order[1:]))
 	default:
 		p.Shape = shapeOne
 		p.split(order[:1], order[1:])

@@ -24,7 +24,7 @@ var (
 	roleTarget  = NewAmount(rolePrefix+"ROLE", nameOf("a role"))
 	stateTarget = NewAmount(statePrefix+"STATE", nameOf("a state"))
 	zoneTarget  = NewAmount(zonePrefix+"ZONE", nameOf("a zone"))
-	places      = []Option{nodeTarget.Option, roleTarget.Option, stateTarget.Option, zoneTarget.Option}
+	places      = []Option{nodeTarget.Option, roleTarget.Option, stateTarget.Option, zoneTarget.Option, partTarget.Option}
 )
 
 var nodeForm = regexp.MustCompile(`^n(0|[1-9]\d{0,3})$`)
@@ -56,8 +56,10 @@ func placeConflicts(d Draw) error {
 	_, role := roleTarget.In(d)
 	_, state := stateTarget.In(d)
 	_, zone := zoneTarget.In(d)
+	_, part := partTarget.In(d)
 	switch several := slices.ContainsFunc(sizes[1:], d.Has); {
-	case d.placed() && (d.Has(leader) || d.Has(same)), nodes != nil && (role || state || zone):
+	case d.placed() && (d.Has(leader) || d.Has(same)), nodes != nil && (role || state || zone),
+		part && (nodes != nil || role || state || zone || several):
 		return errors.New("it has two targets: use two entries")
 	case (len(nodes) == 1 || state) && several:
 		return errors.New("a node or a state selects one node, and cannot have a size")

@@ -56,6 +56,9 @@ func (c Cluster) Schedule(
 	if err := checkPairs(specs, c.Nodes); err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(specs, Spec.IsStep) {
+		return c.scheduleSteps(possible, seed, specs, length)
+	}
 	bootSpecs := slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return !s.When.Boot })
 	boots, err := c.bootEpisodes(seed, bootSpecs)
 	if err != nil {
@@ -385,8 +388,9 @@ type stored struct {
 	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
 
-	UntilFailover  bool    `json:"until_failover,omitempty"`
-	FailoverFactor float64 `json:"failover_factor,omitempty"`
+	UntilFailover  bool           `json:"until_failover,omitempty"`
+	FailoverFactor float64        `json:"failover_factor,omitempty"`
+	Step           *harness.Waits `json:"step,omitempty"`
 }
 
 // storedAim is the JSON form of a [harness.Aim].
@@ -408,7 +412,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 			Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String(),
 		}
 		s.UntilFailover, s.FailoverFactor = e.UntilFailover, e.FailoverFactor
-		s.Movable = e.Retarget != nil
+		s.Movable, s.Step = e.Retarget != nil, e.Step
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
@@ -466,7 +470,12 @@ func Decode(data []byte) ([]harness.Episode, error) {
 }
 
 func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
-	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Eager: s.Eager, Entry: s.Entry}
+	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Eager: s.Eager, Entry: s.Entry, Step: s.Step}
+	if s.Step != nil {
+		if err := validateConditions(slices.Concat(s.Step.Before, s.Step.Begun, s.Step.Healed)); err != nil {
+			return e, err
+		}
+	}
 	e.UntilFailover, e.FailoverFactor = s.UntilFailover, s.FailoverFactor
 	if s.Leader == nil {
 		e.Fault, err = k.read(s.Fault)

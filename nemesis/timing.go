@@ -28,6 +28,11 @@ type Timing struct {
 	Times int
 	// Boot requests one episode during the first start of the nodes: "power@boot". See [Boot].
 	Boot bool
+	// First, Until and Then are the conditions of a step, separated by slashes; see docs/reference/faults.md#steps.
+	First, Until, Then string
+	// Rounds repeats all steps of the list, and Patient is [harness.Waits.Patient].
+	Rounds  int
+	Patient bool
 }
 
 const (
@@ -66,7 +71,7 @@ func (t Timing) String() (text string) {
 	if t.Times > 0 {
 		text += fmt.Sprintf("@%dx", t.Times)
 	}
-	return text
+	return text + t.stepSuffix()
 }
 
 // parseTimed reads one entry of a list, which may end in a timing.
@@ -79,7 +84,10 @@ func parseTimed(entry string) (Spec, error) {
 	times := 0
 	for _, when := range fields[1:] {
 		n, counts := parseTimes(when)
-		switch {
+		switch isStep, err := s.When.parseStep(when); {
+		case err != nil:
+			return s, fmt.Errorf("%s: %w", entry, err)
+		case isStep:
 		case counts && times == 0:
 			times = n
 		case counts || s.When != Timing{}:

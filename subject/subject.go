@@ -41,6 +41,8 @@ type Subject struct {
 	Workloads []string
 	// Deletes means that the clients can delete keys, so aimed runs and hunts include deletions.
 	Deletes bool
+	// ExplicitDeletes means that no driver has merely assumed that. A delete without effect is then a violation.
+	ExplicitDeletes bool
 	// Variations are optional changes to the settings that have a Deploy function.
 	Variations []Variation
 	// Options are the parameters that a run can set. The System must be [Configurable].

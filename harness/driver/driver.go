@@ -42,6 +42,8 @@ type Info struct {
 	Workloads, Native []string
 	// CAS and Deletes report whether the clients can compare and set, and delete keys.
 	CAS, Deletes bool
+	// AssumesDeletes means that the driver has guessed the request that deletes a key.
+	AssumesDeletes bool
 	// Inspects reports whether Inspect can read a node's own state.
 	Inspects bool
 	// Leads reports whether the driver is a [Leader] that works with these options.

@@ -102,6 +102,11 @@ func (n nodeSites) Pass(now int64, point harness.SitePoint, object string) (end 
 	return n.trap.pass(n.node, s, now)
 }
 
+func (n nodeSites) Shrinks(path string) {
+	s := n.w.sites.find(siteKey{harness.BeforeTruncate, path}, len(n.w.nodes))
+	s.byNode[n.id].Shrinks = true
+}
+
 func (n nodeSites) Delay(failpoint string) time.Duration {
 	if n.delay.Choose == nil {
 		return 0

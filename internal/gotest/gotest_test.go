@@ -354,7 +354,7 @@ func TestTwice(t *testing.T) {
 func TestPorcupineChecksEveryKey(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2")
 	require.True(t, passed, out)
-	require.Regexp(t, `Porcupine agrees on \d+ of \d+ keys\n`, out)
+	require.Regexp(t, `Porcupine agrees on [\d,]+ of [\d,]+ keys[;\n]`, out)
 
 	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=2", "-assay.checker=assay")
 	require.True(t, passed, out)

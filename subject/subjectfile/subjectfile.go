@@ -89,7 +89,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 	if len(settings) == 0 {
 		settings = format.Named[format.System]{{Name: "default"}}
 	}
-	s := &subject.Subject{Name: l.doc.Name, Doc: l.doc.Doc, Deletes: true}
+	s := &subject.Subject{Name: l.doc.Name, Doc: l.doc.Doc, Deletes: true, ExplicitDeletes: true}
 	var used []string
 	var assembled []assemble.Result
 	var lacking []error
@@ -113,6 +113,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 		}
 		used, assembled = append(used, r.Used...), append(assembled, r)
 		s.Settings, s.Deletes = append(s.Settings, r.Setting), s.Deletes && r.Driver.Deletes
+		s.ExplicitDeletes = s.ExplicitDeletes && !r.Driver.AssumesDeletes
 		for _, w := range r.Driver.Workloads {
 			if !slices.Contains(s.Workloads, w) {
 				s.Workloads = append(s.Workloads, w)

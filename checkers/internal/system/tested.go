@@ -85,7 +85,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 			note(verdict.UnverifiedFaults, faults.missingInScript(in))
 			note(verdict.IdleClients, deadAnswers(in))
 		} else {
-			note(verdict.IncompleteRun, absent(in), cutShort(in))
+			note(verdict.IncompleteRun, absent(in), cutShort(in), missedStep(in, opts))
 			note(verdict.NoConcurrency, alone(in, opts))
 			note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
 			note(verdict.TooFewOperations, tooFewOps(h, opts))
@@ -117,6 +117,14 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		return res
 	}
+}
+
+// missedStep reports a wait in vain. The caller of a sampled run decides whether its system had to react.
+func missedStep(in verdict.Input, opts TestedOptions) []string {
+	if in.Account == nil || in.Account.MissedStep == "" || opts.Sampled {
+		return nil
+	}
+	return []string{in.Account.MissedStep + " while a step waited for that (@patient waits longer)"}
 }
 
 // deadAnswers reports the nodes whose requests must have gone to a different node.

@@ -18,19 +18,34 @@ type Entry struct {
 	Claims     []checkers.Claim
 	Worlds     []string
 	ExtraNodes bool
-	Steps      harness.SitePattern
-	InRecovery bool
+	Steps      []Step
+	FullLength bool
+	Walks      int
+	Sites      harness.SitePattern
+	During     Procedure
 	// Early means that a hunt starts with an optional entry, as it does with the required ones.
 	Early bool
 }
+
+// Procedure is something in which a server changes its files in several steps.
+type Procedure string
+
+const (
+	Compaction Procedure = "compaction"
+	Recovery   Procedure = "recovery"
+	Failover   Procedure = "failover" // includes the former leader's catch-up
+)
 
 // UnmarshalYAML implements [yaml.Unmarshaler].
 func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 	err := e.decode(n, map[string]field{
 		"exposes":     {&e.Claims, "a list of claims"},
 		"worlds":      {&e.Worlds, "a list of worlds"},
-		"steps":       {&e.Steps, "a pattern of sites"},
-		"in-recovery": {&e.InRecovery, "true or false"},
+		"steps":       {&e.Steps, "a list of steps"},
+		"full-length": {&e.FullLength, "true or false"},
+		"walks":       {&e.Walks, "a number"},
+		"sites":       {&e.Sites, "a pattern of sites"},
+		"during":      {&e.During, "a procedure"},
 		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},
 	})
@@ -66,6 +81,9 @@ func inWorld(all []*Entry, world string) []*Entry {
 		return e.Worlds != nil && !slices.Contains(e.Worlds, world)
 	})
 }
+
+// HasSteps reports whether the faults of the entry's runs are steps.
+func (e *Entry) HasSteps() bool { return e.Steps != nil || e.Walks > 0 }
 
 // Exposes reports whether the entry is aimed at a claim.
 func (e *Entry) Exposes(c checkers.Claim) bool {

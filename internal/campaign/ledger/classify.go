@@ -68,6 +68,7 @@ func Classify(e Ending) Run {
 	}
 	if e.Recorded != nil && e.Recorded.Account != nil {
 		r.ClientWarning = e.Recorded.Account.ClientWarning
+		r.MissedStep = e.Recorded.Account.MissedStep
 		r.SitesUnreached = sitesUnreached(e.Recorded.Account.Planned)
 	}
 	r.Verified, r.Unverified = e.faults(tested.Unverified)

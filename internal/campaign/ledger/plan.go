@@ -136,6 +136,8 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 		}
 		if inVain(s, c) {
 			o.Undecided, o.Obstacle = true, c.FirstUndecided.Reason
+		} else if c.Runs > 0 && !s.Extra {
+			o.Names = []string{"further seeds"}
 		}
 		if unstarted[s.Scope] && s.Topic == Runs {
 			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, ""

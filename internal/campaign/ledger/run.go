@@ -27,6 +27,8 @@ type Run struct {
 	Verified, Unverified []string
 	// SitesUnreached means that the run had faults at sites, and that the nodes passed none of those sites in time.
 	SitesUnreached bool
+	// MissedStep is harness.Account.MissedStep.
+	MissedStep string
 	// Untested is why the run tested too little, or "".
 	Untested string
 	// ClientWarning is harness.Account.ClientWarning.

@@ -125,7 +125,7 @@ func TestRecommendationOfAMatrix(t *testing.T) {
 	c.Recommend = true
 	_, table := tableOf(t, c)
 	require.Regexp(t, `Recommended.*\n  majority-lww 3/2/2: .*not checked: .*no-lost-write.*\n`+
-		`Evidence: at least 1 run per mix.* 79% .*\n.*less available: majority-lww 3/3/3.\n$`, table)
+		`Evidence: at least 1 run per mix.* 79% .*\n.*served nothing during partitions: majority-lww 3/3/3.\n$`, table)
 	c.Mixes = append(c.Mixes, MixOf("clock"))
 	_, table = tableOf(t, c)
 	require.Regexp(t, `No setting.*\nClosest.* except under clock .*\n  majority-lww 3/2/2: .*\n$`, table)

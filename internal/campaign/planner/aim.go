@@ -24,13 +24,16 @@ func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 		if round == 0 && fitted == nil {
 			a.enterUnfit(l, e)
 		}
-		if e.Steps == "" {
+		if e.Sites == "" {
 			runs = append(runs, fitted...)
+			for walk := 1; walk < e.Walks; walk++ {
+				runs = append(runs, a.fit(e, a.seed(i)+uint64(walk), "")...)
+			}
 			continue
 		}
-		for _, step := range can.Steps[procedureOf(e)] {
-			if e.Steps.Match(step) {
-				runs = append(runs, a.fit(e, a.seed(i), step)...)
+		for _, step := range can.Steps[e.During] {
+			if e.Sites.Match(step.Name) {
+				runs = append(runs, a.fit(e, nemesis.SeedWithLead(a.seed(i), step.Node, r.Spec.Nodes), step.Name)...)
 			}
 		}
 	}
@@ -67,6 +70,9 @@ func (r *Request) aimer(round int, can Abilities) aimer {
 		calm.Promised = true
 		a.wanted = calm.Claimed()
 	}
+	if d, _ := r.Spec.Deployed(); r.Spec.Claims == nil && slices.Contains(d.Claimed, checkers.Progresses) {
+		a.wanted = checkers.SortClaims(append(a.wanted, checkers.Progresses))
+	}
 	return a
 }
 
@@ -81,6 +87,9 @@ func (a aimer) enterUnfit(l *ledger.Ledger, e *catalogue.Entry) {
 		if a.pins(flag) {
 			flags = append(flags, flag)
 		}
+	}
+	if e.Load["duration"] == nil && a.pins("duration") {
+		flags = append(flags, "duration")
 	}
 	if flags == nil {
 		flags = e.Needs
@@ -108,6 +117,7 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 		return nil
 	}
 	loaded.step, loaded.series = step, ledger.Part(a.scope(), ledger.Runs, e.Name)
+	loaded.mayStall = e.Walks > 0 || needsEveryNode(loaded.Spec)
 	loaded.series.OneSided = loaded.Spec.MaxOps > 0 // such a load ends before the recovery
 	if step != "" {
 		loaded.series.Name += " at " + step
@@ -121,13 +131,16 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 		if !ok {
 			continue
 		}
-		run := loaded.Run
-		run.Spec = mix.spec
+		run := loaded
+		run.Spec, run.essential = mix.spec, mix.essential
 		run.Spec.Claims = a.claims(e, &mix)
 		if !slices.ContainsFunc(run.Spec.Claims, e.Exposes) {
 			continue
 		}
-		if len(e.Rows) > 0 {
+		if e.HasSteps() {
+			run.Flags += " --duration " + run.Spec.Duration().String()
+		}
+		if run.Spec.Nemesis != a.Spec.Nemesis && run.Spec.Nemesis != "" {
 			run.Flags += " --nemesis " + run.Spec.Nemesis
 		}
 		run.Flags = strings.TrimSpace(run.Flags)

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -24,7 +25,11 @@ import (
 // aimed returns two rounds of aimed runs of a subject that can do everything.
 func aimed(t *testing.T, r Request) []Run {
 	all := Abilities{Deletes: true, ExtraNodes: true}
-	all.Steps = map[procedure][]string{compaction: {"after-rename/data/log"}, recovery: {"after-truncate/data/log"}}
+	all.Steps = map[catalogue.Procedure][]harness.Site{
+		catalogue.Compaction: {{Name: "after-rename/data/log"}},
+		catalogue.Recovery:   {{Name: "after-truncate/data/log"}},
+		catalogue.Failover:   {{Name: "after-create/data/vote"}},
+	}
 	var l ledger.Ledger
 	runs := append(r.Aim(&l, 0, all), r.Aim(&l, 1, all)...)
 	require.NotEmpty(t, runs)
@@ -53,13 +58,15 @@ func kindsIn(t *testing.T, runs ...Run) []string {
 func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
 	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker} {
 		s := reference(world, "partition,kill,power,pause,replace")
-		s.Claims = checkers.UsualClaims()
+		s.Claims = append(checkers.UsualClaims(), checkers.Progresses)
 		runs := aimed(t, Request{Spec: s, AnyFault: true})
 		for _, e := range catalogue.Aimed(world) {
 			i := slices.IndexFunc(runs, func(r Run) bool { return r.Entry == e })
 			require.NotEqual(t, -1, i, "%s in %s", e.Name, world)
 			faults, _ := runs[i].Spec.FaultList()
-			require.GreaterOrEqual(t, len(faults), len(e.Rows), "%s in %s", e.Name, world)
+			steps, _ := catalogue.Compile(e.Steps)
+			steps = slices.DeleteFunc(steps, func(f nemesis.Spec) bool { return world == experiment.Sim && f.Variant == "reset" })
+			require.GreaterOrEqual(t, len(faults), len(e.Rows)+len(steps), "%s in %s", e.Name, world)
 			for flag := range e.Load {
 				if flag != "backlog" || world == experiment.Sim {
 					require.Contains(t, runs[i].Flags, "--"+flag, "%s in %s", e.Name, world)

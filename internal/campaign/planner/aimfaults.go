@@ -2,11 +2,8 @@ package planner
 
 import (
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -21,67 +18,53 @@ const anyClaim checkers.Claim = ""
 
 // A mix is a choice among the faults of an entry.
 type mix struct {
-	faults  []nemesis.Spec
-	origins []nemesis.Spec // the faults of the request that they derive from
-	spec    experiment.Spec
+	faults    []nemesis.Spec
+	origins   []nemesis.Spec // the faults of the request that they derive from
+	spec      experiment.Spec
+	essential []string // see Run
 	// promised are the claims that are promised both under the faults and under their origins, and disputed are those
 	// that are promised under only one of the two.
 	promised, disputed []checkers.Claim
 }
 
-// chooseFaults takes from each row of an entry the first fault that is possible and keeps a promise. Each round
-// begins further along the rows. It fails without a fault of the first row. An entry without rows has the request's
-// own faults.
-func (a *aimer) chooseFaults(run *loadedRun, promise checkers.Claim) (mix, bool) {
-	var chosen mix
+// chooseFaults returns the faults of a run that keep a promise. An entry without steps or faults has those of the
+// request.
+func (a *aimer) chooseFaults(run *Run, promise checkers.Claim) (chosen mix, ok bool) {
 	try := func(faults, origins []nemesis.Spec) bool {
 		m := mix{faults: slices.Concat(chosen.faults, faults), origins: slices.Concat(chosen.origins, origins)}
 		ok := a.resolve(run, &m) && (promise == anyClaim || slices.Contains(m.promised, promise))
+		ok = ok && (run.Entry.HasSteps() || resolves(&m.spec)) // Steps have no times yet.
 		if ok {
 			chosen = m
 		}
 		return ok
 	}
-	if !try(nil, nil) {
+	permit := func(f nemesis.Spec) bool {
+		origins, permitted := a.originsOf(f)
+		return permitted && try([]nemesis.Spec{f}, origins)
+	}
+	switch e := run.Entry; {
+	case !try(nil, nil):
 		return chosen, false
-	}
-	if len(run.Entry.Rows) == 0 {
-		if try(a.listed, a.listed) {
-			return chosen, true
+	case e.HasSteps():
+		ok = a.chooseSteps(run, &chosen, permit)
+	case len(e.Rows) > 0:
+		ok = permit(a.limited(e.Rows[0][0]))
+		for _, row := range e.Rows[1:] {
+			permit(a.limited(row[0]))
 		}
+	case try(a.listed, a.listed):
+		ok = true
+	default:
 		for f := range slices.Chunk(a.listed, 1) {
-			try(f, f)
-		}
-		return chosen, len(chosen.faults) > 0
-	}
-	for _, row := range run.Entry.Rows {
-		for i := range row {
-			f := run.timed(row[(i+a.round)%len(row)])
-			if run.step != "" {
-				f.Options = strings.Replace(f.Options, "=*", "="+run.step, 1)
-			}
-			f.Limit = nemesis.LimitOf(a.listed)
-			origins, permitted := a.originsOf(f)
-			if permitted && try([]nemesis.Spec{f}, origins) {
-				break
-			}
-		}
-		if len(chosen.faults) == 0 {
-			return chosen, false
+			ok = try(f, f) || ok
 		}
 	}
-	return chosen, true
+	return chosen, ok && resolves(&chosen.spec)
 }
 
-// timed scales the times of a fault to the run.
-func (r *loadedRun) timed(f nemesis.Spec) nemesis.Spec {
-	if f.When.To == catalogue.WholePhase {
-		f.When.To = r.Spec.During
-		return f
-	}
-	for _, t := range []*time.Duration{&f.When.From, &f.When.To, &f.When.Every} {
-		*t = time.Duration(float64(*t) * r.scale).Truncate(time.Millisecond)
-	}
+func (a *aimer) limited(f nemesis.Spec) nemesis.Spec {
+	f.Limit = nemesis.LimitOf(a.listed)
 	return f
 }
 
@@ -106,16 +89,12 @@ func (a *aimer) originsOf(f nemesis.Spec) (origins []nemesis.Spec, permitted boo
 	return origins, added && a.AnyFault && experiment.CheckDefault(a.Spec, f) == nil
 }
 
-// resolve completes a mix from its faults and their origins, and reports whether its run is valid.
-func (a *aimer) resolve(run *loadedRun, m *mix) bool {
+// resolve completes a mix from its faults and their origins, and reports whether the subject accepts them.
+func (a *aimer) resolve(run *Run, m *mix) bool {
 	m.spec = run.Spec
-	faults := m.faults
-	if !a.pins("duration") {
-		faults = catalogue.Repeat(&m.spec, faults, run.Entry.Repeat)
-	}
-	m.spec.Nemesis, m.spec.Claims = nemesis.List(faults), a.wanted
-	resolved, err := m.spec.Resolve()
-	if err != nil {
+	m.spec.Nemesis, m.spec.Claims = nemesis.List(m.faults), a.wanted
+	deployed, err := m.spec.Deployed()
+	if err != nil || deployed.Unfit != nil {
 		return false
 	}
 	unused := func(f nemesis.Spec) bool { return !slices.Contains(m.origins, f) }
@@ -125,7 +104,7 @@ func (a *aimer) resolve(run *loadedRun, m *mix) bool {
 		return false
 	}
 	for _, c := range a.wanted {
-		switch holds := resolved.Deployed().Expect(c).Holds; {
+		switch holds := deployed.Expect(c).Holds; {
 		case holds != underOrigins.Expect(c).Holds:
 			m.disputed = append(m.disputed, c)
 		case holds:

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -15,16 +14,9 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// loadedRun is an aimed run that has its load, and no faults yet.
-type loadedRun struct {
-	Run
-	// scale is the ratio of the run's duration to the one for which the entry's faults are timed.
-	scale float64
-}
-
 // load applies the values of an entry that the user and the subject permit. It fails if the entry needs another one.
-func (a *aimer) load(e *catalogue.Entry, seed uint64) (loadedRun, bool) {
-	run := loadedRun{Run: Run{Spec: withFaults(a.Spec, nil), Entry: e}, scale: 1}
+func (a *aimer) load(e *catalogue.Entry, seed uint64) (Run, bool) {
+	run := Run{Spec: withFaults(a.Spec, nil), Entry: e}
 	s := &run.Spec
 	s.Seed, s.Sampled, s.Budget = seed, true, campaign.SearchBudget(s.World, s.Budget)
 	if !s.InSeries { // Sampled would otherwise give Porcupine only some keys
@@ -46,9 +38,6 @@ func (a *aimer) load(e *catalogue.Entry, seed uint64) (loadedRun, bool) {
 			run.Flags += " --" + flag + " " + catalogue.FlagsOf(s).Lookup(flag).Value.String()
 		} else if slices.Contains(e.Needs, flag) && !a.lenient {
 			return run, false
-		}
-		if timed, err := time.ParseDuration(value); err == nil && flag == "duration" {
-			run.scale = float64(s.Duration()) / float64(timed)
 		}
 	}
 	run.Flags = strings.ReplaceAll(run.Flags, " true", "")

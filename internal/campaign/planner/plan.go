@@ -21,6 +21,7 @@ type Plan struct {
 
 	shares  []*share
 	queue   []Run // probes, and then aimed runs
+	hurried []Run // aimed runs whose waits were too short, with more patience
 	retries Attempts[retryID]
 	refuted []checkers.Claim // unpromised claims that the opening runs broke
 
@@ -172,6 +173,13 @@ func (p *Plan) learn(run *Run, r *Result) {
 	}
 	p.ended++
 	p.shared.running--
+	if r.MissedStep != "" && run.Entry != nil && run.Entry.Steps != nil && !run.mayStall && r.Status() == tally.Unknown {
+		if again, ok := withPatience(*run); ok {
+			p.hurried = append(p.hurried, again)
+		} else {
+			p.shared.hopeless = true
+		}
+	}
 	if run.IsProbe() {
 		run.Learn(r)
 		p.shared.probing--

@@ -20,8 +20,8 @@ type Abilities struct {
 	Deletes    bool
 	ExtraNodes bool // the cluster may have more nodes than a key has replicas
 
-	// Steps has the steps of a compaction and of a recovery; see steps.go.
-	Steps map[procedure][]string
+	// Steps has the sites at which a procedure creates, truncates, renames or removes a file.
+	Steps map[catalogue.Procedure][]harness.Site
 
 	refuted []checkers.Claim // unpromised claims that need no further counterexample
 }
@@ -72,7 +72,7 @@ func (p *prober) add(e *catalogue.Entry, s experiment.Spec, learn func(*Result))
 	}
 	run := Run{Spec: s, Entry: e, Flags: "the load of " + e.Name, Learn: learn}
 	run.series = ledger.Series{Scope: p.scope(), Name: e.Name, Extra: true, OneSided: true}
-	if err := s.Validate(); err != nil {
+	if _, err := s.Resolve(); err != nil {
 		learn(&Result{Err: err})
 		return
 	}
@@ -96,13 +96,16 @@ func (p *prober) probeDeletes(s experiment.Spec) {
 	default:
 		p.add(deleteProbe, s, func(r *Result) {
 			crashed := r.Status() == tally.Broken // The subject has deletes, and a bug.
-			p.can.Deletes = crashed || (r.Err == nil && deletesWork(r.Outcome.Run.History))
+			accepted := r.Err == nil && s.Subject.ExplicitDeletes && slices.ContainsFunc(r.Outcome.Run.History.Ops, isDeletion)
+			p.can.Deletes = crashed || accepted || (r.Err == nil && deletesWork(r.Outcome.Run.History))
 			if !p.can.Deletes {
 				p.lacks("deletes", "none removed a value in a run without faults")
 			}
 		})
 	}
 }
+
+func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcome == history.OK }
 
 // deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
 // without a DELETE route may acknowledge the request and ignore it, or store an empty value.

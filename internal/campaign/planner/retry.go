@@ -45,13 +45,18 @@ func (p *Plan) nextRetry(admits func(*Run) bool) (Run, bool) {
 	if x == nil || !admits(&x.Run) {
 		return Run{}, false
 	}
-	p.retries.Take(x.id)
 	p.ledger.Plan(x.series, ledger.Plan{Planned: 1})
+	if x.Entry != nil {
+		p.hurried = p.hurried[1:]
+		return x.Run, true
+	}
+	p.retries.Take(x.id)
 	p.Runs++
 	return p.seeded(x.Run), true
 }
 
-// retry returns a run for a series with too many undecided runs, or for an unmet obligation. It may return nil.
+// retry returns a run for a series with too many undecided runs, for an unmet obligation, or for a scenario that did
+// not reach its situation. It may return nil.
 func (p *Plan) retry() *retryRun {
 	if p.Series.Extra {
 		return nil
@@ -79,6 +84,9 @@ func (p *Plan) retry() *retryRun {
 			}
 			return &retryRun{run, id}
 		}
+	}
+	if len(p.hurried) > 0 && !p.shared.hopeless {
+		return &retryRun{Run: p.hurried[0]}
 	}
 	return nil
 }

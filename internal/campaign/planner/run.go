@@ -45,7 +45,11 @@ type Run struct {
 	Learn func(*Result)
 
 	series ledger.Series
-	step   string // the site of its crash, if the entry has Steps
+	step   string // the site of its crash, if the entry has Sites
+	// essential are the faults without whose effect the run has not reached the situation of its scenario.
+	essential []string
+	// mayStall means that a correct store may serve nothing under its faults, so a wait in vain is no omission.
+	mayStall bool
 }
 
 // IsProbe reports whether the plan depends on the result of the run.
@@ -91,22 +95,34 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 // MarkAimed moves the result of an aimed run or a probe to its extra series. err is the error that ended the run.
 func (r *Run) MarkAimed(run *ledger.Run, err error) {
 	run.Series = r.series
-	// A light load may not reach every node within the bound of recovers, which says nothing about the other claims.
+	// A light load may not reach every node within the bound of recovers, and one on a single key may overwrite every
+	// write. That says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
-		return a.Claim == checkers.Recovers && a.Verdict == checkers.Unknown
+		overwritten := a.Claim == checkers.NoLostWrites && !r.Entry.Exposes(a.Claim)
+		return (a.Claim == checkers.Recovers || overwritten) && a.Verdict == checkers.Unknown
 	})
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
 	subjectLacksOperation := r.IsProbe() && errors.Is(err, clientcheck.ErrClient)
 	inapplicable := (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed
+	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })
 	switch {
 	case inapplicable, r.Entry == sizeProbe && len(run.Findings) > 0:
 		run.Untested = run.Reason()
 		run.Findings, run.Answers, run.Uncounted = nil, nil, nil
-	case r.Entry.InRecovery && run.SitesUnreached: // the other faults only prepare that crash
+	case r.Entry.During == catalogue.Recovery && run.SitesUnreached: // the other faults only prepare that crash
 		run.Untested = "the restarted node did not reach that step"
 	case r.step != "" && run.SitesUnreached:
 		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
 		run.Untested = "no fault was seen to take effect"
+	case run.MissedStep != "" && !r.mayStall:
+		run.Untested = run.MissedStep + " in time"
+	case missing >= 0:
+		run.Untested = r.essential[missing] + " did not take effect"
+	}
+	for i, a := range run.Answers {
+		if run.Untested != "" && a.Verdict == checkers.Held {
+			run.Answers[i].Verdict = checkers.Unknown
+		}
 	}
 }

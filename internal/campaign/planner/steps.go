@@ -16,38 +16,32 @@ const mostSteps = 12
 
 const compactOften = "make it compact about every 200 writes"
 
-// A procedure changes files in steps. A step is a site at which node 0 creates, truncates, renames or removes a file.
-type procedure string
-
-const compaction, recovery procedure = "compaction", "recovery"
-
-func procedureOf(e *catalogue.Entry) procedure {
-	if e.InRecovery {
-		return recovery
-	}
-	return compaction
-}
-
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
 func (p *prober) probeSteps() {
 	a := p.aimer(0, Abilities{})
-	probed := map[procedure]bool{}
+	probed := map[catalogue.Procedure]bool{}
 	for i, e := range catalogue.Aimed(p.Spec.World) {
-		if e.Steps == "" || probed[procedureOf(e)] {
+		if e.Sites == "" || probed[e.During] {
 			continue
 		}
 		if runs := a.fit(e, a.seed(i), ""); runs != nil {
-			probed[procedureOf(e)] = true
-			p.probeProcedure(procedureOf(e), withFaults(runs[0].Spec, nil))
+			probed[e.During] = true
+			p.probeProcedure(e.During, withFaults(runs[0].Spec, nil))
 		}
 	}
 }
 
-func (p *prober) probeProcedure(of procedure, s experiment.Spec) {
-	if of == recovery {
-		const operations = 40 // too few for a compaction
-		s.Nemesis = "kill:quick:n0@1x"
-		s.Rate, s.Burst = operations/s.Duration().Seconds(), 0
+func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
+	switch of {
+	case catalogue.Compaction:
+		a := p.aimer(0, Abilities{})
+		s.Burst = 0
+		a.set(&s, "duration", "8s")
+		a.set(&s, "rate", "200")
+	case catalogue.Recovery: // It has too few writes for a compaction.
+		s.Nemesis = "kill:part=lead@0s-2ms@first=10-writes@then=serving"
+	case catalogue.Failover:
+		s.Nemesis = "partition:part=lead@0s-2ms@until=230-writes@then=30-writes"
 	}
 	name := string(of)
 	p.add(probeEntry(name+"-probe", "The run records the file operations of a "+name+"."), s, func(r *Result) {
@@ -55,27 +49,33 @@ func (p *prober) probeProcedure(of procedure, s experiment.Spec) {
 			p.lacks("crashes at each step of a "+name, "the run that finds the steps failed or was stopped")
 			return
 		}
-		onlyAtStart := func(site harness.Site) bool { return site.Last < int64(s.Before) }
-		p.learnSteps(of, slices.DeleteFunc(slices.Clone(r.Outcome.Run.Account.Sites), onlyAtStart))
+		faults := r.Outcome.Run.History.Faults
+		unrelated := func(site harness.Site) bool {
+			if len(faults) == 0 {
+				return site.Last < int64(s.Before)
+			}
+			otherNode := of == catalogue.Recovery && !slices.Contains(faults[0].Nodes, site.Node)
+			return site.Last < faults[0].Start || otherNode
+		}
+		p.learnSteps(of, slices.DeleteFunc(slices.Clone(r.Outcome.Run.Account.Sites), unrelated))
 	})
 }
 
-// learnSteps keeps the rarest steps among the sites that a probe has passed.
-func (p *prober) learnSteps(of procedure, sites []harness.Site) {
+// learnSteps keeps the rarest steps among the sites that a probe has passed, each with a node that performs it.
+func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 	writes := func(site harness.Site) bool { return isAt(site, harness.AfterWrite) }
-	compacts := func(site harness.Site) bool { return isStep(site) && !isAt(site, harness.AfterCreate) }
-	if of == compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
-		p.lacks("compactions", "node 0 renamed, truncated and removed no file (if your server can, "+compactOften+")")
+	compacts := func(site harness.Site) bool {
+		return site.Shrinks || isAt(site, harness.AfterRename, harness.AfterRemove)
 	}
-	if others := stepsOfOtherNodes(sites); of == compaction && len(others) > 0 {
-		p.lacks("crashes at "+textfmt.Plural(len(others), "step")+" such as "+textfmt.Printable(others[0]),
-			"only node 0 is crashed")
+	if of == catalogue.Compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
+		p.lacks("compactions", "no node renamed, shortened or removed a file under load (if your server can, "+compactOften+")")
 	}
-	var steps []string
+	var steps []harness.Site
 	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })
 	for _, site := range sites {
-		if isStep(site) {
-			steps = append(steps, site.Name)
+		known := slices.ContainsFunc(steps, func(step harness.Site) bool { return step.Name == site.Name })
+		if changesFile(site) && !known {
+			steps = append(steps, site)
 		}
 	}
 	if further := len(steps) - mostSteps; further > 0 {
@@ -84,29 +84,10 @@ func (p *prober) learnSteps(of procedure, sites []harness.Site) {
 		steps = steps[:mostSteps]
 	}
 	if p.can.Steps == nil {
-		p.can.Steps = map[procedure][]string{}
+		p.can.Steps = map[catalogue.Procedure][]harness.Site{}
 	}
 	p.can.Steps[of] = steps
 }
-
-// stepsOfOtherNodes returns the names of the sites that would be steps if node 0 had passed them, in sorted order.
-func stepsOfOtherNodes(sites []harness.Site) (names []string) {
-	own := map[string]bool{}
-	for _, site := range sites {
-		if isStep(site) {
-			own[site.Name] = true
-		}
-	}
-	for _, site := range sites {
-		if changesFile(site) && !own[site.Name] {
-			names = append(names, site.Name)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-func isStep(site harness.Site) bool { return site.Node == 0 && changesFile(site) }
 
 func changesFile(site harness.Site) bool {
 	return isAt(site, harness.AfterCreate, harness.AfterTruncate, harness.AfterRename, harness.AfterRemove)

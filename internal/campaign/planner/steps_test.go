@@ -8,22 +8,26 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 func TestEachStepGetsARun(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "kill,power")}
-	can := Abilities{Steps: map[procedure][]string{
-		compaction: {"after-create/data/N.base", "after-rename/data/MANIFEST"},
-		recovery:   {"after-truncate/data/log"},
+	can := Abilities{Steps: map[catalogue.Procedure][]harness.Site{
+		catalogue.Compaction: {{Name: "after-create/data/N.base", Node: 2}, {Name: "after-rename/data/MANIFEST", Node: 2}},
+		catalogue.Recovery:   {{Name: "after-truncate/data/log", Node: 2}},
 	}}
 	var names []string
 	for _, run := range r.Aim(new(ledger.Ledger), 0, can) {
-		if run.Entry.Steps == "" {
+		if run.Entry.Sites == "" {
 			continue
 		}
 		require.Contains(t, run.Spec.Nemesis, "="+run.step)
+		schedule, err := run.Spec.Faults()
+		require.NoError(t, err)
+		require.Equal(t, []int{2}, schedule[1].Fault.Nodes(), "the node that performs the step")
 		var result ledger.Run
 		run.MarkAimed(&result, nil)
 		names = append(names, result.Series.Name)
@@ -58,17 +62,19 @@ func TestCompactionSteps(t *testing.T) {
 		"no files":     {[]harness.Site{{Name: "after-send/peer"}}, 0, "^$"},
 		"only a log":   {[]harness.Site{write}, 0, "compactions, because"},
 		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
-		"another node": {[]harness.Site{write, peerRename}, 0, "compactions, because"},
+		"another node": {[]harness.Site{write, peerRename}, 1, "^$"},
+		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 1, "compactions, because"},
+		"shrinkage":    {[]harness.Site{write, {Name: "before-truncate/db", Shrinks: true}}, 0, "^$"},
 		"all nodes":    {[]harness.Site{write, rename, peerRename}, 1, "^$"},
-		"another role": {append(merges, write, rename), 1, "1 step such as after-remove/segment, because only node 0"},
+		"another role": {append(merges, write, rename), 2, "^$"},
 		"a rename":     {[]harness.Site{write, {Name: "before-rename/log"}, rename}, 1, "^$"},
 		"too many":     {many, mostSteps, "2 further steps"},
 	} {
 		var l ledger.Ledger
 		r := Request{Spec: reference(experiment.Program, "kill")}
 		p := prober{Request: &r, ledger: &l, can: new(Abilities)}
-		p.learnSteps(compaction, c.sites)
-		require.Len(t, p.can.Steps[compaction], c.steps, name)
+		p.learnSteps(catalogue.Compaction, c.sites)
+		require.Len(t, p.can.Steps[catalogue.Compaction], c.steps, name)
 		require.Regexp(t, c.omitted, strings.Join(l.Omissions(), "\n"), name)
 	}
 }

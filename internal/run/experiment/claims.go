@@ -175,7 +175,7 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 	if r.workload.Judge != nil {
 		r.workload.Judge(&o)
 	}
-	if s.Deletes > 0 {
+	if s.Deletes > 0 && !isStepped(r.schedule) { // Steps may end after a few writes.
 		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
 	}
 	if s.Burst > 1 && s.Rate > 0 {

@@ -302,6 +302,10 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		}
 		t.Quiet = &harness.QuietChecks{MustConverge: counts(checkers.Converges), MustServe: counts(checkers.Recovers)}
 	}
+	if isStepped(r.schedule) {
+		promised := slices.Contains(r.claims, checkers.Converges) && r.deployed.Expect(checkers.Converges).Holds
+		t.Quiet = &harness.QuietChecks{MustConverge: promised}
+	}
 	r.setWaits(&t)
 	return t, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -14,16 +15,22 @@ import (
 // After that the load returns to its first keys, and may overwrite the evidence of a lost write. Every key costs time
 // when the replicas are compared, so the allowance is less than the longest possible extension.
 func (d *deployment) extraLoad() time.Duration {
+	if isStepped(d.given.Schedule) || slices.ContainsFunc(d.faults, nemesis.Spec.IsStep) {
+		schedule, _ := d.drawSchedule() // Resolve reports the error
+		return time.Duration(len(schedule)) * time.Second
+	}
 	if d.world.Simulated || d.setting.NoFailover {
 		return 0
 	}
-	schedule, _ := d.drawSchedule() // Resolve reports the error
+	schedule, _ := d.drawSchedule()
 	if !slices.ContainsFunc(schedule, awaitsFailover) {
 		return 0
 	}
 	bound, _ := d.given.waits(&d.deployed)
 	return min(bound, harness.DefaultRecoverWithin)
 }
+
+func isStepped(schedule []harness.Episode) bool { return len(schedule) > 0 && schedule[0].Step != nil }
 
 func awaitsFailover(e harness.Episode) bool { return e.UntilFailover }
 

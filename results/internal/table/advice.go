@@ -55,7 +55,7 @@ func (m *Matrix) advice() (all []advice) {
 			say(rows, "Closest, promised and held except %s:", x.exceptions())
 		}
 	}
-	for _, reason := range []shortfall{notPromised, noEvidence} { // These look green in the table.
+	for _, reason := range []shortfall{notPromised, noEvidence, servedNothing} { // These look green in the table.
 		if rows := r.rejectedAs(reason); rows != nil && len(r.Best) > 0 {
 			say(nil, "Not broken, but %s: %s.", reason, m.labels(rows))
 		}

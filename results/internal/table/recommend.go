@@ -44,15 +44,16 @@ type rejection struct {
 type shortfall string
 
 const (
-	brokePromise shortfall = "broke a promise"
-	brokenClaim  shortfall = "broken"
-	notPromised  shortfall = "not promised"
-	noEvidence   shortfall = "no evidence"
-	kept         shortfall = ""
+	brokePromise  shortfall = "broke a promise"
+	brokenClaim   shortfall = "broken"
+	notPromised   shortfall = "not promised"
+	noEvidence    shortfall = "no evidence"
+	servedNothing shortfall = "served nothing during partitions"
+	kept          shortfall = ""
 )
 
 // shortfalls are ordered from the most serious.
-var shortfalls = []shortfall{brokePromise, brokenClaim, notPromised, noEvidence, kept}
+var shortfalls = []shortfall{brokePromise, brokenClaim, notPromised, noEvidence, servedNothing, kept}
 
 func (s shortfall) worse(other shortfall) shortfall {
 	return shortfalls[min(slices.Index(shortfalls, s), slices.Index(shortfalls, other))]
@@ -130,6 +131,9 @@ func (m *Matrix) examine(row string) rejection {
 		}
 		x.Reason = x.Reason.worse(worst)
 		x.Under = append(x.Under, mix)
+	}
+	if served := m.setup(row).Cost.Served; served != nil && *served == 0 {
+		x.Reason, x.partial = x.Reason.worse(servedNothing), false
 	}
 	if m.Ledger == nil {
 		return x

@@ -159,6 +159,9 @@ func (p *process) truncate(f *inode, size int64) errno {
 	e := p.admit(harness.DiskWrite, f, size)
 	if e == success {
 		p.passFile(harness.BeforeTruncate, f)
+		if p.sites != nil && size < f.size {
+			p.sites.Shrinks(f.Path())
+		}
 		if len(p.views) > 0 {
 			p.collect(f, 0, never)
 			for off, b := range f.behind(size) {

@@ -17,6 +17,8 @@ type Sites interface {
 	// Pass is called at each site, whose object is a path, a name, "peer" or "client". If it returns
 	// a function, the process stops there, and the function is called in an event to end it.
 	Pass(now int64, point harness.SitePoint, object string) (end func())
+	// Shrinks follows Pass for a truncation that makes a file shorter.
+	Shrinks(path string)
 	// Delay returns how long a goroutine sleeps at a failpoint that it has just passed.
 	Delay(failpoint string) time.Duration
 	// IsClient reports whether the machine with an index runs the clients.

@@ -5,116 +5,385 @@
 #                no-lost-write for those about the final data, and recovers for no-crash and the like.
 #   worlds       Where the entry runs. The default is everywhere.
 #   extra-nodes  The cluster has two nodes more than N, if the subject permits that.
-#   faults       A run takes the first possible fault of each row, and needs one from the first row. Each further round
-#                begins one place later in every row and list. Without rows, a run has the faults of its request.
-#   steps        A pattern of sites. The entry has a run for each matching step of the subject's compactions, whose
-#                name replaces a pattern that is only *. A run without faults finds the steps, under the first such entry's load.
-#   in-recovery  The steps are those of a restart instead.
+#   steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
+#                  inject A or B [or none] [as NAME]   begins the first possible fault; later rounds prefer the next
+#                  briefly A or B [or none]            also heals it at once
+#                  heal [NAME]                         heals one fault, or all; the end of the steps does so too
+#                  await CONDITION, sleep DURATION     between two changes, the conditions come first
+#                  sleep N timeouts                    that many operation timeouts
+#                A run counts only if its conditions were met, and each fault without "or none" took effect.
+#   repeat       How often the steps occur in a simulated run. In real time it is half as often.
+#   full-length  The entry is left out, not shortened, if the user has chosen too short a duration.
+#   walks        The entry has this many runs with random steps; see walk.go.
+#   faults       One fault per row, for what steps cannot do. Without any of these three, a run has its request's faults.
+#   sites        A pattern. The entry has a run for each matching site, whose name replaces a pattern that is only *.
+#   during       The procedure with those sites. A probe finds them, under the load of the first such entry.
 #   optional     A Go test in real time leaves the entry out.
-#
-# Times count from the start of the fault phase, which is five eighths of the duration, and are scaled with it.
 
 - name: power-outages
   doc: All nodes lose power again and again, so that no replica can restore what another has not synced.
   exposes: &everything [linearizable, no-lost-write, converges, recovers]
-  faults:
-    - [power:unsynced:all:20ms@1s, power:all:20ms@1s, kill:quick:all@1s, kill:all@1s]
-  load: {duration: 6.4s, rate: 150, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.3}
+  steps:
+    - await 25-writes
+    - briefly power:unsynced:all or power:all or kill:all
+    - await read-back
+  repeat: 4
+  load: {rate: 40, burst: 5, keys: 20, reads: 0.2, deletes: 0.1, write-once: 0.3}
 
 - name: lagging-replica
   doc: One node misses many writes and deletes, and its own clients cannot reach a quorum.
   exposes: *everything
   shape: cluster
   extra-nodes: true
-  faults:
-    - [partition:one@1s-7.5s, kill:one@1s-7.5s, pause:one@1s-7.5s, power:one@1s-7.5s]
-  load: {duration: 12s, rate: 100, keys: 150, reads: 0.2, deletes: 0.25, backlog: 16}
+  steps:
+    - sleep 1s
+    - inject partition:one:part=left or kill:one:part=left or pause:one:part=left or power:one:part=left
+    - sleep 6s
+    - heal
+    - await agreed
+  load: {rate: 80, keys: 100, reads: 0.2, deletes: 0.25, backlog: 16}
+
+- name: deposed-leader
+  doc: The leader is cut off until the others serve, and its clients keep reading.
+  exposes: *everything
+  shape: cluster
+  steps:
+    - inject partition:one:part=lead or pause:part=lead
+    - await 4-writes
+    - heal
+    - await agreed
+  repeat: 6
+  load: {rate: 100, keys: 4, clients: 96, reads: 0.6}
+
+- name: paused-leader
+  doc: The leader stops until the others serve. It resumes with an old lease, and with old replies in its buffers.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  steps:
+    - inject link:delay:part=lead:40ms or none
+    - sleep 100ms
+    - inject pause:part=lead
+    - await 6-writes
+  repeat: 4
+  load: {rate: 60, keys: 3, clients: 96, reads: 0.6}
+
+- name: stranded-writes
+  doc: The leader alone has many writes, and the others then accept a few. Each side meets the third node in turn.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  steps:
+    - inject kill:part=left-right or power:part=left-right as others
+    - sleep 200ms
+    - inject kill:part=lead or power:part=lead as lead
+    - sleep 200ms
+    - heal others
+    - await elected
+    - await serving
+    - inject kill:part=left or power:part=left as left
+    - briefly kill:part=right or power:part=right
+    - heal lead
+    - await read-back
+    - briefly kill:part=lead-right or power:part=lead-right
+    - heal left
+    - await agreed
+  repeat: 4
+  load: {rate: 4, burst: 50, keys: 20, clients: 48, reads: 0.2}
+
+- name: handover
+  doc: One half misses some writes, and returns as the others fail. Only one node can then hand those writes over.
+  exposes: *everything
+  shape: cluster
+  steps:
+    - inject kill:part=right or power:part=right or pause:part=right as behind
+    - await 10-writes
+    - inject kill:part=lead or power:part=lead or pause:part=lead as lead
+    - inject link:delay:all:40ms or none
+    - heal behind
+    - await read-back
+    - await 5-writes
+    - inject kill:part=left-right or power:part=left-right or none
+    - heal lead
+    - sleep 500ms
+  repeat: 3
+  load: {rate: 30, burst: 5, keys: 4, clients: 24, reads: 0.5, deletes: 0.1}
+
+- name: unsynced-follower
+  doc: The only follower with the latest writes loses power as the leader fails. The cluster goes on without the leader.
+  exposes: [linearizable, no-lost-write]
+  shape: cluster
+  steps:
+    - inject kill:part=right or power:part=right as behind
+    - await 5-writes
+    - inject kill:part=lead or power:part=lead
+    - briefly power:unsynced:part=left or power:part=left or none
+    - heal behind
+    - await read-back
+  repeat: 4
+  load: {rate: 20, burst: 3, keys: 20, reads: 0.2}
 
 - name: slow-quorums
   doc: Every link has its own delays, so many clients read a key while a write has reached only some replicas.
   exposes: [linearizable]
   shape: cluster
   extra-nodes: true
-  faults:
-    - [link:delay:all:1ms:jitter=120ms@throughout, link:loss:all:20%@throughout]
-  load: {duration: 6s, rate: 200, keys: 1, clients: 24, reads: 0.9}
-
-- name: torn-writes
-  doc: Power fails in the middle of a write. The nodes then append to their logs, and have to recover again.
-  exposes: *everything
-  faults:
-    - [power:torn:all:20ms@1s, power:padded:all:20ms@1s]
-  load: {duration: 8s, rate: 100, keys: 20, reads: 0.2, write-once: 0.3}
+  steps:
+    - inject link:delay:all:1ms:jitter=120ms or link:loss:all:20%
+    - sleep 3.7s
+  load: {rate: 200, keys: 1, clients: 24, reads: 0.9}
 
 - name: failed-writes
   doc: The disks reject writes, and the nodes then restart without what they held only in memory.
   exposes: *everything
-  faults:
-    - [disk:eio:write:all@0s-0.5s, disk:full:all@0s-0.5s]
-    - [kill:quick:all@0.7s-1s]
-    - [disk:eio:sync:all@2s-2.5s]
-    - [power:all:20ms@2.7s-3s]
-  load: {duration: 5s, rate: 60, keys: 20, reads: 0.2}
+  steps:
+    - inject disk:eio:write:all or disk:full:all
+    - await hit
+    - sleep 300ms
+    - heal
+    - sleep 100ms
+    - briefly kill:all or none
+    - await read-back
+    - await serving
+    - inject disk:eio:sync:all or none
+    - await hit
+    - sleep 300ms
+    - heal
+    - sleep 100ms
+    - briefly power:all or none
+    - await read-back
+  load: {rate: 60, keys: 20, reads: 0.2}
+
+- name: failing-leader
+  doc: The leader's disk rejects a few writes, and the leader stays up if it can.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  steps:
+    - inject disk:eio:write:part=lead or disk:eio:sync:part=lead
+    - await hit
+    - heal
+    - sleep 200ms
+    - briefly kill:part=right or none
+    - await agreed
+  repeat: 3
+  load: {rate: 20, burst: 3, keys: 20, reads: 0.2}
+
+- name: rejoining-leader
+  doc: A leader accepts writes that nobody else gets. It rejoins its successor, and is then restarted.
+  exposes: *everything
+  shape: cluster
+  steps:
+    - inject partition:one-way:part=lead or partition:one:part=lead
+    - await 5-writes
+    - heal
+    - await read-back
+    - await recast
+    - inject partition:one:part=lead
+    - inject link:reset:part=lead:100% or none # so that no connection delivers its data afterwards
+    - await 5-writes
+    - heal
+    - await agreed
+    - briefly kill:part=lead or power:part=lead or none
+    - await agreed
+  repeat: 2
+  load: {rate: 20, burst: 3, keys: 20, clients: 24, reads: 0.2}
+
+- name: deaf-leader
+  doc: The others hear the leader, and it hears nothing. They are a majority, and have to serve without it.
+  exposes: [progresses]
+  shape: cluster
+  steps:
+    - inject partition:deaf:part=lead or kill:part=lead or pause:part=lead or power:part=lead
+    - await serving
+    - sleep 5 timeouts
+  full-length: true
+  load: {rate: 20, keys: 2}
+
+- name: absent-leader
+  doc: The leader stays away in each of the other ways, and no healthy node may stall.
+  exposes: [progresses]
+  shape: cluster
+  optional: true
+  steps:
+    - inject kill:part=lead or none
+    - await serving
+    - sleep 5 timeouts
+    - heal
+    - await recast
+    - inject pause:part=lead or none
+    - await serving
+    - sleep 5 timeouts
+    - heal
+    - await recast
+    - inject power:part=lead or none
+    - await serving
+    - sleep 5 timeouts
+  full-length: true
+  load: {rate: 20, keys: 2}
+
+- name: torn-writes
+  doc: Power fails in the middle of a write. The nodes then append to their logs, and have to recover again.
+  exposes: *everything
+  steps:
+    - await 15-writes
+    - briefly power:torn:all or power:padded:all
+  repeat: 5
+  load: {rate: 40, burst: 5, keys: 20, reads: 0.2, write-once: 0.3}
+
+# A short record seldom spans two sectors, so one outage of all nodes tears a write on only one of them.
+- name: torn-replicas
+  doc: A node appends to a torn write and restarts again. It then has the only reachable copy of some writes.
+  exposes: *everything
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  steps:
+    - inject kill:part=right or power:part=right as behind
+    - await 5-writes
+    - briefly power:torn:part=lead or power:padded:part=lead
+    - await 8-writes
+    - inject kill:part=left or power:part=left
+    - briefly kill:part=lead or power:part=lead
+    - heal behind
+    - await read-back
+  repeat: 3
+  load: {rate: 50, burst: 4, keys: 100, reads: 0.1}
 
 - name: skew-during-outage
   doc: Clocks are wrong while a node is away, so the writes that it misses have misleading timestamps.
   exposes: *everything
-  faults:
-    - [clock:jump:-5s:n0@2.3s-5s, clock:jump:5s:n0@2.3s-5s]
-    - [kill:n1@2s-5s, partition:one:n1@2s-5s]
-    - [clock:jump:5s:n2@4s-5s]
-  load: {duration: 8s, rate: 100, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.5}
+  steps:
+    - await 30-writes
+    - inject kill:one:part=left or partition:one:part=left or none
+    - sleep 300ms
+    - inject clock:jump:-5s:part=lead or clock:jump:5s:part=lead
+    - sleep 1.7s
+    - inject clock:jump:5s:part=right or none
+    - sleep 1s
+    - heal
+    - await 10-writes
+    - inject clock:jump:-5s:part=left-right or none
+    - sleep 700ms
+  load: {rate: 80, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.5}
 
 - name: changing-quorums
   doc: Each node is cut off in turn, so every quorum includes a replica that has just missed some writes.
   exposes: *everything
   shape: cluster
-  faults:
-    - [partition:one:n0@0s-2.5s, pause:n0@0s-2.5s, kill:n0@0s-2.5s]
-    - [partition:one:n1@2.6s-5s, pause:n1@2.6s-5s, kill:n1@2.6s-5s]
-    - [partition:one-way:n2@5.1s-7.5s, pause:n2@5.1s-7.5s, kill:n2@5.1s-7.5s]
-  load: {duration: 12s, rate: 100, keys: 5, cold-keys: true, deletes: 0.1}
+  optional: true
+  steps:
+    - inject partition:one:part=lead or pause:part=lead or kill:part=lead
+    - await serving
+    - sleep 1.5s
+    - heal
+    - inject partition:one:part=left or pause:part=left or kill:part=left
+    - await serving
+    - sleep 1.5s
+    - heal
+    - inject partition:one-way:part=right or pause:part=right or kill:part=right
+    - await serving
+    - sleep 1.5s
+  load: {rate: 80, keys: 5, cold-keys: true, deletes: 0.1}
 
-- name: long-outage
+- name: interrupted-election
+  doc: A node votes for a new leader, and restarts before it has that leader's entries. The old leader then returns.
+  exposes: *everything
+  shape: cluster
+  optional: true
+  steps:
+    - inject kill:part=right or power:part=right as behind
+    - await 3-writes
+    - inject kill:part=lead or power:part=lead as lead
+    - inject link:delay:all:80ms or none as slow
+    - heal behind
+    - await elected
+    - inject kill:part=right or power:part=right as voter
+    - sleep 100ms
+    - inject kill:part=left or power:part=left
+    - heal slow
+    - heal lead
+    - heal voter
+    - await 10-writes
+    - heal
+    - await agreed
+  repeat: 2
+  load: {rate: 20, burst: 3, keys: 12, reads: 0.2}
+
+- name: random-walk
+  doc: Random faults move through the cluster, each as soon as it has reacted to the previous one.
+  exposes: *everything
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  walks: 16
+  load: {rate: 15, burst: 4, keys: 6, clients: 24, reads: 0.35, deletes: 0.1}
+
+- &long-outage
+  name: long-outage
   doc: One node is away until failure detectors, hints and retries have given up on it.
   exposes: *everything
   shape: cluster
   worlds: [sim, program]
-  faults:
-    - [partition:one@0s-70s, kill:one@0s-70s, pause:one@0s-70s, power:one@0s-70s]
-  load: {duration: 112s, rate: 3, burst: 60, keys: 40, reads: 0.3, deletes: 0.2}
-  needs: [duration, rate]
+  steps:
+    - inject partition:one or kill:one or pause:one or power:one
+    - sleep 70s
+  full-length: true
+  load: {rate: 3, burst: 60, keys: 40, reads: 0.3, deletes: 0.2}
+  needs: [rate]
 
-- name: long-outage
-  doc: One node is away until failure detectors, hints and retries have given up on it.
-  exposes: *everything
-  shape: cluster
+- <<: *long-outage
   worlds: [docker, local]
   optional: true
-  faults:
-    - [partition:one@0s-35s, kill:one@0s-35s, pause:one@0s-35s]
-  load: {duration: 56s, rate: 20, keys: 100, reads: 0.3, deletes: 0.2}
-  needs: [duration]
+  steps:
+    - inject partition:one or kill:one or pause:one
+    - sleep 35s
+  load: {rate: 20, keys: 100, reads: 0.3, deletes: 0.2}
+  needs: []
 
 - name: restarts-during-outage
   doc: While one node is down, the others restart and forget what they kept in memory for it. It returns with old data.
   exposes: *everything
   shape: cluster
   optional: true
-  faults:
-    - [kill:n0@1s-5s, power:n0@1s-5s]
-    - [kill:quick:n1@3s-3.3s, power:n1:20ms@3s-3.3s]
-    - [kill:quick:n2@4s-4.3s, power:n2:20ms@4s-4.3s]
-  load: {duration: 8s, rate: 100, keys: 30, reads: 0.3, deletes: 0.25}
+  steps:
+    - sleep 1s
+    - inject kill:part=right or power:part=right
+    - await 100-writes
+    - briefly kill:part=left or power:part=left
+    - await 5-writes
+    - briefly kill:part=lead or power:part=lead
+    - await 5-writes
+    - heal
+    - await agreed
+  load: {rate: 50, burst: 3, keys: 30, reads: 0.2, deletes: 0.25}
+
+- name: repeated-requests
+  doc: One node's replies are so late that it repeats its requests, across a compaction. All nodes then restart.
+  exposes: [linearizable, no-lost-write, converges]
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  steps:
+    - inject link:delay:part=left:400ms
+    - await 240-writes
+    - heal
+    - briefly kill:all or power:all or none
+    - await read-back
+  repeat: 3
+  load: {rate: 200, keys: 60, clients: 72, reads: 0.1}
 
 - name: slow-syncs
   doc: Syncs are slower than messages, so clients can see a write before any disk has it. Then power fails.
   exposes: [linearizable, no-lost-write]
   optional: true
-  faults:
-    - [power:unsynced:all:5ms@500ms, power:majority:5ms@500ms]
-    - [disk:slow:all:30ms@throughout]
-  load: {duration: 6s, rate: 150, keys: 4, clients: 24, reads: 0.8}
+  steps:
+    - inject disk:slow:all:30ms or none
+    - await 3-writes
+    - briefly power:unsynced:all or power:majority
+    - await read-back
+  repeat: 6
+  load: {rate: 40, burst: 4, keys: 4, clients: 24, reads: 0.8}
 
 - &abandoned-writes
   name: abandoned-writes
@@ -123,11 +392,15 @@
   shape: cluster
   worlds: [sim, docker, local]
   optional: true
-  faults:
-    - [kill:n1:n2@0.2s-1.2s, partition:one:n0@0.2s-1.2s, power:n1:n2@0.2s-1.2s]
-    - [link:delay:n0:100ms@throughout]
-  load: {duration: 4s, rate: 200, keys: 6, clients: 24, reads: 0.92}
+  steps:
+    - inject link:delay:part=lead:100ms or none
+    - inject kill:part=left-right or partition:one:part=lead or power:part=left-right as away
+    - sleep 700ms
+    - heal away
+    - await read-back
+    - sleep 500ms
   repeat: 2
+  load: {rate: 200, keys: 6, clients: 24, reads: 0.92}
 
 - <<: *abandoned-writes
   worlds: [program] # which has fewer rounds
@@ -139,65 +412,79 @@
   shape: cluster
   optional: true
   extra-nodes: true
-  faults:
-    - [link:loss:all:25%@throughout, link:delay:n0:150ms@throughout]
-    - [kill:quick:one@1s]
-  load: {duration: 6s, rate: 120, keys: 5, clients: 24, cold-keys: true, reads: 0.7}
+  steps:
+    - inject link:loss:all:25% or link:delay:part=lead:150ms
+    - sleep 600ms
+    - briefly kill:one or none
+    - sleep 600ms
+  repeat: 3
+  load: {rate: 120, keys: 5, clients: 24, cold-keys: true, reads: 0.7}
 
 - name: stalled-node
   doc: One node and its disk are so slow that requests time out, and their replies arrive afterwards.
   exposes: [linearizable, no-lost-write, recovers]
   shape: cluster
   optional: true
-  faults:
-    - [link:delay:n0:400ms@throughout, pause:n0@1s]
-    - [disk:slow:n0:120ms@throughout]
-  load: {duration: 8s, rate: 120, keys: 10, clients: 9, reads: 0.7, cold-keys: true}
+  steps:
+    - inject link:delay:one:part=left:400ms or pause:one:part=left
+    - inject disk:slow:part=left:120ms or none
+    - sleep 4s
+  load: {rate: 120, keys: 10, clients: 9, reads: 0.7, cold-keys: true}
 
 - name: no-quorum
   doc: No node reaches another, so hundreds of requests fail. Whatever they held must be released.
   exposes: *everything
   shape: cluster
   optional: true
-  faults:
-    - [partition:all@0.5s-5s, kill:majority@0.5s-5s]
-  load: {duration: 8s, rate: 120, keys: 10, clients: 24, reads: 0.3, deletes: 0.1}
+  steps:
+    - inject partition:all or kill:majority
+    - sleep 4.5s
+  load: {rate: 120, keys: 10, clients: 24, reads: 0.3, deletes: 0.1}
 
 - name: flapping-links
   doc: The network splits in another way every second, so that repairs are interrupted and overlap new writes.
   exposes: *everything
   shape: cluster
   optional: true
-  faults:
-    - [partition@1s]
-    - [pause:one@2s]
-  load: {duration: 10s, rate: 80, keys: 8, deletes: 0.15}
+  steps:
+    - inject partition
+    - sleep 400ms
+    - heal
+    - inject pause:one or none
+    - sleep 200ms
+  repeat: 6
+  load: {rate: 60, keys: 8, deletes: 0.15}
 
 - name: rare-sites
-  doc: Nodes crash at the file operations that they perform least often.
+  doc: Nodes crash at the file operations that they perform least often, including those of the elections that follow.
   exposes: [no-lost-write, recovers]
   worlds: [program]
-  faults:
-    - [kill:rare@1s, power:rare@1s]
-  load: {duration: 8s, rate: 100, keys: 20, reads: 0.1}
+  steps:
+    - inject kill:rare or power:rare
+    - await hit
+  repeat: 4
+  load: {rate: 80, keys: 20, reads: 0.1}
 
 - name: crash-loops
   doc: Nodes crash again while they recover from a crash.
   exposes: *everything
   optional: true
-  faults:
-    - [kill:loop:all@2s]
-    - [disk:slow:all:30ms@throughout]
-  load: {duration: 8s, rate: 60, keys: 20, reads: 0.3, deletes: 0.1}
+  steps:
+    - inject disk:slow:all:30ms or none
+    - await 20-writes
+    - briefly kill:loop:all
+  repeat: 2
+  load: {rate: 60, keys: 20, reads: 0.3, deletes: 0.1}
 
 - name: lost-renames
   doc: Power fails just after files were created or replaced, as in a compaction.
   exposes: *everything
   worlds: [program, docker, local]
   optional: true
-  faults:
-    - [power:reorder:all:20ms@3x]
-  load: {duration: 8s, rate: 100, keys: 20, reads: 0.1}
+  steps:
+    - briefly power:reorder:all
+  repeat: 3
+  load: {rate: 100, keys: 20, reads: 0.1}
 
 - name: slow-messages
   doc: A few messages outlast a timeout, so a write stays in flight while many clients read its key.
@@ -252,60 +539,84 @@
     - [partition:all@0s-1.2s]
   load: {duration: 8s}
 
-# A short record seldom spans two sectors, so one outage of all nodes tears a write on only one of them.
-- name: torn-replicas
-  doc: Each node in turn has a torn write. All then restart, so that no intact replica hides what another has lost.
-  exposes: *everything
-  shape: cluster
-  worlds: [program, docker, local]
-  faults:
-    - [power:torn:n0:20ms@0s-0.6s, power:padded:n0:20ms@0s-0.6s]
-    - [power:torn:n1:20ms@0.8s-1.4s, power:padded:n1:20ms@0.8s-1.4s]
-    - [power:torn:n2:20ms@1.6s-2.2s, power:padded:n2:20ms@1.6s-2.2s]
-    - [power:all:20ms@2.9s-3.1s]
-  load: {duration: 5s, rate: 100, keys: 20, reads: 0.2, write-once: 0.3}
-
 - name: lost-replies
   doc: Writes are applied, and their replies are lost. A client that retries them applies them twice.
   exposes: [linearizable]
   worlds: [program, docker, local]
   optional: true
-  faults:
-    - [link:reset:replies:majority:5%@1s, partition:replies:one@1s]
-  load: {duration: 4s, rate: 200, keys: 2, clients: 12, reads: 0.5}
+  steps:
+    - inject link:reset:replies:majority:5% or partition:replies:one
+    - sleep 500ms
+  repeat: 2
+  load: {rate: 200, keys: 2, clients: 12, reads: 0.5}
 
 # A compaction may leave a node's data unprotected for a few milliseconds, and the other replicas would repair the loss.
-# So n2 misses the writes, n0 crashes in that window, and n1 is down when they return. A correct n0 still has the data.
-# In a cluster of five, n4 is down with n2, and n3 with n1.
-# The crash is armed late and keys are many, so that some of those writes have left the log for a snapshot.
+# So one half misses the writes, the lead crashes in that window, and the other half is down when they return.
 - &unsynced-replacement
   name: unsynced-replacement
   doc: A node loses power when it has replaced a file. It then has the only reachable copy of some writes.
   exposes: *everything
   worlds: [program]
-  steps: after-re* # rename or remove
-  faults:
-    - [power:prefix:n0:site=*:1.7s@1.2s-2.8s]
-    - &away-before [kill:n2:n4@0s-2.8s, power:n2:n4@0s-2.8s, kill:n2@0s-2.8s, power:n2@0s-2.8s]
-    - &away-after [kill:n1:n3@2.7s-5s, power:n1:n3@2.7s-5s, kill:n1@2.7s-5s, power:n1@2.7s-5s]
-  load: {duration: 8s, rate: 300, keys: 300, reads: 0.3}
+  sites: after-re* # rename or remove
+  during: compaction
+  steps:
+    - &behind inject kill:part=right or power:part=right or none as behind
+    - await 60-writes
+    - inject power:prefix:part=lead:site=* as crash
+    - await hit
+    - &ahead inject kill:part=left or power:part=left or none
+    - heal crash
+    - heal behind
+    - await read-back
+  load: {rate: 30, burst: 12, keys: 100, reads: 0.1}
 
 - <<: *unsynced-replacement
   name: interrupted-compaction
   doc: A node crashes when it has created, truncated, renamed or removed a file, and no other replica can repair it.
-  steps: "*"
-  faults:
-    - [kill:n0:site=*:1.7s@1.2s-2.8s, power:n0:site=*:1.7s@1.2s-2.8s]
-    - *away-before
-    - *away-after
+  sites: "*"
+  steps:
+    - *behind
+    - await 230-writes # so that some of them are only in the previous snapshot
+    - inject kill:part=lead:site=* or power:part=lead:site=* as crash
+    - await hit
+    - *ahead
+    - heal crash
+    - heal behind
+    - await read-back
 
 - <<: *unsynced-replacement
   name: interrupted-recovery
   doc: A node crashes again while it rewrites its files after a crash, and no other replica can repair it.
-  steps: "*"
-  in-recovery: true
-  faults:
-    - [kill:n0:site=after-send/*:again=*:1s@2s-2.8s]
-    - *away-before
-    - *away-after
-  load: {duration: 8s, rate: 80, keys: 60, reads: 0.4}
+  sites: "*"
+  during: recovery
+  steps:
+    - *behind
+    - await 40-writes
+    - inject kill:part=lead:site=after-send/*:again=* as crash
+    - await hit
+    - *ahead
+    - heal crash
+    - heal behind
+    - await read-back
+  load: {rate: 20, burst: 5, keys: 40, reads: 0.2}
+
+- <<: *unsynced-replacement
+  name: interrupted-failover
+  doc: A former leader crashes while it learns of the election or catches up. The cluster then depends on it.
+  shape: cluster
+  sites: "*"
+  during: failover
+  steps:
+    - inject partition:part=lead as away
+    - await 230-writes
+    - inject power:prefix:part=lead:site=* or kill:part=lead:site=*
+    - heal away
+    - await hit
+    - heal
+    - await agreed
+    - *behind
+    - await 3-writes
+    - *ahead
+    - heal behind
+    - await read-back
+  load: {rate: 20, burst: 15, keys: 30, clients: 24, reads: 0.1, deletes: 0.15}

@@ -34,6 +34,7 @@ var variants = []variant{
 	{spec: "partition:bridge", body: of(partition)},
 	{spec: "partition:ring", body: of(partition), nodes: 4},
 	{spec: "partition:one-way", body: of(partition)},
+	{spec: "partition:deaf", body: of(partition)},
 	{spec: "partition:clients:one", body: of(clientsCut)},
 	{spec: "partition:replies:one", body: of(clientsCut)}, // the tests of scripts check that requests still arrive
 

@@ -16,14 +16,14 @@ import (
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
-// allBugs returns the names in the table of testdata/README.md.
-func allBugs(t *testing.T) (names []string) {
-	text, err := os.ReadFile("testdata/README.md")
+// allBugs returns the names in the table of a README.
+func allBugs(t *testing.T, readme string, count int) (names []string) {
+	text, err := os.ReadFile(readme)
 	require.NoError(t, err)
 	for _, row := range regexp.MustCompile(`(?m)^\| (\w+-[\w-]+) \|`).FindAllSubmatch(text, -1) {
 		names = append(names, string(row[1]))
 	}
-	require.Len(t, names, 22)
+	require.Len(t, names, count)
 	return names
 }
 
@@ -36,7 +36,7 @@ func TestStore(t *testing.T) {
 func TestDefaultTestFindsTheBugs(t *testing.T) {
 	testsize.Long(t)
 	sample := []string{"ack-before-fsync", "log-error-ignored", "repair-wrong-owners", "tombstone-not-repaired"}
-	for _, bug := range testsize.Pick(sample, allBugs(t)) {
+	for _, bug := range testsize.Pick(sample, allBugs(t, "testdata/README.md", 22)) {
 		t.Run(bug, func(t *testing.T) {
 			broken, output := goTest(t, "TestStore", "BUG="+bug)
 			require.NotEmpty(t, broken, output)
@@ -74,7 +74,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 		"none":             "^$",
 		"marks-small-data": "interrupted-recovery at .*/data/small .* did not reach that step",
 		"compacts-late":    "unsynced-replacement at after-rename/data/snapshot .* did not reach that step",
-		"compacts-rarely":  "compactions, because node 0 renamed, truncated and removed no file",
+		"compacts-rarely":  "compactions, because no node renamed, shortened or removed a file",
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
@@ -84,7 +84,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 
 func TestHuntReportsAServerThatNeverCompacts(t *testing.T) {
 	testsize.Long(t)
-	const notice = "compactions, because node 0 renamed, truncated and removed no file"
+	const notice = "compactions, because no node renamed, shortened or removed a file"
 	require.Contains(t, shortHunt(t, "compacts-rarely"), notice)
 	require.NotContains(t, shortHunt(t, "none"), notice)
 }

@@ -51,7 +51,7 @@ var inResults = []bug{
 	{"a run that fails afterwards hides a broken claim", guard{pkg: "results/internal/command", test: "TestExitStatus", says: "a counterexample is never masked"},
 		in("results/internal/command/command.go", "case v == checkers.Broken:", "case v == checkers.Broken && err == nil:")},
 	{"a matrix counts an unknown run as one that held", guard{pkg: "internal/campaign/matrix", test: "TestClaimThatNobodyJudged", says: "the run counts as unknown"},
-		in("internal/campaign/matrix/matrix.go", "\t\t\te.Unknown++\n", "")},
+		in("internal/campaign/matrix/cell.go", "\te.Unknown = e.Runs - e.Broken - v.Held.Count\n", "")},
 	{"merging forgets the shards that an earlier merge missed", guard{pkg: "internal/campaign/hunt", test: "TestShardsAndJobsChangeNoByte", says: "merging again changes nothing"},
 		in("internal/campaign/hunt/merge.go", "append(all.Lost, s.Lost...)", "all.Lost")},
 	{"a second attempt at a shard hides the violation of the first", guard{pkg: "internal/campaign/hunt", test: "TestNoAttemptHidesAViolation", says: "runs hides the violation"},

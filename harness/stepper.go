@@ -1,0 +1,230 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// stepper executes the episodes of a run whose faults are steps; see [Waits]. One task owns it.
+type stepper struct {
+	*timetable
+	roster  *roster
+	traffic *traffic
+
+	patient bool
+	stuck   bool          // a wait has failed without any fault
+	latest  *episode      // that was injected, or nil
+	leader  *election     // that the latest aim has found, or nil
+	slowest time.Duration // of the waits that succeeded
+	missed  atomic.Pointer[string]
+}
+
+// step is the beginning or the healing of an episode.
+type step struct {
+	*episode
+	at    time.Duration
+	heals bool
+}
+
+// stepped reports whether the faults of the test are steps.
+func (t *Test) stepped() bool { return len(t.Faults) > 0 && t.Faults[0].Step != nil }
+
+// begin starts the steps of a fault phase that begins at origin.
+func (s *stepper) begin(ctx context.Context, origin int64) {
+	ctx = s.faults.open(ctx, origin)
+	s.origin, s.mayBeLate = origin, true
+	var steps []step
+	for _, e := range s.episodes.all() {
+		e.Step = cmp.Or(e.Step, new(Waits))
+		s.patient = s.patient || e.Step.Patient
+		steps = append(steps, step{e, e.At, false}, step{e, e.plannedEnd(), true})
+	}
+	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+	s.faults.spawn(ctx, func(task context.Context) { s.follow(task, ctx, steps) })
+}
+
+// follow takes the steps. Episodes get the context of the phase, because they may outlast the task.
+func (s *stepper) follow(task, phase context.Context, steps []step) {
+	s.awaitService(task)
+	var at time.Duration
+	for _, next := range steps {
+		if !s.proceeds() || s.sleepUntil(task, s.now()+int64(next.at-at)) != nil {
+			break
+		}
+		at = next.at
+		if !next.heals && !s.awaitAll(task, next.Step.Before) {
+			break
+		}
+		s.delay.late.Store(s.now() - s.origin - int64(at))
+		conditions := next.Step.Begun
+		if next.heals {
+			conditions = next.Step.Healed
+			s.heal(task, next.episode)
+		} else {
+			s.inject(task, phase, next.episode)
+		}
+		s.traffic.echo()
+		s.awaitAll(task, conditions)
+	}
+	for _, e := range s.episodes.all() {
+		e.release()
+	}
+}
+
+// awaitAll reports whether the run proceeds after some waits.
+func (s *stepper) awaitAll(ctx context.Context, conditions []Condition) bool {
+	for _, c := range conditions {
+		if s.proceeds() {
+			s.await(ctx, c)
+		}
+	}
+	return s.proceeds()
+}
+
+// proceeds reports whether further steps are useful. The recovery phase judges a system that has stopped serving.
+func (s *stepper) proceeds() bool {
+	return !s.stuck && !s.ready.timedOut.Load() && !s.quiet.missed.Load()
+}
+
+// inject starts the task of an episode, and returns when its fault is applied or armed.
+func (s *stepper) inject(task, phase context.Context, e *episode) {
+	for _, earlier := range s.before(e) {
+		s.thinned(task, history.Never, func() bool { return earlier.ended.Load() && (!e.Waits || earlier.done.Load()) })
+	}
+	late := s.now() - s.origin - int64(e.At)
+	e.late.Store(&late)
+	e.window = s.reaction()
+	s.bursts.begin(s.now())
+	s.faults.spawn(phase, func(ctx context.Context) { s.execute(ctx, e, s.origin+late) })
+	_, triggered := e.Fault.(Triggered)
+	for !e.inPlace.Load() && !e.ended.Load() && s.pause(task) {
+		if triggered && e.placement.Load() != nil {
+			break
+		}
+	}
+	s.latest = e
+	s.leader = cmp.Or(e.election.Load(), s.leader)
+}
+
+// execute takes an episode through the steps of the injector, and holds its fault until it is released.
+func (s *stepper) execute(ctx context.Context, e *episode, origin int64) {
+	defer e.finish()
+	armed, disarm := context.WithCancel(ctx)
+	defer disarm()
+	e.disarm.Store(&disarm)
+	if !s.faults.begin(armed, e, origin) {
+		return
+	}
+	e.longest = s.longestStep(e)
+	e.due.Store(e.started + int64(e.longest))
+	s.faults.apply(ctx, e)
+	e.proved.Store(true)
+	if found := e.election.Load(); found != nil && e.verified && e.Step.OnLeader {
+		s.leaders.target(found.leader, e.appliedAt, false)
+	}
+	for s.now() < e.due.Load() && (!e.mayHeal.Load() || s.now() < e.end) {
+		if !s.pause(ctx) {
+			break
+		}
+	}
+	e.extended.Store(max(0, s.now()-e.end))
+	s.faults.verifyInForce(ctx, e)
+	s.faults.heal(ctx, e)
+	s.faults.rejoin(ctx, e)
+}
+
+// longestStep bounds how long a fault of a step is in force, and so its lease.
+func (e *env) longestStep(of *episode) time.Duration {
+	return of.length + 4*max(e.test.RecoverWithin, DefaultRecoverWithin)
+}
+
+// heal returns when the fault of an episode has been undone. Its verification continues.
+func (s *stepper) heal(ctx context.Context, e *episode) {
+	e.release()
+	for !e.undone.Load() && !e.ended.Load() {
+		if !s.pause(ctx) {
+			return
+		}
+	}
+}
+
+func (s *stepper) pause(ctx context.Context) bool {
+	return s.world.Sleep(ctx, time.Duration(overPoll)) == nil
+}
+
+// inForce returns the faults with one of some traits that have not been released.
+func (s *stepper) inForce(traits Traits) (faults []Fault) {
+	for _, e := range s.episodes.all() {
+		if e.inPlace.Load() && !e.mayHeal.Load() && e.Traits.Any(traits) {
+			faults = append(faults, e.injected)
+		}
+	}
+	return faults
+}
+
+// disabled reports whether a fault may keep a correct system from serving.
+func (s *stepper) disabled() bool { return s.inForce(^Traits(0)) != nil }
+
+// spared returns the members whose processes no fault has stopped.
+func (s *stepper) spared() []int {
+	nodes := slices.Clone(s.roster.members())
+	for _, f := range s.inForce(Kills | Pauses) {
+		nodes = slices.DeleteFunc(nodes, func(n int) bool { return slices.Contains(f.Nodes(), n) })
+	}
+	return nodes
+}
+
+// patience returns the bound of a wait; see [Waits.Patient].
+func (s *stepper) patience() time.Duration {
+	switch {
+	case !s.disabled():
+		return s.test.RecoverWithin + 4*s.test.OpTimeout
+	case s.missed.Load() != nil: // The system does not serve under these faults.
+		return s.test.OpTimeout
+	}
+	return s.reaction()
+}
+
+// reaction returns the time in which the system has to react to a fault.
+func (s *stepper) reaction() time.Duration {
+	if s.patient {
+		return s.test.RecoverWithin + 4*s.test.OpTimeout
+	}
+	return max(4*s.test.OpTimeout, 3*s.slowest)
+}
+
+// poll reports whether a condition was met within the patience.
+func (s *stepper) poll(ctx context.Context, met func() bool) bool {
+	began := s.now()
+	ok := s.thinned(ctx, began+int64(s.patience()), met)
+	if ok {
+		s.slowest = max(s.slowest, time.Duration(s.now()-began))
+	}
+	return ok
+}
+
+// thinned waits for a condition until a time. A long wait slows the load down; see [recovery.pace].
+func (s *stepper) thinned(ctx context.Context, end int64, met func() bool) bool {
+	s.delay.heldSince.Store(s.now() + int64(2*s.test.OpTimeout))
+	defer s.delay.heldSince.Store(history.Never)
+	for !met() {
+		if s.now() >= end || !s.pause(ctx) {
+			return false
+		}
+	}
+	return true
+}
+
+// expect records the first wait that was in vain, and returns met.
+func (s *stepper) expect(met bool, otherwise string) bool {
+	if !met {
+		s.missed.CompareAndSwap(nil, &otherwise)
+		s.stuck = !s.disabled()
+	}
+	return met
+}

@@ -1,0 +1,158 @@
+package harness
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+const (
+	// mostReadBack is how many of the latest written keys [ReadBack] reads.
+	mostReadBack = 200
+	// echoedWrites is how many writes after each step are read at every node as soon as they are acknowledged.
+	echoedWrites = 2
+)
+
+// traffic observes the load for the steps of a run, and adds reads to it where a fault is most likely to show. It adds
+// none unless the workload reads and writes registers. It is safe for concurrent use.
+type traffic struct {
+	roster  *roster
+	enabled bool
+
+	mu      sync.Mutex
+	since   int64   // writes count from this time
+	writes  int     // that were acknowledged
+	reads   bool    // the workload has read a register
+	written []int32 // keys that were not read back since, the latest last
+	echoes  int     // writes that are still to be echoed
+	queue   []extraRead
+
+	readers          []int // nil unless keys are being read back
+	inFlight, served int   // reads of those keys
+}
+
+// extraRead is a read that the generator has not asked for.
+type extraRead struct {
+	key  int32
+	node int // or anyReader
+}
+
+const anyReader = -1
+
+func (t *traffic) locked(f func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	f()
+}
+
+// count begins to count the writes that are invoked from a time on.
+func (t *traffic) count(since int64) { t.locked(func() { t.since, t.writes = since, 0 }) }
+
+func (t *traffic) acknowledged() (writes int) {
+	t.locked(func() { writes = t.writes })
+	return writes
+}
+
+func (t *traffic) echo() { t.locked(func() { t.echoes = echoedWrites }) }
+
+// readBack suspends the generator, and queues a read of each recently written key at any of some nodes.
+func (t *traffic) readBack(nodes []int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.readers, t.served, t.queue = nodes, 0, nil
+	for _, key := range slices.Backward(t.written) {
+		if t.reads {
+			t.queue = append(t.queue, extraRead{key, anyReader})
+		}
+	}
+	t.written = nil
+}
+
+func (t *traffic) unread() (keys int) {
+	t.locked(func() { keys = len(t.queue) + t.inFlight })
+	return keys
+}
+
+// endReadBack resumes the generator. It returns false if there were keys to read, and none was read.
+func (t *traffic) endReadBack() (ok bool) {
+	t.locked(func() {
+		ok = t.served > 0 || len(t.queue)+t.inFlight == 0
+		t.readers, t.queue = nil, nil
+	})
+	return ok
+}
+
+// state reports whether reads are queued, and whether the generator is suspended.
+func (t *traffic) state() (queued, suspended bool) {
+	t.locked(func() { queued, suspended = len(t.queue) > 0, t.readers != nil })
+	return queued, suspended
+}
+
+// take returns the next read for a client at a node, or nil.
+func (t *traffic) take(node int) *extraRead {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i, r := range t.queue {
+		if r.node == anyReader && slices.Contains(t.readers, node) {
+			t.inFlight++
+		} else if r.node != node {
+			continue
+		}
+		t.queue = slices.Delete(t.queue, i, i+1)
+		return &r
+	}
+	return nil
+}
+
+// completed notes the result of an operation.
+func (t *traffic) completed(s *slot) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	op := &s.op
+	t.reads = t.reads || op.F == history.Read
+	if s.extra != nil && s.extra.node == anyReader {
+		t.inFlight--
+		if op.Served() {
+			t.served++
+		} else if t.readers != nil {
+			t.queue = append(t.queue, *s.extra)
+		}
+	}
+	if !s.writes() || op.Outcome == history.Fail {
+		return
+	}
+	if op.Outcome == history.OK && op.Call >= t.since {
+		t.writes++
+	}
+	if op.F != history.Write && op.F != history.CAS && op.F != history.Delete {
+		return
+	}
+	others := slices.DeleteFunc(t.written, func(key int32) bool { return key == op.Key })
+	t.written = append(others[max(0, len(others)-mostReadBack+1):], op.Key)
+	if op.Outcome == history.OK && t.reads && t.echoes > 0 && t.readers == nil {
+		t.echoes--
+		for _, node := range t.roster.serving() {
+			t.queue = append(t.queue, extraRead{op.Key, node})
+		}
+	}
+}
+
+// offerReads gives the queued reads to idle workers. It reports whether the generator is suspended.
+func (l *load) offerReads() bool {
+	queued, suspended := l.traffic.state()
+	for worker := 0; queued && worker < l.test.Clients; worker++ {
+		if !l.idle.Has(worker) {
+			continue
+		}
+		s := &l.clients.slots[worker]
+		s.extra = l.traffic.take(s.node)
+		if s.extra != nil {
+			l.idle.Remove(worker)
+			op := gen.Op{Worker: worker, F: history.Read, Key: s.extra.key, Arg: history.Nil, Arg2: history.Nil}
+			l.clients.invoke(op, l.drawOptions(op.F, l.now()), l.now())
+		}
+	}
+	return suspended
+}

@@ -1,0 +1,118 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// chooseSteps gives a mix the steps of a run. Each takes the first of its faults that is possible and that permit adds
+// to the mix. Each round of the catalogue begins one place later among them.
+func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bool {
+	steps := slices.Clone(run.Entry.Steps)
+	if run.Entry.Walks > 0 {
+		steps = catalogue.Walk(run.Spec.Seed)
+	}
+	known := map[nemesis.Spec]bool{}
+	for i, step := range steps {
+		steps[i].Faults = nil
+		steps[i].Sleep += time.Duration(step.Timeouts) * run.Spec.OpTimeout
+		for j := range step.Faults {
+			f := a.limited(step.Faults[(j+a.round)%len(step.Faults)])
+			if run.step != "" {
+				f.Options = strings.Replace(f.Options, "=*", "="+run.step, 1)
+			}
+			if _, tried := known[f]; !tried {
+				known[f] = a.possible(run.Spec, f) && permit(f)
+			}
+			if known[f] {
+				steps[i].Faults = []nemesis.Spec{f}
+				break
+			}
+		}
+		switch {
+		case step.Faults == nil || step.Optional:
+		case steps[i].Faults == nil:
+			return false
+		case !steps[i].Faults[0].Traits().Any(harness.AtSite): // see ledger.Run.SitesUnreached
+			m.essential = append(m.essential, ledger.FaultName(steps[i].Faults[0]))
+		}
+	}
+	return a.compile(run, &m.spec, steps)
+}
+
+// compile gives a spec some steps as its faults, and a duration that fits them. If the user has chosen the duration,
+// it omits rounds and shortens sleeps instead.
+func (a *aimer) compile(run *Run, s *experiment.Spec, steps []catalogue.Step) bool {
+	list, length := catalogue.Compile(steps)
+	if len(list) == 0 {
+		return false
+	}
+	rounds := run.Entry.Repeat
+	if !experiment.Simulated(s.World) {
+		rounds = (rounds + 1) / 2
+	}
+	switch {
+	case !a.pins("duration"): // The fault phase is five eighths of the duration.
+		planned := (length * time.Duration(rounds) * 8 / 5).Truncate(100*time.Millisecond) + 100*time.Millisecond
+		a.set(&run.Spec, "duration", max(planned, shortestStepped).String())
+		s.SetDuration(run.Spec.Duration())
+	case length <= s.During:
+		rounds = min(rounds, int(s.During/length))
+	case run.Entry.FullLength:
+		return false
+	default:
+		rounds = 1
+		list, _ = catalogue.Compile(catalogue.Shortened(steps, length-s.During))
+	}
+	list[0].When.Rounds, list[0].When.Patient = rounds, run.Entry.Exposes(checkers.Progresses)
+	s.Nemesis = nemesis.List(list)
+	return true
+}
+
+// shortestStepped leaves time for every kind of operation before and after the steps.
+const shortestStepped = 2400 * time.Millisecond
+
+// possible reports whether a run can have a fault as a step.
+func (a *aimer) possible(s experiment.Spec, f nemesis.Spec) bool {
+	if _, permitted := a.originsOf(f); !permitted {
+		return false
+	}
+	f.When = nemesis.Timing{To: s.During, Rounds: 1}
+	s.Nemesis, s.Claims = nemesis.List([]nemesis.Spec{f}), a.wanted
+	return resolves(&s)
+}
+
+// resolves reports whether a spec is valid, and its faults can be drawn.
+func resolves(s *experiment.Spec) bool {
+	_, err := s.Resolve()
+	return err == nil
+}
+
+// needsEveryNode reports whether a store is known to stop serving when one node fails.
+func needsEveryNode(s experiment.Spec) bool {
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	d, _ := s.Deployed()
+	survivesNone := d.Survives != nil && *d.Survives == 0
+	return setting.NoFailover || survivesNone || (d.N > 0 && max(d.R, d.W) == d.N)
+}
+
+// withPatience returns a run whose steps wait for as long as the subject may take to recover. It returns false if they
+// already do.
+func withPatience(run Run) (Run, bool) {
+	list, _ := run.Spec.FaultList() // the run is valid
+	if list[0].When.Patient {
+		return run, false
+	}
+	list[0].When.Patient = true
+	run.Flags = strings.Replace(run.Flags, run.Spec.Nemesis, nemesis.List(list), 1)
+	run.Spec.Nemesis = nemesis.List(list)
+	return run, true
+}

@@ -1,0 +1,48 @@
+package defaults
+
+import (
+	"cmp"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/subject/subjectfile"
+)
+
+// TestOtherStore tests the correct Raft store, or the subject file that a parent test names.
+func TestOtherStore(t *testing.T) {
+	testsize.Long(t)
+	assay.Test(t, subjectfile.Must(t, cmp.Or(os.Getenv(childEnv), "testdata/raft/assay.yaml")), "register")
+}
+
+func TestDefaultTestFindsTheRaftBugs(t *testing.T) {
+	testsize.Long(t)
+	sample := []string{"deposed-leader-reads", "no-quorum-check"}
+	for _, bug := range testsize.Pick(sample, allBugs(t, "testdata/raft/README.md", 10)) {
+		t.Run(bug, func(t *testing.T) {
+			broken, output := goTest(t, "TestOtherStore", "BUG="+bug)
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
+
+// These stores escape faults that have fixed times and nodes.
+func TestDefaultTestFollowsTheStore(t *testing.T) {
+	testsize.Long(t)
+	stores := []string{"slow-election", "torn", "matrix"}
+	for _, store := range testsize.Pick(stores[:1], stores) {
+		t.Run(store, func(t *testing.T) {
+			broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/misses/"+store+".yaml")
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
+
+func TestDeclaredDeleteMustRemoveTheValue(t *testing.T) {
+	testsize.Long(t)
+	broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/declared-delete.yaml", "BUG=delete-reads")
+	require.Equal(t, "linearizable", broken, output)
+}

@@ -1,0 +1,37 @@
+package experiment_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+func TestStepsFollowTheLoad(t *testing.T) {
+	for _, rate := range []float64{20, 200} {
+		s := spec("abd", "kill:part=left@0s-2ms@until=15-writes@then=agreed", 1)
+		s.Rate = rate
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		require.Empty(t, out.Run.Account.MissedStep)
+		require.Len(t, out.Run.Account.QuietWaits, 1)
+		fault, missed := out.Run.History.Faults[0], 0
+		for _, op := range out.Run.History.Ops {
+			if op.F == history.Write && op.Outcome == history.OK && fault.Start <= op.Call && op.Return <= fault.End {
+				missed++
+			}
+		}
+		require.GreaterOrEqual(t, missed, 15)
+		require.Less(t, missed, 30)
+	}
+}
+
+func TestRunWithAMissedStepIsUndecided(t *testing.T) {
+	out, err := experiment.Execute(t.Context(), spec("abd", "kill:part=left-right@0s-2ms@until=serving", 1), experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, checkers.Unknown, out.Verdict)
+	require.Contains(t, out.Result(checkers.Tested).Reason, "no write was acknowledged")
+}
