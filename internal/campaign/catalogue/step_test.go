@@ -32,7 +32,7 @@ func TestCompile(t *testing.T) {
 // The planner would silently drop a walk whose faults conflict.
 func TestEveryWalkCanBeScheduled(t *testing.T) {
 	for seed := range uint64(200) {
-		list, length := Compile(Walk(seed))
+		list, length := Compile(Walk(seed, seed%2 == 0))
 		_, err := nemesis.Schedule(seed, list, 3+int(seed%3), length)
 		require.NoError(t, err, seed)
 	}

@@ -20,7 +20,8 @@ const walkMoves, walkCast = 12, 4
 
 // Walk returns random steps. Each move puts a fault on one part of the cluster before it heals the previous fault, so
 // that the set of healthy nodes changes at once, and then waits for one of the cluster's reactions.
-func Walk(seed uint64) (steps []Step) {
+// With oneAtATime it heals the previous fault first.
+func Walk(seed uint64, oneAtATime bool) (steps []Step) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	pick := func(from ...string) string { return from[rng.IntN(len(from))] }
 	add := func(lines ...string) {
@@ -38,7 +39,7 @@ func Walk(seed uint64) (steps []Step) {
 		faults = append(faults, other)
 	}
 	for range walkMoves / walkCast {
-		if background != "" {
+		if background != "" && !oneAtATime {
 			add("inject " + background + " or none")
 		}
 		var previousPart, previousKind string
@@ -49,7 +50,7 @@ func Walk(seed uint64) (steps []Step) {
 			}
 			healPrevious := fmt.Sprint("heal ", move-1)
 			kind := kindOf(fault)
-			if part == previousPart || (kind == previousKind && (kind == "partition" || kind == "link")) {
+			if oneAtATime || part == previousPart || (kind == previousKind && (kind == "partition" || kind == "link")) {
 				add(healPrevious, pick("sleep 0s", "sleep 30ms", "await serving"))
 			}
 			add(fmt.Sprintf("inject %s or none as %d", fmt.Sprintf(fault, part), move))

@@ -117,7 +117,7 @@ func (a *aimer) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run) {
 		return nil
 	}
 	loaded.step, loaded.series = step, ledger.Part(a.scope(), ledger.Runs, e.Name)
-	loaded.mayStall = e.Walks > 0 || needsEveryNode(loaded.Spec)
+	loaded.mayStall = needsEveryNode(loaded.Spec)
 	loaded.series.OneSided = loaded.Spec.MaxOps > 0 // such a load ends before the recovery
 	if step != "" {
 		loaded.series.Name += " at " + step

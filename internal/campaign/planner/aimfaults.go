@@ -60,7 +60,7 @@ func (a *aimer) chooseFaults(run *Run, promise checkers.Claim) (chosen mix, ok b
 			ok = try(f, f) || ok
 		}
 	}
-	return chosen, ok && resolves(&chosen.spec)
+	return chosen, ok
 }
 
 func (a *aimer) limited(f nemesis.Spec) nemesis.Spec {

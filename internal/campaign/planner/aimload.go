@@ -44,6 +44,9 @@ func (a *aimer) load(e *catalogue.Entry, seed uint64) (Run, bool) {
 	return run, true
 }
 
+// mostRealClients is low because a real client may be a process, and a real server may limit its connections.
+const mostRealClients = 24
+
 // set gives a flag a value if that is permitted and valid. A setting's own rate and duration say how slow its system
 // is, so they are the highest rate and the shortest duration.
 func (a *aimer) set(s *experiment.Spec, flag, value string) bool {
@@ -62,6 +65,8 @@ func (a *aimer) set(s *experiment.Spec, flag, value string) bool {
 		changed.SetDuration(max(changed.Duration(), setting.Duration, s.LeastDuration()))
 	case flag == "tail-delay" && a.exceptsPartitions():
 		changed.TailDelay = min(changed.TailDelay, s.OpTimeout/4)
+	case flag == "clients" && !experiment.Simulated(s.World):
+		changed.Clients = max(min(changed.Clients, mostRealClients), s.Nodes)
 	case flag == "clients":
 		changed.Clients = max(changed.Clients, s.Nodes)
 	}

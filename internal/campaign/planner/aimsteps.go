@@ -18,7 +18,7 @@ import (
 func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bool {
 	steps := slices.Clone(run.Entry.Steps)
 	if run.Entry.Walks > 0 {
-		steps = catalogue.Walk(run.Spec.Seed)
+		steps = catalogue.Walk(run.Spec.Seed, nemesis.LimitOf(a.listed) != nemesis.Limit{})
 	}
 	known := map[nemesis.Spec]bool{}
 	for i, step := range steps {
@@ -45,7 +45,11 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 			m.essential = append(m.essential, ledger.FaultName(steps[i].Faults[0]))
 		}
 	}
-	return a.compile(run, &m.spec, steps)
+	if a.compile(run, &m.spec, steps) {
+		return true
+	}
+	// Faults that are possible alone may together exceed the limit on faulty nodes.
+	return a.compile(run, &m.spec, slices.DeleteFunc(steps, func(s catalogue.Step) bool { return s.Optional }))
 }
 
 // compile gives a spec some steps as its faults, and a duration that fits them. If the user has chosen the duration,
@@ -74,7 +78,7 @@ func (a *aimer) compile(run *Run, s *experiment.Spec, steps []catalogue.Step) bo
 	}
 	list[0].When.Rounds, list[0].When.Patient = rounds, run.Entry.Exposes(checkers.Progresses)
 	s.Nemesis = nemesis.List(list)
-	return true
+	return resolves(s)
 }
 
 // shortestStepped leaves time for every kind of operation before and after the steps.

@@ -173,13 +173,7 @@ func (p *Plan) learn(run *Run, r *Result) {
 	}
 	p.ended++
 	p.shared.running--
-	if r.MissedStep != "" && run.Entry != nil && run.Entry.Steps != nil && !run.mayStall && r.Status() == tally.Unknown {
-		if again, ok := withPatience(*run); ok {
-			p.hurried = append(p.hurried, again)
-		} else {
-			p.shared.hopeless = true
-		}
-	}
+	p.noteWaits(run, r)
 	if run.IsProbe() {
 		run.Learn(r)
 		p.shared.probing--

@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // MostAttempts bounds the runs that are added for one purpose, because it may be impossible to achieve.
@@ -85,8 +86,32 @@ func (p *Plan) retry() *retryRun {
 			return &retryRun{run, id}
 		}
 	}
-	if len(p.hurried) > 0 && !p.shared.hopeless {
+	if len(p.hurried) > 0 && p.shared.waitsInVain < mostWaitsInVain(p.Spec.World) {
 		return &retryRun{Run: p.hurried[0]}
 	}
 	return nil
+}
+
+// noteWaits queues an aimed run again if it may reach its situation with more patience.
+func (p *Plan) noteWaits(run *Run, r *Result) {
+	if run.Entry == nil || !run.Entry.HasSteps() || run.mayStall {
+		return
+	}
+	again, hurried := withPatience(*run)
+	switch missed := r.MissedStep != "" && r.Status() == tally.Unknown; {
+	case missed && hurried:
+		p.hurried = append(p.hurried, again)
+	case missed:
+		p.shared.waitsInVain++
+	case !hurried:
+		p.shared.waitsInVain = 0
+	}
+}
+
+// mostWaitsInVain is how many patient runs in a row must fail before a store is taken to lack a failover.
+func mostWaitsInVain(world string) int {
+	if experiment.Simulated(world) {
+		return 4
+	}
+	return 1
 }

@@ -30,7 +30,7 @@ type scopeState struct {
 	can              Abilities
 	seen             map[runID]bool // probes and aimed runs
 	probing, running int
-	hopeless         bool // more time did not help a scenario, so the subject does not serve under faults
+	waitsInVain      int // see mostWaitsInVain
 }
 
 // Add enters the obligations and the runs of a request. It may be called from [Request.Each].

@@ -43,7 +43,9 @@
     - await agreed
   load: {rate: 80, keys: 100, reads: 0.2, deletes: 0.25, backlog: 16}
 
-- name: deposed-leader
+- &deposed-leader
+  name: deposed-leader
+  worlds: [sim, program]
   doc: The leader is cut off until the others serve, and its clients keep reading.
   exposes: *everything
   shape: cluster
@@ -54,6 +56,10 @@
     - await agreed
   repeat: 6
   load: {rate: 100, keys: 4, clients: 96, reads: 0.6}
+
+- <<: *deposed-leader
+  worlds: [docker, local] # whose few clients would all be waiting at a higher rate
+  load: {rate: 30, keys: 4, clients: 24, reads: 0.6}
 
 - name: paused-leader
   doc: The leader stops until the others serve. It resumes with an old lease, and with old replies in its buffers.
