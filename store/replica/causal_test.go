@@ -430,8 +430,7 @@ func TestCausalMistakes(t *testing.T) {
 	require.ErrorContains(t, cfg.Validate(), "Causal (2)")
 }
 
-// A put that would make too many siblings is refused for certain by the replica
-// that is asked first. It is not when another one may have taken it.
+// A put that would make too many siblings fails definitely only if it never left its coordinator.
 func TestTooManySiblings(t *testing.T) {
 	testsize.Long(t)
 	cfg := causal(3)
@@ -447,6 +446,10 @@ func TestTooManySiblings(t *testing.T) {
 		require.Nil(t, last.Err)
 	}
 	c.ask(c.nodes[3], Request{Op: Put, Key: key, Value: []byte("more")})
+	c.settle()
+	require.Equal(t, CodeSiblings, last.Err.Code)
+	require.False(t, last.Err.Definite, "node 0 may accept a duplicate")
+	c.ask(c.nodes[0], Request{Op: Put, Key: key, Value: []byte("more")})
 	c.settle()
 	require.Equal(t, CodeSiblings, last.Err.Code)
 	require.True(t, last.Err.Definite)

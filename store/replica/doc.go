@@ -113,6 +113,7 @@
 // The error of a get is definite, because a get changes no value. So is the error of a put or delete that failed while
 // querying stamps, because it has not sent its value. Once a record or a CASPaxos accept was sent, it may take effect
 // at any time, and an error leaves the outcome unknown. A compare-and-set whose comparison failed is definite.
+// A refusal for too many siblings is definite only if the coordinator asked no other node.
 //
 // A replica with a corrupt record refuses that key until it has fetched the record from its peers, so it never answers
 // with less than it acknowledged. damage.go derives the number of peers, and relearn.go handles lost promises.

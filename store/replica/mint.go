@@ -162,7 +162,9 @@ func (r *Replica) minterRefused(x *request) {
 	switch {
 	case p.asked&^x.refused != 0:
 	case p.crowded != 0:
-		r.replyError(x, &Error{Code: CodeSiblings, Definite: p.crowded == p.asked && !p.open,
+		// Another replica may accept a copy of the request, before a restart or after this refusal.
+		onlySelf := p.asked == nodeSet(1)<<r.cfg.ID
+		r.replyError(x, &Error{Code: CodeSiblings, Definite: onlySelf && !p.open,
 			Text: fmt.Sprintf("the key has too many siblings for another one: up to %d, with %d bytes together; "+
 				"read it, and put one value with the context of that read", MaxSiblings, MaxSiblingBytes)})
 	default:
