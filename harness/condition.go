@@ -33,7 +33,7 @@ type Condition string
 const (
 	// Serves means that a write was acknowledged and, unless a node is still faulty, that restarted nodes are ready.
 	Serves Condition = "serving"
-	// Elected means that another node leads. It always holds in a system that does not report its leader.
+	// Elected means that another node leads. It needs an earlier step with an [Aim].
 	Elected Condition = "elected"
 	// Hit means that the latest fault has taken effect, for example that a write has met the failing disk.
 	Hit Condition = "hit"
@@ -58,7 +58,7 @@ func (c Condition) Validate() error {
 	if c.writes() > 0 || slices.Contains([]Condition{Serves, Elected, Hit, ReadBack, Agreed}, c) {
 		return nil
 	}
-	return fmt.Errorf("%q is not a condition: use serving, elected, hit, read-back, agreed, or a count as in 20-writes", c)
+	return fmt.Errorf("%q is not a condition: use serving, elected, hit, read-back, agreed, recast, or a count as in 20-writes", c)
 }
 
 // mostAwaitedWrites bounds the wait for a fault that only a rare event triggers.
@@ -116,7 +116,7 @@ func (s *stepper) awaitWrites(ctx context.Context, writes int) bool {
 }
 
 func (s *stepper) awaitElection(ctx context.Context) {
-	if s.leader == nil || s.leader.err != nil {
+	if !s.expect(s.leader != nil && s.leader.err == nil, "no leader was found") {
 		return
 	}
 	others := slices.DeleteFunc(s.spared(), func(n int) bool { return n == s.leader.leader })

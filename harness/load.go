@@ -36,6 +36,7 @@ type load struct {
 
 	gen     gen.Generator
 	genDone bool
+	served  bool // some operation was
 	idle    gen.Set
 	resting []rest
 	large   largeWrites
@@ -238,6 +239,7 @@ func (l *load) completed(c *Completion) error {
 		return nil
 	}
 	s := &l.clients.slots[c.Worker]
+	l.served = l.served || s.op.Served()
 	l.large.completed(s)
 	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return), l.stuckPace(&s.op)); pause > 0 {
 		l.rest(c.Worker, s.op.Return+int64(pause))

@@ -306,8 +306,7 @@ func (r *run) phases(ctx context.Context) (err error) {
 func (r *run) followTimetable(ctx context.Context) error {
 	t := &r.test
 	if t.Before > 0 {
-		begin := r.phase(history.PhaseBefore)
-		if err := r.load.run(ctx, begin+int64(t.Before), nil); err != nil || r.stopping.stopped {
+		if err := r.warmUp(ctx); err != nil || r.stopping.stopped {
 			return err
 		}
 	}
@@ -321,6 +320,22 @@ func (r *run) followTimetable(ctx context.Context) error {
 		r.timetable.begin(ctx, begin)
 	}
 	return r.load.run(ctx, begin+int64(t.During), r.faults.over)
+}
+
+// warmUp runs the phase before the faults. A cluster may report that it is ready before it has a leader, so the phase
+// begins again with the first served operation, unless it was too short to expect one.
+func (r *run) warmUp(ctx context.Context) error {
+	t := &r.test
+	begin := r.phase(history.PhaseBefore)
+	err := r.load.run(ctx, begin+int64(t.Before), nil)
+	if err != nil || r.load.served || len(t.Faults) == 0 || t.Before < t.OpTimeout/2 || r.load.clients.invoked == 0 {
+		return err
+	}
+	over := func() bool { return r.load.served || r.load.genDone || r.now() > begin+int64(t.RecoverWithin) }
+	if err := r.load.run(ctx, r.now(), over); err != nil || !r.load.served {
+		return err
+	}
+	return r.load.run(ctx, r.now()+int64(t.Before), nil)
 }
 
 func (r *run) phase(name string) (begin int64) {

@@ -38,21 +38,18 @@ const mostRounds = 100
 
 // parseStep reads a word of a timing that only a step has, and reports whether it is one.
 func (t *Timing) parseStep(word string) (ok bool, err error) {
-	switch key, value, _ := strings.Cut(word, "="); {
-	case key == "first":
-		t.First = value
-		err = validateConditions(conditionsOf(cmp.Or(value, " ")))
-	case key == "until":
-		t.Until = value
-		err = validateConditions(conditionsOf(cmp.Or(value, " ")))
-	case key == "then":
-		t.Then = value
+	key, value, hasValue := strings.Cut(word, "=")
+	switch conditions := map[string]*string{"first": &t.First, "until": &t.Until, "then": &t.Then}[key]; {
+	case conditions != nil:
+		*conditions = strings.TrimPrefix(*conditions+"/"+value, "/")
 		err = validateConditions(conditionsOf(cmp.Or(value, " ")))
 	case word == "patient":
 		t.Patient = true
 	case key == "rounds":
 		t.Rounds, _ = strconv.Atoi(value) // the range excludes 0
 		err = rangecheck.Range[int]{Field: key, Least: 1, Most: mostRounds}.Check(t.Rounds)
+	case hasValue && key != "after" && t.fixed():
+		err = textfmt.Unknown("word of a step", word, []string{"first=", "until=", "then=", "rounds=", "patient"})
 	default:
 		return false, nil
 	}
@@ -82,7 +79,10 @@ func (t Timing) stepSuffix() (text string) {
 }
 
 func conditionsOf(list string) (all []harness.Condition) {
-	for word := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '/' }) {
+	if list == "" {
+		return nil
+	}
+	for word := range strings.SplitSeq(list, "/") {
 		if word == recast {
 			word = string(harness.Serves)
 		}
@@ -109,11 +109,16 @@ func (c Cluster) scheduleSteps(
 	possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration,
 ) (all []harness.Episode, err error) {
 	specs = slices.SortedStableFunc(slices.Values(specs), func(a, b Spec) int { return cmp.Compare(a.When.From, b.When.From) })
+	c.FitFailover = true // so that the leader is a target in every world
 	rounds, period := 1, time.Duration(0)
 	for _, s := range specs {
-		if !s.When.fixed() || s.Reconfigures() || s.Limit.Beyond() {
-			return nil, fmt.Errorf("%s cannot be a step: all faults of a list with parts or conditions need fixed times, "+
-				"and none may change the membership or have the limit beyond", s)
+		switch {
+		case !s.When.fixed():
+			return nil, fmt.Errorf("%s needs fixed times such as @0s-1s, because its list has parts or conditions", s)
+		case s.Reconfigures() || s.Limit.Beyond():
+			return nil, fmt.Errorf("%s cannot be a step: steps neither change the membership nor have the limit beyond", s)
+		case strings.Contains(s.When.stepSuffix(), string(harness.Elected)) && c.leaderTarget() == "":
+			return nil, fmt.Errorf("%s waits for an election, but the subject does not report its leader", s)
 		}
 		rounds, period = max(rounds, s.When.Rounds), max(period, s.When.To)
 	}
@@ -195,7 +200,6 @@ type stepDraw struct {
 // episode draws a step. The given node is its lead, unless the system reports a leader.
 func (d stepDraw) episode(s Spec, cast, lead int) (e harness.Episode, err error) {
 	names, hasPart := partTarget.In(s.draw())
-	d.FitFailover = true
 	if target := d.leaderTarget(); !hasPart || target == "" {
 		e, err = d.place(s, lead)
 	} else {

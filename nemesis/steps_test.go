@@ -40,6 +40,8 @@ func TestInvalidSteps(t *testing.T) {
 		"kill@0s-1s@until=soon":                     "not a condition",
 		"kill@0s-1s@then=0-writes":                  "not a condition",
 		"kill@0s-6s@rounds=2":                       "do not fit",
+		"kill@0s-1s@until=elected":                  "does not report its leader",
+		"kill@0s-1s@untl=hit":                       "until=",
 		"kill:part=right@0s-1s":                     "no node",
 		"kill:part=lead@0s-2s,kill:part=lead@1s-3s": "overlaps",
 	} {

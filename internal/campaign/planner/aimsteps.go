@@ -24,6 +24,9 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 	for i, step := range steps {
 		steps[i].Faults = nil
 		steps[i].Sleep += time.Duration(step.Timeouts) * run.Spec.OpTimeout
+		if step.Await == string(harness.Elected) && !reportsLeader(run.Spec) {
+			steps[i].Await = ""
+		}
 		for j := range step.Faults {
 			f := a.limited(step.Faults[(j+a.round)%len(step.Faults)])
 			if run.step != "" {
@@ -92,6 +95,12 @@ func (a *aimer) possible(s experiment.Spec, f nemesis.Spec) bool {
 	f.When = nemesis.Timing{To: s.During, Rounds: 1}
 	s.Nemesis, s.Claims = nemesis.List([]nemesis.Spec{f}), a.wanted
 	return resolves(&s)
+}
+
+func reportsLeader(s experiment.Spec) bool {
+	s.Nemesis = "kill:part=lead@0s-1ms@until=elected"
+	_, err := s.Faults()
+	return err == nil
 }
 
 // resolves reports whether a spec is valid, and its faults can be drawn.

@@ -111,6 +111,8 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 		run.Findings, run.Answers, run.Uncounted = nil, nil, nil
 	case r.Entry.During == catalogue.Recovery && run.SitesUnreached: // the other faults only prepare that crash
 		run.Untested = "the restarted node did not reach that step"
+	case r.Entry.During == catalogue.Failover && run.SitesUnreached:
+		run.Untested = "the former leader did not reach that step"
 	case r.step != "" && run.SitesUnreached:
 		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -49,16 +50,26 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 			p.lacks("crashes at each step of a "+name, "the run that finds the steps failed or was stopped")
 			return
 		}
-		faults := r.Outcome.Run.History.Faults
+		faults, started := r.Outcome.Run.History.Faults, firstService(r.Outcome.Run.History)
 		unrelated := func(site harness.Site) bool {
 			if len(faults) == 0 {
-				return site.Last < int64(s.Before)
+				return site.Last < started+int64(s.Before)
 			}
 			otherNode := of == catalogue.Recovery && !slices.Contains(faults[0].Nodes, site.Node)
 			return site.Last < faults[0].Start || otherNode
 		}
 		p.learnSteps(of, slices.DeleteFunc(slices.Clone(r.Outcome.Run.Account.Sites), unrelated))
 	})
+}
+
+// firstService returns when the first served operation returned, or 0.
+func firstService(h *history.History) int64 {
+	for _, op := range h.Ops {
+		if op.Served() {
+			return op.Return
+		}
+	}
+	return 0
 }
 
 // learnSteps keeps the rarest steps among the sites that a probe has passed, each with a node that performs it.
@@ -69,6 +80,7 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 	}
 	if of == catalogue.Compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
 		p.lacks("compactions", "no node renamed, shortened or removed a file under load (if your server can, "+compactOften+")")
+		sites = slices.DeleteFunc(sites, func(site harness.Site) bool { return isAt(site, harness.AfterTruncate) })
 	}
 	var steps []harness.Site
 	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })

@@ -63,7 +63,7 @@ func TestCompactionSteps(t *testing.T) {
 		"only a log":   {[]harness.Site{write}, 0, "compactions, because"},
 		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
 		"another node": {[]harness.Site{write, peerRename}, 1, "^$"},
-		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 1, "compactions, because"},
+		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 0, "compactions, because"},
 		"shrinkage":    {[]harness.Site{write, {Name: "before-truncate/db", Shrinks: true}}, 0, "^$"},
 		"all nodes":    {[]harness.Site{write, rename, peerRename}, 1, "^$"},
 		"another role": {append(merges, write, rename), 2, "^$"},

@@ -302,9 +302,8 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		}
 		t.Quiet = &harness.QuietChecks{MustConverge: counts(checkers.Converges), MustServe: counts(checkers.Recovers)}
 	}
-	if isStepped(r.schedule) {
-		promised := slices.Contains(r.claims, checkers.Converges) && r.deployed.Expect(checkers.Converges).Holds
-		t.Quiet = &harness.QuietChecks{MustConverge: promised}
+	if isStepped(r.schedule) { // The history must not depend on the claims, which shrinking narrows.
+		t.Quiet = &harness.QuietChecks{MustConverge: r.deployed.Expect(checkers.Converges).Holds}
 	}
 	r.setWaits(&t)
 	return t, nil

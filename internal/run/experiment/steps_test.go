@@ -35,3 +35,13 @@ func TestRunWithAMissedStepIsUndecided(t *testing.T) {
 	require.Equal(t, checkers.Unknown, out.Verdict)
 	require.Contains(t, out.Result(checkers.Tested).Reason, "no write was acknowledged")
 }
+
+func TestStepsDoNotDependOnTheClaims(t *testing.T) {
+	s := spec("abd", "kill:part=left@0s-2ms@until=15-writes@then=agreed", 1)
+	all, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	s.Claims = []checkers.Claim{checkers.Linearizable}
+	one, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, all.Run.History.Ops, one.Run.History.Ops)
+}

@@ -143,6 +143,7 @@
   doc: The disks reject writes, and the nodes then restart without what they held only in memory.
   exposes: *everything
   steps:
+    - await 10-writes
     - inject disk:eio:write:all or disk:full:all
     - await hit
     - sleep 300ms
