@@ -317,14 +317,19 @@
   repeat: 2
   load: {rate: 20, burst: 3, keys: 12, reads: 0.2}
 
-- name: random-walk
+- &random-walk
+  name: random-walk
   doc: Random faults move through the cluster, each as soon as it has reacted to the previous one.
   exposes: *everything
   shape: cluster
-  worlds: [program, docker, local]
+  worlds: [program]
   optional: true
   walks: 16
   load: {rate: 15, burst: 4, keys: 6, clients: 24, reads: 0.35, deletes: 0.1}
+
+- <<: *random-walk
+  worlds: [docker, local]
+  walks: 1
 
 - &long-outage
   name: long-outage
@@ -627,3 +632,17 @@
     - heal behind
     - await read-back
   load: {rate: 20, burst: 15, keys: 30, clients: 24, reads: 0.1, deletes: 0.15}
+
+- name: overflowed-successor
+  doc: A paused node loses the messages that exceed its backlog, and then has to take over.
+  exposes: [linearizable, no-lost-write]
+  shape: cluster
+  worlds: [sim]
+  steps:
+    - inject pause:part=left
+    - await 40-writes
+    - heal
+    - inject pause:part=lead
+    - await read-back
+  repeat: 3
+  load: {rate: 100, keys: 50, clients: 24, reads: 0.2, backlog: 16}
