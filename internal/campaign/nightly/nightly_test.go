@@ -398,6 +398,10 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	cfg.Subject = &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "stale", System: sut.New(sut.Profiles()[0]),
 		Promises: []subject.Promise{{Claim: checkers.Linearizable}}}}}
 	cfg.Settings, cfg.Workers = cfg.Subject.Names(), 1
+	// At two seconds for each look, the experiment that separates the failures would exceed the time reserved for it.
+	var looks atomic.Int64
+	cfg.clock = func() time.Time { return time.UnixMilli(looks.Add(500)) }
+	cfg.Budget = 7 * time.Minute
 	first, err := Run(t.Context(), cfg)
 	require.NoError(t, err)
 	require.Equal(t, results.ExitBroken, first.ExitStatus())
