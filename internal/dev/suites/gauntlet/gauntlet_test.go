@@ -94,9 +94,13 @@ func TestStops(t *testing.T) {
 	stride := testsize.Pick(11, 1) // coprime to the numbers of defects and phases
 	for offset, f := range frontEnds {
 		for i, s := range stopScripts("sim", f) {
+			healthyRuns := 13
+			if f.is("nightly") && s.Defect == replica.StaleReads {
+				healthyRuns = 9 // Run 13 has too sparse a load to read a replaced value before the stop.
+			}
 			if (i+offset)%stride == 0 {
 				name := fmt.Sprintf("%s/%s/%s/%d%%", f.name, s.Stop, s.Defect, s.Phase)
-				row(t, name, func(w workspace) { testStop(w, f, s, 13) })
+				row(t, name, func(w workspace) { testStop(w, f, s, healthyRuns) })
 			}
 		}
 	}
