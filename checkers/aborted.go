@@ -41,6 +41,9 @@ func disturbedFrom(in Input) int64 {
 	}
 	from := abort.At
 	for _, f := range in.History.Faults {
+		if in.Account.Traits(&f).Any(harness.Partitions) { // It expects no exit.
+			continue
+		}
 		if max(f.End, f.Recovery.At) >= abort.At && !(f.Effect.OK && f.Recovery.OK) {
 			from = min(from, f.Start)
 		}

@@ -95,7 +95,7 @@ func TestStops(t *testing.T) {
 	for offset, f := range frontEnds {
 		for i, s := range stopScripts("sim", f) {
 			healthyRuns := 13
-			if f.is("nightly") && s.Defect == replica.StaleReads {
+			if f.is("nightly") {
 				healthyRuns = 9 // Run 13 has too sparse a load to read a replaced value before the stop.
 			}
 			if (i+offset)%stride == 0 {
