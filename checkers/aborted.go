@@ -22,7 +22,7 @@ func survivesAbort(in Input, c Claim) bool {
 	switch d, _ := Define(c); {
 	case c == NoCrash && !d.custom:
 		return in.Account.Aborted.Crashed || slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool {
-			return !c.Excused() && c.At < disturbedFrom(in)
+			return !c.Excused() && !abortMayExplain(in, c)
 		})
 	case d.Ending && d.Replicas:
 		return !lacksFinalReads(in)
@@ -32,23 +32,27 @@ func survivesAbort(in Input, c Claim) bool {
 	return true
 }
 
-// disturbedFrom returns the time from which an abort may explain the exit of a process. A fault that was
-// left half done, such as a membership change, has not marked the exits that it expects.
-func disturbedFrom(in Input) int64 {
+// abortMayExplain reports whether the early end of a run may have caused the exit of a process. A fault that was
+// left half done has not marked the exits that it expects.
+func abortMayExplain(in Input, c harness.Crash) bool {
 	abort := in.Account.Aborted
 	if abort.Phase != history.PhaseFaults || in.History == nil {
-		return history.Never
+		return false
 	}
-	from := abort.At
-	for _, f := range in.History.Faults {
-		if in.Account.Traits(&f).Any(harness.Partitions) { // It expects no exit.
-			continue
-		}
-		if max(f.End, f.Recovery.At) >= abort.At && !(f.Effect.OK && f.Recovery.OK) {
-			from = min(from, f.Start)
-		}
+	return c.At >= abort.At || slices.ContainsFunc(in.History.Faults, func(f history.Fault) bool {
+		halfDone := max(f.End, f.Recovery.At) >= abort.At && !(f.Effect.OK && f.Recovery.OK)
+		return halfDone && f.Start <= c.At && mayExpect(in.Account.Traits(&f), f.Nodes, c)
+	})
+}
+
+// mayExpect reports whether an exit can belong to a fault of some nodes.
+func mayExpect(fault harness.Traits, nodes []int, c harness.Crash) bool {
+	const onlyDelays = harness.Partitions | harness.ImpairsLinks | harness.Pauses | harness.SlowsDisk |
+		harness.SkewsClock | harness.SkewsTimers | harness.LimitsCPU
+	if at, _ := harness.LastWords(c.Log); at >= 0 || c.Panicked || fault.Any(onlyDelays) {
+		return false
 	}
-	return from
+	return fault.Any(harness.AddsNode|harness.RemovesNode|harness.Operates) || slices.Contains(nodes, c.Node)
 }
 
 // lacksFinalReads reports whether a run was aborted before its clients had read back the keys.

@@ -39,6 +39,31 @@ func TestExitsAroundAnAbort(t *testing.T) {
 		in := accounted()
 		in.Account.Aborted = &harness.Abort{Phase: history.PhaseFaults, At: 15e8}
 		in.Account.Crashes, in.History.Faults[0].Effect.OK = []harness.Crash{{At: c.exit}}, c.applied
+		in.History.Faults[0].Nodes = []int{0}
+		require.Equal(t, c.want, Check(in, []Claim{NoCrash}, Budget{}, JudgeOptions{})[0].Verdict, "%+v", c)
+	}
+}
+
+func TestAHalfDoneFaultExplainsOnlyItsOwnExits(t *testing.T) {
+	for _, c := range []struct {
+		kind  string
+		crash harness.Crash
+		want  Verdict
+	}{
+		{"kill", harness.Crash{}, Unknown},
+		{"kill", harness.Crash{Node: 1}, Broken},
+		{"kill", harness.Crash{Panicked: true}, Broken},
+		{"leave", harness.Crash{Node: 1}, Unknown},
+		{"leave", harness.Crash{Log: "panic: no peer\n"}, Broken},
+		{"partition", harness.Crash{}, Broken},
+		{"pause", harness.Crash{}, Broken},
+	} {
+		in := accounted()
+		c.crash.At = 12e8
+		in.Account.Aborted = &harness.Abort{Phase: history.PhaseFaults, At: 15e8}
+		in.Account.Crashes = []harness.Crash{c.crash}
+		f := &in.History.Faults[0]
+		f.Kind, f.Nodes, f.Effect.OK = c.kind, []int{0}, false
 		require.Equal(t, c.want, Check(in, []Claim{NoCrash}, Budget{}, JudgeOptions{})[0].Verdict, "%+v", c)
 	}
 }
