@@ -23,6 +23,7 @@ func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 		fitted := a.fit(e, a.seed(i), "")
 		if round == 0 && fitted == nil {
 			a.enterUnfit(l, e)
+			a.enterOverLimit(l, e)
 		}
 		if e.Sites == "" {
 			runs = append(runs, fitted...)
@@ -101,6 +102,22 @@ func (a aimer) enterUnfit(l *ledger.Ledger, e *catalogue.Entry) {
 	a.Pinned = nil
 	for _, run := range a.fit(e, 0, "") {
 		l.Plan(run.series, ledger.Plan{Obstacle: "the " + textfmt.List(flags) + " of this test cannot be changed"})
+	}
+}
+
+// enterOverLimit enters a scenario that would have runs without the request's limit on faulty nodes.
+func (a aimer) enterOverLimit(l *ledger.Ledger, e *catalogue.Entry) {
+	if nemesis.LimitOf(a.listed) == (nemesis.Limit{}) {
+		return
+	}
+	a.listed = slices.Clone(a.listed)
+	for i := range a.listed {
+		a.listed[i].Limit = nemesis.Limit{}
+	}
+	a.Request = new(*a.Request)
+	a.AnyFault = false
+	for _, run := range a.fit(e, 0, "") {
+		l.Plan(run.series, ledger.Plan{Obstacle: "the fault list limits how many nodes may be faulty"})
 	}
 }
 

@@ -167,3 +167,12 @@ func TestFlexibleBudgetOutweighsFewUndecidedRuns(t *testing.T) {
 		require.Equal(t, 4, p.Ledger.Total().Runs)
 	}
 }
+
+func TestScenariosBeyondTheLimitOnFaultyNodesAreNamed(t *testing.T) {
+	s, _ := campaign.Defaults(sut.Subject(), experiment.Sim)
+	s.Setting, s.Nemesis = "abd", "kill,survivable"
+	var l ledger.Ledger
+	r := Request{Spec: s}
+	require.NotEmpty(t, r.Aim(&l, 0, Abilities{}))
+	require.Regexp(t, "power-outages.*limits how many nodes may be faulty", ledger.Sentences(l.Missing()))
+}
