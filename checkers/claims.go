@@ -86,6 +86,10 @@ var (
 	brokerModels   = []string{ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog}
 )
 
+// siblingClaims are the claims about values that apply to keys with siblings, which have no model.
+var siblingClaims = []Claim{Linearizable, FreshReads, NoLostWrites, ReadYourWrites, MonotonicReads, BoundedStaleness,
+	NoPhantoms, NoComebacks, NoResurrections}
+
 // durableModels are those in which lost writes can be found.
 var durableModels = slices.Concat(valueModels, brokerModels, verdict.EventualCounters(),
 	[]string{ModelCounter, ModelBank, ModelTxn, ModelMultiRegister, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister})
@@ -127,7 +131,7 @@ var registry = linked([]Definition{
 	{
 		Claim: FreshReads, Aliases: []string{"regular"},
 		Meaning: "a read returns the last write that completed before it began, or a later one",
-		Source:  "Lamport 1986", Usual: true, Models: registerModels, Counts: reads,
+		Source:  "Lamport 1986", Usual: true, Models: valueModels, Counts: reads,
 		Checker: func(o JudgeOptions) Checker { return FreshReadsWith(o.Fresh) },
 		Reading: func(o JudgeOptions) Options { return o.Fresh },
 		Implies: []Claim{ReadYourWrites, BoundedStaleness, NoPhantoms, NoComebacks, NoResurrections},
@@ -189,7 +193,7 @@ var registry = linked([]Definition{
 	},
 	{
 		Claim: BoundedStaleness, Meaning: "no read returns a value that was replaced more than 500 ms earlier",
-		Source: "Bailis et al. 2012", Models: registerModels,
+		Source: "Bailis et al. 2012", Models: valueModels,
 		Checker: func(o JudgeOptions) Checker { return weak.BoundedStalenessWith(o.Staleness) },
 		Reading: func(o JudgeOptions) Options { return o.Staleness.Options },
 	},

@@ -176,8 +176,12 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	if o.Linearizable.Model == "" && in.History != nil {
 		o.Linearizable.Model = ModelOf(in.History)
 	}
+	siblings := SeveralValues(in.History)
 	return ClaimsWhere(func(d Definition) bool {
-		if d.Claim == NoLostWrites && !hasEnding(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
+		if siblings && d.Models != nil && !d.custom {
+			return slices.Contains(siblingClaims, d.Claim)
+		}
+		if d.Claim == NoLostWrites && !hasEnding(in) && !system.UsesFinalReads(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
 			return false
 		}
 		if d.Claim == Converges && system.UsesFinalReads(in) {

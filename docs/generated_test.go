@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
@@ -24,6 +25,7 @@ import (
 var generators = map[string]func(*testing.T) [][]string{
 	"faults":    faultRows,
 	"claims":    claimRows,
+	"datatypes": datatypeRows,
 	"workloads": workloadRows,
 }
 
@@ -151,4 +153,27 @@ func TestRegenerate(t *testing.T) {
 	want := fmt.Sprintf(page, "| a"+rest, "| b"+rest)
 	require.Equal(t, want, regenerate(fmt.Sprintf(page, "stale\n", ""), table))
 	require.Equal(t, want, regenerate(want, table))
+}
+
+func datatypeRows(*testing.T) [][]string {
+	const siblings = "siblings"
+	types := []string{"cas-register", siblings, "set", "list", "counter", "bank", "queue", "log", "txn"}
+	h := &history.History{Ops: []history.Op{{F: history.Write}, {F: history.ReadAll}}}
+	ofSiblings := checkers.JudgeOptions{}.Judgeable(checkers.Input{History: h})
+	rows := [][]string{append([]string{"claim"}, types...)}
+	for _, c := range checkers.ClaimsWhere(func(d checkers.Definition) bool {
+		return d.Models != nil && !checkers.IsLevel(d.Claim) && slices.ContainsFunc(types, d.About)
+	}) {
+		d, _ := checkers.Define(c)
+		row := []string{codeList(c)}
+		for _, model := range types {
+			cell := ""
+			if d.About(model) || (model == siblings && slices.Contains(ofSiblings, c)) {
+				cell = "yes"
+			}
+			row = append(row, cell)
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
-// member serves every kind of operation, and some member commits a transaction that writes.
+// member serves every kind of operation, and transactions that write commit.
 type recovery struct {
 	*env
 	roster *roster
@@ -18,6 +18,7 @@ type recovery struct {
 	ready  *readiness
 
 	kinds    []history.F   // that were invoked in the run
+	writers  []int         // nodes that committed a writing transaction before the faults
 	patience time.Duration // for a kind that a responsive node has not received
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
@@ -34,8 +35,10 @@ type probeKey struct {
 	f    history.F
 }
 
-// commits is the key of the probe for the transactions that write, at all nodes together.
-var commits = probeKey{node: -1, f: history.Transact}
+// commitsAt returns the key of the probe for the transactions that write, at a node or at anyNode.
+func commitsAt(node int) probeKey { return probeKey{node: node} }
+
+const anyNode = -2
 
 // probe tracks the calls of one function at one node since the recovery phase began.
 type probe struct {
@@ -96,20 +99,30 @@ func (v *recovery) invoked(op *history.Op, txn history.Txn) {
 	if k := (probeKey{int(op.Node), op.F}); v.probes != nil && v.probes[k] == nil {
 		v.probes[k] = &probe{firstCall: op.Call}
 	}
-	if v.probes != nil && v.probes[commits] == nil && txn.Writes() {
-		v.probes[commits] = &probe{firstCall: op.Call}
+	if v.probes == nil || !txn.Writes() {
+		return
+	}
+	for _, node := range []int{anyNode, int(op.Node)} {
+		required := node == anyNode || (len(v.writers) > 1 && slices.Contains(v.writers, node))
+		if required && v.probes[commitsAt(node)] == nil {
+			v.probes[commitsAt(node)] = &probe{firstCall: op.Call}
+		}
 	}
 }
 
 // completed notes the outcome of a call. After an outage the load goes on for half of the planned
 // phase, because other claims need operations on the recovered system.
 func (v *recovery) completed(op *history.Op, txn history.Txn, planned time.Duration) {
+	if op.Return < int64(v.test.Before) && op.Served() && txn.Writes() && !slices.Contains(v.writers, int(op.Node)) {
+		v.writers = append(v.writers, int(op.Node))
+	}
 	if v.probes == nil || op.Call < v.begin {
 		return
 	}
 	v.noteHang(op)
 	if txn.Writes() {
-		v.noteCommit(op, planned)
+		v.noteCommit(anyNode, op, planned)
+		v.noteCommit(int(op.Node), op, planned)
 	}
 	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
 	case p == nil || p.served:
@@ -129,8 +142,8 @@ func (v *recovery) completed(op *history.Op, txn history.Txn, planned time.Durat
 
 // noteCommit notes the outcome of a transaction that writes. If the phase was extended for it, the load goes on so
 // that others can read what it wrote.
-func (v *recovery) noteCommit(op *history.Op, planned time.Duration) {
-	switch p := v.probes[commits]; {
+func (v *recovery) noteCommit(node int, op *history.Op, planned time.Duration) {
+	switch p := v.probes[commitsAt(node)]; {
 	case p == nil || p.served:
 	case op.Served():
 		p.served = true
@@ -152,7 +165,7 @@ func (v *recovery) noteHang(op *history.Op) {
 	case h != nil:
 		h.lastCall, h.lastReturn = op.Call, op.Return
 		h.calls++
-	case timedOut && op.F.NeverWaits() && v.probes[k] != nil && v.probes[k].served:
+	case timedOut && !op.F.MayBlock() && v.probes[k] != nil && v.probes[k].served:
 		v.hangs[k] = &hang{op.Call, op.Call, op.Return, 1}
 	}
 }
@@ -196,10 +209,12 @@ func (v *recovery) recovered(genDone bool) bool {
 	bound := v.begin + int64(v.test.RecoverWithin)
 	last := bound + int64(max(v.test.RecoverWithin/10, 2*v.test.OpTimeout))
 	pending := func(p *probe) bool { return !p.served && p.lastFailure < bound && now < last }
-	if p := v.probes[commits]; p != nil && pending(p) {
-		v.waiting = true
+	for _, node := range append([]int{anyNode}, v.writers...) {
+		if p := v.probes[commitsAt(node)]; p != nil && pending(p) && !slices.Contains(v.retired, node) {
+			v.waiting = true
+		}
 	}
-	untried := false
+	untried := len(v.writers) > 0 && v.probes[commitsAt(anyNode)] == nil
 	for _, node := range v.roster.serving() {
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {

@@ -33,6 +33,9 @@ type History struct {
 	// Untimed means that the history was imported without times, so its times only count lines. Isolation
 	// levels that ignore real time then draw no conclusion from them.
 	Untimed bool `json:",omitempty"`
+	// UnitGuessed means that the history was imported from times of an uncertain unit, so only their order is known.
+	// It is not stored.
+	UnitGuessed bool `json:"-"`
 	// Recorded is set only in a copy whose times were changed, as checkers do to order operations
 	// with equal timestamps. It maps such a time back, for reports, and is not stored.
 	Recorded func(int64) int64 `json:"-"`

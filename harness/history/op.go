@@ -90,6 +90,10 @@ func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll || f 
 // NeverWaits reports whether a healthy system serves the function whatever other clients do, unlike a lock.
 func (f F) NeverWaits() bool { return f.ReadOnly() || f == Write || f == Delete || f == Add }
 
+// MayBlock reports whether a healthy system may refuse the function indefinitely, as with a lock that is held or a
+// queue that is empty. Other functions fail only by chance, as when transactions conflict.
+func (f F) MayBlock() bool { return f == Acquire || f == Release || f == Update || f.Removes() }
+
 // MaxAccount is the highest number of an account.
 const MaxAccount = 1<<16 - 1
 

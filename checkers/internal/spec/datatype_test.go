@@ -45,6 +45,7 @@ var datatypeFamilies []family
 // register adds a family for the claims about histories, and one with final reads for no-lost-write.
 func (d datatype) register(oracles map[checkers.Claim]oracle, lostWrite oracle) {
 	f := family{name: d.name, options: d.options, randomSize: 9}
+	f.configure = func(o *checkers.JudgeOptions) { o.Staleness.Age = stalenessBound }
 	if oracles != nil {
 		f.oracles, f.small = oracles, d.small(1)
 		f.random = func(r *rand.Rand, n int) checkers.Input { return checkers.Input{History: d.random(r, n).History} }

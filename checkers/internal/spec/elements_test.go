@@ -22,11 +22,13 @@ func init() {
 			lists:    lists, endings: datatypeStates(lists...),
 			object: func() datatypeObject { return &elementObject{elementRules: e} },
 		}.register(map[checkers.Claim]oracle{
-			checkers.NoPhantoms:     elementPhantom,
-			checkers.NoDuplicates:   elementDuplicate,
-			checkers.ReadYourWrites: e.missesOwnWrite,
-			checkers.MonotonicReads: e.shrinks,
-			checkers.NoLostElements: e.lostElement,
+			checkers.NoPhantoms:       elementPhantom,
+			checkers.NoDuplicates:     elementDuplicate,
+			checkers.ReadYourWrites:   e.misses(ownEarlier),
+			checkers.BoundedStaleness: e.misses(longBefore),
+			checkers.FreshReads:       func(in checkers.Input) bool { return e.misses(precedes)(in) || elementPhantom(in) },
+			checkers.MonotonicReads:   e.shrinks,
+			checkers.NoLostElements:   e.lostElement,
 		}, e.lostWrite)
 	}
 }
@@ -94,12 +96,13 @@ func elementsAdded(in checkers.Input, selected func(add int) bool) (values histo
 	return values
 }
 
-func (e elementRules) missesOwnWrite(in checkers.Input) bool {
-	ops := in.History.Ops
-	return slices.ContainsFunc(datatypeOps(in, history.OK, history.ReadAll), func(read int) bool {
-		own := elementsAdded(in, func(add int) bool { return add < read && ops[add].Process == ops[read].Process })
-		return e.lacks(datatypeOutput(in, read), own)
-	})
+func (e elementRules) misses(due func(ops []history.Op, add, read int) bool) oracle {
+	return func(in checkers.Input) bool {
+		return slices.ContainsFunc(datatypeOps(in, history.OK, history.ReadAll), func(read int) bool {
+			wanted := elementsAdded(in, func(add int) bool { return due(in.History.Ops, add, read) })
+			return e.lacks(datatypeOutput(in, read), wanted)
+		})
+	}
 }
 
 func (e elementRules) shrinks(in checkers.Input) bool {

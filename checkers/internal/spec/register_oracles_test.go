@@ -187,12 +187,21 @@ func (g registers) writeOvertakesRead() bool {
 		seen := source[first]
 		return g.some(func(r int) bool {
 			w, isRead := source[r]
-			if !isRead || w == initialWrite || !g.earlierInSession(r, seen) || !g.sameKey(r, second) {
+			if !isRead || w == initialWrite || !g.sameKey(r, second) || !g.leadsTo(source, r, seen, map[int]bool{}) {
 				return false
 			}
-			reordered := source[second] == w && g.sameKey(first, second)
+			reordered := source[second] == w && g.sameKey(first, second) && g.earlierInSession(r, seen)
 			return reordered || g.older(source[second], w)
 		})
+	})
+}
+
+// leadsTo reports whether a write follows a read in its session, or follows the read of a write that does.
+func (g registers) leadsTo(source map[int]int, read, write int, visited map[int]bool) bool {
+	visited[write] = true
+	return g.earlierInSession(read, write) || g.some(func(r int) bool {
+		w, isRead := source[r]
+		return isRead && g.earlierInSession(r, write) && !visited[w] && g.leadsTo(source, read, w, visited)
 	})
 }
 
@@ -287,6 +296,28 @@ func (g registers) lost(in checkers.Input) bool {
 		return false
 	}
 	return g.some(func(w int) bool {
-		return g.acknowledged(w) && !g.some(func(u int) bool { return g.sameKey(u, w) && !g.older(u, w) && survives(u) })
+		return g.acknowledged(w) && !g.some(func(u int) bool {
+			return g.sameKey(u, w) && !g.older(u, w) && !g.swappedOut(u, w) && survives(u)
+		})
 	})
+}
+
+// swappedOut reports whether w is a compare-and-set that can only have replaced u, or another such compare-and-set.
+func (g registers) swappedOut(u, w int) bool {
+	for steps := 0; u != w && steps < len(g.ops); steps++ {
+		var sources []int
+		for i := range g.ops {
+			if v, wrote := g.stored(i); wrote && v == g.ops[w].Arg && g.sameKey(i, w) {
+				sources = append(sources, i)
+			}
+		}
+		if g.ops[w].F != history.CAS || len(sources) != 1 || g.ops[w].Arg == g.initial {
+			return false
+		}
+		w = sources[0]
+		if w == u {
+			return true
+		}
+	}
+	return false
 }

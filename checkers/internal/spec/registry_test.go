@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -30,4 +31,24 @@ func TestEveryClaimHasAnOracleForEachModel(t *testing.T) {
 		}
 	}
 	assert.Subset(t, covered, checkers.Models(), "a model has no claim")
+}
+
+// Together with the oracles, each of which must find violations, this covers the manual's table of data types.
+func TestClaimsOfOtherDataTypesAreRefused(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 5))
+	for _, f := range families {
+		if d, _ := checkers.Define(f.claims()[0]); d.Models == nil {
+			continue
+		}
+		in, options := f.random(r, 8), f.judgeOptions()
+		others := checkers.ClaimsWhere(func(d checkers.Definition) bool {
+			if checkers.SeveralValues(in.History) {
+				return d.Models != nil && !slices.Contains(options.Judgeable(in), d.Claim)
+			}
+			return !d.About(f.options.Model)
+		})
+		for _, result := range checkers.Check(in, others, lawBudget, options) {
+			assert.EqualValues(t, "unsuitable-history", result.Code, "%s of %s: %s", result.Claim, f.name, result.Reason)
+		}
+	}
 }

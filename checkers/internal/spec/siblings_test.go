@@ -13,13 +13,21 @@ func init() {
 	lists := []history.List{{}, {1}, {2}, {1, 2}}
 	write, read := datatypeUpdate(history.Write, 2), datatypeUpdate(history.ReadAll, 0)
 	updates := datatypeOutcomes(write, datatypeUpdate(history.Add, 1), datatypeUpdate(history.Delete, 0))
-	datatype{
+	d := datatype{
 		name:     "siblings",
 		alphabet: append(updates, datatypeQueries(history.ReadAll, history.Nil, 1, 2, 3)...),
 		lists:    lists, endings: datatypeStates(lists...),
 		suffix: []history.Op{datatypeOutcome(write, history.Fail), datatypeOutcome(read, history.Fail)},
 		object: func() datatypeObject { return &siblingObject{seen: map[int32]history.List{}} },
-	}.register(map[checkers.Claim]oracle{checkers.FreshReads: siblingStaleRead}, siblingLostWrite)
+	}
+	families = append(families, returningSiblings(d))
+	d.register(map[checkers.Claim]oracle{
+		checkers.FreshReads:       siblingStaleRead,
+		checkers.NoPhantoms:       elementPhantom,
+		checkers.MonotonicReads:   siblingReadGoesBack,
+		checkers.ReadYourWrites:   siblingMisses(ownEarlier),
+		checkers.BoundedStaleness: siblingMisses(longBefore),
+	}, siblingLostWrite)
 }
 
 type siblingObject struct {
@@ -88,15 +96,107 @@ func siblingMissing(in checkers.Input, values history.List, read, write int) boo
 	return !slices.ContainsFunc(visible, func(op int) bool { return siblingCovers(in, op, write) })
 }
 
+func ownEarlier(ops []history.Op, a, b int) bool { return a < b && ops[a].Process == ops[b].Process }
+func longBefore(ops []history.Op, a, b int) bool { return ops[b].Call-ops[a].Return > stalenessBound }
+
+func siblingMisses(due func(ops []history.Op, write, read int) bool) oracle {
+	return func(in checkers.Input) bool {
+		for _, read := range datatypeOps(in, history.OK, history.ReadAll) {
+			for _, write := range datatypeOps(in, history.OK, history.Write, history.Add) {
+				if due(in.History.Ops, write, read) && siblingMissing(in, datatypeOutput(in, read), read, write) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+}
+
 func siblingStaleRead(in checkers.Input) bool {
-	for _, read := range datatypeOps(in, history.OK, history.ReadAll) {
-		for _, write := range datatypeOps(in, history.OK, history.Write, history.Add) {
-			if precedes(in.History.Ops, write, read) && siblingMissing(in, datatypeOutput(in, read), read, write) {
-				return true
+	return siblingMisses(precedes)(in) || elementPhantom(in) ||
+		siblingReturns(history.Write)(in) || siblingReturns(history.Delete)(in)
+}
+
+func siblingReadGoesBack(in checkers.Input) bool {
+	reads := datatypeOps(in, history.OK, history.ReadAll)
+	for _, read := range reads {
+		covered := func(write int) bool { return !siblingMissing(in, datatypeOutput(in, read), read, write) }
+		for _, earlier := range reads {
+			for _, v := range datatypeOutput(in, earlier) {
+				sources := datatypeSources(in, v, earlier)
+				if ownEarlier(in.History.Ops, earlier, read) && len(sources) > 0 && !slices.ContainsFunc(sources, covered) {
+					return true
+				}
 			}
 		}
 	}
-	return elementPhantom(in)
+	return false
+}
+
+// siblingRemovals returns the operations that may have removed a value, because their session had last read it.
+func siblingRemovals(in checkers.Input, v history.Value) (all []int) {
+	has := map[int32]bool{}
+	for i, o := range in.History.Ops {
+		switch {
+		case o.F == history.ReadAll && o.Outcome == history.OK:
+			has[o.Process] = slices.Contains(datatypeOutput(in, i), v)
+		case (o.F == history.Write || o.F == history.Delete) && o.Outcome != history.Fail && has[o.Process]:
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// siblingReturns: a value is written, removed by f, missed and read, in that order, with no other removal in progress.
+func siblingReturns(f history.F) oracle {
+	return func(in checkers.Input) bool {
+		ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
+		returns := func(v history.Value, observer, read int) bool {
+			sources, removals := datatypeSources(in, v, read), siblingRemovals(in, v)
+			observed := func(w int) bool {
+				unfinished := func(source int) bool { return !precedes(ops, source, w) }
+				return ops[w].F == f && precedes(ops, w, observer) && !slices.ContainsFunc(sources, unfinished)
+			}
+			inProgress := func(w int) bool { return !precedes(ops, observer, w) && !precedes(ops, w, read) }
+			return len(sources) > 0 && slices.ContainsFunc(removals, observed) && !slices.ContainsFunc(removals, inProgress)
+		}
+		for _, read := range reads {
+			for _, observer := range reads {
+				for _, v := range datatypeOutput(in, read) {
+					missed := precedes(ops, observer, read) && !slices.Contains(datatypeOutput(in, observer), v)
+					if missed && returns(v, observer, read) {
+						return true
+					}
+				}
+			}
+		}
+		return false
+	}
+}
+
+// returningSiblings is the family in which one operation of the shortest comeback is replaced by any other.
+func returningSiblings(d datatype) family {
+	f := family{name: "returning siblings", randomSize: decidedSize, oracles: map[checkers.Claim]oracle{
+		checkers.FreshReads:      siblingStaleRead,
+		checkers.NoComebacks:     siblingReturns(history.Write),
+		checkers.NoResurrections: siblingReturns(history.Delete),
+	}}
+	f.random = func(r *rand.Rand, n int) checkers.Input { return checkers.Input{History: d.random(r, n).History} }
+	reads := datatypeQueries(history.ReadAll, 1, history.Nil)
+	shortest := []history.Op{datatypeUpdate(history.Add, 1), reads[0], datatypeUpdate(history.Delete, 0), reads[1], reads[0]}
+	f.small = func(yield func(checkers.Input) bool) {
+		for i := range len(shortest) * len(d.alphabet) {
+			ops := slices.Clone(shortest)
+			ops[i%len(ops)] = d.alphabet[i/len(ops)]
+			for k := range ops {
+				ops[k].Call, ops[k].Return = int64(k)*step, int64(k)*step+1
+			}
+			if !yield(d.input(ops, d.lists)) {
+				return
+			}
+		}
+	}
+	return f
 }
 
 func siblingLostWrite(in checkers.Input) bool {

@@ -46,7 +46,7 @@ func HasSeveralFinalReaders(h *history.History) bool {
 //
 // The claim is broken if two successive reads differ, and no write of unknown outcome explains that by
 // taking effect between them. It holds if all reads agree, every written key was read at two or more
-// replicas, and every replica that was asked has a read that counts. Otherwise it is unknown.
+// replicas, and every replica that was asked or had served the key has a read that counts. Otherwise it is unknown.
 func checkFinalReads(h *history.History, opts verdict.Options) verdict.Result {
 	res, fit := view.Answer(verdict.Converges, h)
 	if !fit {
@@ -134,6 +134,7 @@ func (k *finalState) mayBecome(from, to finalRead) bool {
 	added := make(map[history.Value]bool)
 	for _, w := range k.pending {
 		switch {
+		case (w.f == history.Write || to.collection) && k.tookEffect(w, min(from.call, to.call)):
 		case w.f == history.Add && (from.collection || to.collection):
 			added[w.value] = true
 		case w.f == history.Write && !to.collection:
@@ -196,6 +197,11 @@ func (k *finalState) missingEvidence(reads []finalRead) string {
 		return "has final reads from only one process or node, so there is nothing to compare"
 	case reads[0].collection && len(k.elements) > 0 && slices.ContainsFunc(reads[0].values, neverWritten):
 		return "has final reads that agree on an element that was never added"
+	}
+	for _, node := range k.servers {
+		if reads[0].reader.node >= 0 && !replicas[reader{node: node}] {
+			return "has no final read at a node that had served it"
+		}
 	}
 	return ""
 }

@@ -14,7 +14,10 @@ type finalState struct {
 	quiet        int64 // when the last write ended or timed out
 	acknowledged bool  // some write succeeded
 	pending      []pendingWrite
-	elements     map[history.Value]bool // that may have been added
+	elements     map[history.Value]bool  // that may have been added
+	writes       map[history.Value]int   // how often each value may have been stored
+	firstRead    map[history.Value]int64 // when each value of a pending write was first returned
+	servers      []int                   // the nodes that served the key
 }
 
 // pendingWrite is a write of unknown outcome.
@@ -67,14 +70,19 @@ func finalStates(h *history.History, opts verdict.Options) map[int32]*finalState
 	keys := make(map[int32]*finalState)
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		for _, m := range accesses(h, o) {
+		for _, m := range view.Accesses(h, o) {
 			if m.Value == absent {
 				m.Value = history.Nil
 			}
 			k := keys[m.Key]
 			if k == nil {
 				k = &finalState{quiet: view.Beginning, elements: make(map[history.Value]bool)}
+				k.writes = map[history.Value]int{opts.Begins(): 1}
+				k.firstRead = make(map[history.Value]int64)
 				keys[m.Key] = k
+			}
+			if o.Outcome == history.OK {
+				k.addResponse(o, m)
 			}
 			if !m.F.ReadOnly() {
 				k.addWrite(o, m)
@@ -86,26 +94,23 @@ func finalStates(h *history.History, opts verdict.Options) map[int32]*finalState
 	return keys
 }
 
-// accesses returns any operation as the parts of a transaction.
-func accesses(h *history.History, o *history.Op) history.Txn {
-	m := history.Mop{F: o.F, Key: o.Key, Value: o.Arg}
-	switch o.F {
-	case history.Transact:
-		return h.TxnOf(o)
-	case history.CAS:
-		m.F, m.Value = history.Write, o.Arg2
-	case history.Delete:
-		m.F, m.Value = history.Write, history.Nil
-	case history.Read:
-		m.Value = o.Out
-	case history.ReadAll:
-		if o.Out >= 0 && int64(o.Out) < int64(len(h.Lists)) {
-			m.List = h.Lists[o.Out]
-		} else if o.Out != history.Nil {
-			m.List = history.List{history.Garbage}
+func (k *finalState) addResponse(o *history.Op, m history.Mop) {
+	if node := readerOf(o).node; node >= 0 && !slices.Contains(k.servers, node) {
+		k.servers = append(k.servers, node)
+	}
+	if m.F == history.Read {
+		m.List = listOf(m.Value)
+	}
+	for _, v := range m.List {
+		if first, pending := k.firstRead[v]; pending {
+			k.firstRead[v] = min(first, o.Return)
 		}
 	}
-	return history.Txn{m}
+}
+
+// tookEffect reports whether a read had returned the value of a pending write before a time.
+func (k *finalState) tookEffect(w pendingWrite, before int64) bool {
+	return k.writes[w.value] == 1 && k.firstRead[w.value] < before
 }
 
 func (k *finalState) addWrite(o *history.Op, m history.Mop) {
@@ -122,10 +127,12 @@ func (k *finalState) addWrite(o *history.Op, m history.Mop) {
 	if m.F == history.Add {
 		k.elements[m.Value] = true
 	}
+	k.writes[m.Value]++
 	if o.Outcome == history.OK {
 		k.acknowledged = true
 	} else {
 		k.pending = append(k.pending, pendingWrite{m.F, m.Value})
+		k.firstRead[m.Value] = history.Never
 	}
 }
 

@@ -11,13 +11,12 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// unserved returns the selected calls after healing that have failed at a node since it last served one, the latest
-// first.
-func (r recovery) unserved(node int, selected func(*history.Op) bool) (ops []int) {
+// unserved returns the selected calls after healing that have failed since one was last served, the latest first.
+func (r recovery) unserved(selected func(*history.Op) bool) (ops []int) {
 	for i := range slices.Backward(r.h.Ops) {
 		o := &r.h.Ops[i]
 		completed := max(r.start, r.calm) <= o.Call && o.Call <= r.end && o.Return != history.Never
-		if int(o.Node) != node || !completed || !selected(o) {
+		if !completed || !selected(o) {
 			continue
 		}
 		if o.Served() {
@@ -31,10 +30,10 @@ func (r recovery) unserved(node int, selected func(*history.Op) bool) (ops []int
 // hangs reports whether a node has stopped serving for good, beyond what chance explains. Calls that hang are few,
 // so those of all kinds count together. They are compared only with similarly slow failures at the other nodes,
 // because neither a quick refusal nor the hang itself shows how often a working node fails to answer.
-func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
+func (r recovery) hangs(got map[service]*seen, node int) bool {
 	var unserved []*history.Op
 	quickest := history.Never
-	for _, i := range r.unserved(node, func(*history.Op) bool { return true }) {
+	for _, i := range r.unserved(func(o *history.Op) bool { return int(o.Node) == node }) {
 		o := &r.h.Ops[i]
 		unserved = append(unserved, o)
 		quickest = min(quickest, o.Return-o.Call)
@@ -45,7 +44,7 @@ func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 	calls, failed := map[history.F]int{}, map[history.F]int{}
 	for i := range r.h.Ops {
 		o := &r.h.Ops[i]
-		s := got[nodeKind{int(o.Node), o.F}]
+		s := got[serviceOf(o)]
 		if s == nil || int(o.Node) == node || o.Call < max(s.first, r.calm) || o.Return > r.end {
 			continue
 		}
@@ -61,31 +60,43 @@ func (r recovery) hangs(got map[nodeKind]*seen, node int) bool {
 	return chance <= byChance
 }
 
-// judgeRelapses breaks a result that holds if a node served a kind of operation after healing, and then failed all
-// calls of that kind for the length of the bound, until the end of the run.
-func (r recovery) judgeRelapses(res verdict.Result, got map[nodeKind]*seen) verdict.Result {
+// judgeRelapses breaks a result that holds if a service worked after healing, and then failed all calls for the length
+// of the bound, until the end of the run.
+func (r recovery) judgeRelapses(res verdict.Result, all []service, got map[service]*seen) verdict.Result {
 	within := r.bound - max(r.start, r.calm)
-	for _, node := range r.nodes {
-		for _, f := range r.kinds {
-			ops := r.unserved(node, func(o *history.Op) bool { return o.F == f })
-			if !f.NeverWaits() || len(ops) < r.minTries {
-				continue
-			}
-			first, last := r.h.Ops[ops[len(ops)-1]].Call, r.h.Ops[ops[0]].Call
-			earlier := r
-			earlier.end = first
-			if last-first < within || mayBeChance(len(ops), earlier.failing(got, f.ReadOnly())) {
-				continue
-			}
-			res.Reason = fmt.Sprintf("node %d served after healing, and then failed %s in %s, until the end of the run",
-				node, textfmt.Plural(len(ops), f.String()+" operation"), view.Span(last-first))
-			if overload := r.overloads.explain(first, last, within, false); overload != "" {
-				res.Verdict = verdict.Unknown
-				return overloaded(r.h, res, overload)
-			}
-			res.Verdict, res.Violations, res.Code, res.Ops = verdict.Broken, 1, code.NoRecovery, ops[:1]
-			return res
+	for _, k := range all {
+		if got[k].first == history.Never || k.f.MayBlock() {
+			continue
 		}
+		ops := r.unserved(func(o *history.Op) bool { return k.includes(r.h, o) })
+		if len(ops) < r.minTries {
+			continue
+		}
+		first, last := r.h.Ops[ops[len(ops)-1]].Call, r.h.Ops[ops[0]].Call
+		if last-first < within {
+			continue
+		}
+		earlier := r
+		earlier.end = first
+		failing := earlier.failing(got, k.f.ReadOnly())
+		if !k.f.NeverWaits() {
+			failing = r.conflictRate(k, first)
+		}
+		if mayBeChance(len(ops), failing) {
+			continue
+		}
+		kind, server := k.names()
+		if k.node < 0 {
+			server = "the system"
+		}
+		res.Reason = fmt.Sprintf("%s served after healing, and then failed %s in %s, until the end of the run",
+			server, textfmt.Plural(len(ops), kind+" operation"), view.Span(last-first))
+		if overload := r.overloads.explain(first, last, within, false); overload != "" {
+			res.Verdict = verdict.Unknown
+			return overloaded(r.h, res, overload)
+		}
+		res.Verdict, res.Violations, res.Code, res.Ops = verdict.Broken, 1, code.NoRecovery, ops[:1]
+		return res
 	}
 	return res
 }

@@ -35,7 +35,7 @@ type RecoveryOptions struct {
 // RecoversWith judges whether the system serves again after everything was
 // healed: at each member that serves clients, whether they asked it or
 // not, an operation of each kind that the history has is ok within the bound.
-// Some node must also commit a transaction that writes, if clients send any.
+// Transactions that write must also commit; see [recovery.services].
 // Where calls keep failing at the nodes that do serve, as under contention, it takes more
 // failures to accuse a node: so many that chance does not explain them.
 func RecoversWith(opts RecoveryOptions) verdict.Checker {
@@ -63,6 +63,10 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		}
 		if phase == nil {
 			res.Code, res.Reason = code.Unsuitable, "the history has no recovery phase"
+			return res
+		}
+		if why := view.UnknownDurations(h); why != "" {
+			res.Code, res.Reason = code.Unsuitable, why
 			return res
 		}
 		end := phase.End
@@ -105,22 +109,6 @@ type recovery struct {
 	calm              int64 // from when no fault lingers
 	minTries          int
 	overloads         overloads
-}
-
-type nodeKind struct {
-	node int
-	f    history.F
-}
-
-// names returns the kind and the node, as a reason names them.
-func (k nodeKind) names() (kind, node string) {
-	switch {
-	case k == commits:
-		return "writing " + k.f.String(), "any node"
-	case k.node < 0:
-		return k.f.String(), "a client"
-	}
-	return k.f.String(), fmt.Sprintf("node %d", k.node)
 }
 
 // seen is how the calls of one kind went at one node after healing.
@@ -222,33 +210,34 @@ func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Re
 }
 
 func (r recovery) judge(res verdict.Result) verdict.Result {
-	got := make(map[nodeKind]*seen)
-	var all []nodeKind // in the order of a report
-	for _, node := range append([]int{-1}, r.nodes...) {
-		for _, f := range r.kinds {
-			all = append(all, nodeKind{node, f})
-			got[nodeKind{node, f}] = &seen{first: history.Never}
-		}
+	got := make(map[service]*seen)
+	all := r.services()
+	for _, k := range all {
+		got[k] = &seen{first: history.Never}
 	}
 	for i := range r.h.Ops {
 		o := &r.h.Ops[i]
 		if o.Call < r.start || o.Call > r.end {
 			continue
 		}
-		s := got[nodeKind{int(max(o.Node, -1)), o.F}]
+		s := got[serviceOf(o)]
 		if s == nil {
 			continue
 		}
 		res.Checked++
 		r.note(s, i)
+		if !r.h.TxnOf(o).Writes() {
+			continue
+		}
+		for _, node := range []int{anyNode, int(o.Node)} {
+			if commits := got[commitsAt(node)]; commits != nil {
+				r.note(commits, i)
+			}
+		}
 	}
-	blank := res
-	res = r.judgeKinds(blank, all, got)
+	res = r.judgeKinds(res, all, got)
 	if res.Verdict == verdict.Held {
-		res = r.judgeRelapses(res, got)
-	}
-	if res.Verdict == verdict.Held {
-		res = r.judgeCommits(blank, res)
+		res = r.judgeRelapses(res, all, got)
 	}
 	return res
 }
@@ -276,7 +265,7 @@ func (r recovery) note(s *seen, i int) {
 }
 
 // judgeKinds checks that each of all was served within the bound.
-func (r recovery) judgeKinds(res verdict.Result, all []nodeKind, got map[nodeKind]*seen) verdict.Result {
+func (r recovery) judgeKinds(res verdict.Result, all []service, got map[service]*seen) verdict.Result {
 	slowest, few := int64(0), r.notAsked()
 	watched := min(r.bound, r.end) - r.start
 	overload, late := "", "" // of a missed bound that overload explains
@@ -288,17 +277,19 @@ func (r recovery) judgeKinds(res verdict.Result, all []nodeKind, got map[nodeKin
 	}
 	for _, k := range all {
 		s := got[k]
-		if k.node < 0 && len(r.nodes) > 0 && s.tries == 0 {
+		if k.node == -1 && len(r.nodes) > 0 && s.tries == 0 {
 			continue // every operation names its node
 		}
 		kind, name := k.names()
 		usuallyFailing, period := failing[k.f.ReadOnly()], "after recovery"
-		if k == commits {
-			usuallyFailing, period = r.abortedBeforeFaults, "without faults"
+		if k.commits {
+			usuallyFailing = func() float64 { return r.conflictRate(k, r.start) }
+			period = "without faults"
 		}
 		switch {
 		case s.first <= r.bound:
 			slowest = max(slowest, s.first-r.start)
+		case r.onlyConflicts(k, s):
 		case s.tries < r.minTries:
 			if few == "" {
 				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", textfmt.Plural(s.tries, kind+" operation"), name, view.Span(watched), r.minTries)
@@ -370,9 +361,9 @@ func mayBeChance(failures int, share float64) bool {
 
 // failing is the share of the reads, or of the other calls, that are not served although one of
 // their kind has been at their node since healing. It is 0 where nothing is served again.
-func (r recovery) failing(got map[nodeKind]*seen, reads bool) float64 {
+func (r recovery) failing(got map[service]*seen, reads bool) float64 {
 	a := AvailabilityOf(r.h, func(o *history.Op) bool {
-		s := got[nodeKind{int(max(o.Node, -1)), o.F}]
+		s := got[serviceOf(o)]
 		return s != nil && o.F.ReadOnly() == reads && max(s.first, r.calm) <= o.Call && o.Return <= r.end
 	})
 	return float64(a.Fail+a.Info) / float64(max(a.Total(), 1))

@@ -46,6 +46,7 @@ type analysis struct {
 	ambiguous  bool     // it has some
 	dependent  bool     // one of them may be from another transaction
 	attributed levelSet // hold with them
+	tooHard    bool     // a short search did not decide a level that nobody requested
 
 	readRetry map[int32]bool // keys from which a retried value was read
 	excused   bool           // that may explain an anomaly of read uncommitted

@@ -125,7 +125,7 @@
 // A value may also have several possibly committed writers. The initial value of a register counts as
 // written once, so a delete repeats it. The sources of a read are the writes that had begun when it ended,
 // or all writes if none had or the history is untimed. A level holds if it does for some choice of sources.
-// That is searched only for requested levels, so others may remain "not refuted" although they are broken.
+// That is searched fully for requested levels, and briefly for the strongest that are "not refuted".
 //
 // # Reports
 //

@@ -171,4 +171,5 @@ func Minimize(h *history.History, r *verdict.Result, opts verdict.Options, b ver
 	others := slices.DeleteFunc(r.Isolation.Anomalies, func(x verdict.Anomaly) bool { return x.Name == best.Name })
 	r.Minimal, r.Isolation.Anomalies = ops, slices.Insert(others, 0, best)
 	describeBroken(r)
+	r.Reason += standing(r.Isolation)
 }

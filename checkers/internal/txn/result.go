@@ -37,10 +37,11 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		}
 	}
 	r.Checked, r.Rate = a.judged, verdict.RateOf(r.Violations, a.judged, "transaction")
-	r.Isolation = &verdict.Isolation{Strongest: a.strongest(), Assumed: a.assumed(), Exact: undecided == "" && a.exact(l)}
+	r.Isolation = &verdict.Isolation{Assumed: a.assumed(), Exact: undecided == "" && a.exact(l)}
 	if a.refutes(l) {
 		r.Verdict, r.Isolation.Anomalies = verdict.Broken, a.anomalies(l)
 		describeBroken(&r)
+		a.addStrongest(&r)
 		return r
 	}
 	r.Verdict = verdict.Held
@@ -52,11 +53,31 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		r.Verdict, r.Code = verdict.Unknown, code.Undecided
 		r.Reason = "no anomaly was found in " + r.Reason + ", but one may exist " + a.blindSpot()
 	}
+	a.addStrongest(&r)
+	return r
+}
+
+// addStrongest names the strongest levels that are not refuted. If values repeat, only a search refutes a level, so it
+// gives each candidate a short one.
+func (a *analysis) addStrongest(r *verdict.Result) {
+	const work = 500
+	given := a.limits
+	a.limits.Work = work
+	unsearched := func(c verdict.Claim) bool { return a.ambiguous && a.attributed&levels[c].bit() == 0 }
+	for a.txns.n <= 4*work && a.failed == "" && !a.tooHard {
+		candidates := a.strongest()
+		i := slices.IndexFunc(candidates, unsearched)
+		if i < 0 {
+			break
+		}
+		a.tooHard = a.attribute(levels[candidates[i]]) != ""
+	}
+	a.limits = given
+	r.Isolation.Strongest = a.strongest()
 	r.Reason += standing(r.Isolation)
-	if a.ambiguous && a.attributed&(level{serializable, strict}).bit() == 0 {
+	if slices.ContainsFunc(r.Isolation.Strongest, unsearched) {
 		r.Reason += " (values repeat, so a stronger level may still be broken if you request it)"
 	}
-	return r
 }
 
 // blindSpot says where a violation of a level that is not exact can be.
@@ -80,7 +101,6 @@ func describeBroken(r *verdict.Result) {
 	if others != nil {
 		r.Reason += "; also " + list(others)
 	}
-	r.Reason += standing(r.Isolation)
 }
 
 // standing is how every reason ends.

@@ -236,3 +236,25 @@ func Malformed(h *history.History) string {
 const (
 	Beginning = -1 << 63 // before every operation
 )
+
+// Accesses returns any operation as the parts of a transaction.
+func Accesses(h *history.History, o *history.Op) history.Txn {
+	m := history.Mop{F: o.F, Key: o.Key, Value: o.Arg}
+	switch o.F {
+	case history.Transact:
+		return h.TxnOf(o)
+	case history.CAS:
+		m.F, m.Value = history.Write, o.Arg2
+	case history.Delete:
+		m.F, m.Value = history.Write, history.Nil
+	case history.Read:
+		m.Value = o.Out
+	case history.ReadAll:
+		if o.Out >= 0 && int64(o.Out) < int64(len(h.Lists)) {
+			m.List = h.Lists[o.Out]
+		} else if o.Out != history.Nil {
+			m.List = history.List{history.Garbage}
+		}
+	}
+	return history.Txn{m}
+}

@@ -84,3 +84,15 @@ func Describe(h *history.History, i int) string {
 	}
 	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, Clock(h.RecordedTime(o.Call)), Clock(h.RecordedTime(o.Return)))
 }
+
+// UnknownDurations returns why the times of a history cannot be compared with a bound, or "" if they can.
+func UnknownDurations(h *history.History) string {
+	switch {
+	case h.Untimed:
+		return "the history has no times, so a time bound cannot be checked"
+	case h.UnitGuessed:
+		return "the unit of the times is uncertain, so a time bound cannot be checked: " +
+			"end the name of their field with _ns, _us, _ms or _s"
+	}
+	return ""
+}

@@ -17,21 +17,21 @@ import (
 // regular register has none. The check takes O(n log n).
 
 // NoComebacksWith checks that no value comes back after a write of another value.
-func NoComebacksWith(opts verdict.Options) verdict.Checker {
-	return comebackRule{
-		claim: verdict.NoComebacks, anomaly: code.RevertedWrite,
-		held:     "none returned a value after its replacement was observed",
-		untested: "no read observed a replaced value, so none could reappear",
-	}.checker(opts)
+func NoComebacksWith(opts verdict.Options) verdict.Checker { return noComebacks.checker(opts) }
+
+var noComebacks = comebackRule{
+	claim: verdict.NoComebacks, anomaly: code.RevertedWrite,
+	held:     "none returned a value after its replacement was observed",
+	untested: "no read observed a replaced value, so none could reappear",
 }
 
 // NoResurrectionsWith checks that no value comes back after a delete.
-func NoResurrectionsWith(opts verdict.Options) verdict.Checker {
-	return comebackRule{
-		claim: verdict.NoResurrections, anomaly: code.Resurrection, deletes: true,
-		held:     "none returned a value after its deletion was observed",
-		untested: "no read observed a deletion, so no deleted value could reappear",
-	}.checker(opts)
+func NoResurrectionsWith(opts verdict.Options) verdict.Checker { return noResurrections.checker(opts) }
+
+var noResurrections = comebackRule{
+	claim: verdict.NoResurrections, anomaly: code.Resurrection, deletes: true,
+	held:     "none returned a value after its deletion was observed",
+	untested: "no read observed a deletion, so no deleted value could reappear",
 }
 
 type comebackRule struct {
@@ -43,6 +43,9 @@ type comebackRule struct {
 
 func (c comebackRule) checker(opts verdict.Options) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+		if view.SeveralValues(in.History) {
+			return checkListings(in.History, c.claim, opts, c.held, c.staysRemoved)
+		}
 		if why := unfitForRegisters(in.History); why != "" {
 			return view.Unsuitable(c.claim, why)
 		}

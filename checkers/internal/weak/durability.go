@@ -119,6 +119,11 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 	if (d.src == inRecovery || d.src == byMarks) && (fresh || !t.readInRecovery) {
 		d.src = nowhere
 	}
+	var marked map[int32][]int
+	if d.src == nowhere && !fresh && !t.additive && hasMarks(h) {
+		end.reads, marked = markedEnding(withoutUnrecordedReads(h, opts.Options))
+		d.src, d.byAccount = byMarks, true
+	}
 	keys := t.keys(h)
 	all := make([]keyLoss, len(keys))
 	states := make([]harness.Replica, 0, len(end.replicas)+len(end.reads)) // valid while one key is judged
@@ -127,6 +132,9 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 		l := &all[i]
 		l.h, l.key, l.end = h, k.Key, end.of(k.Key, states)
 		t.judge(d, k, l)
+		if l.proof != nil && marked != nil {
+			l.proof = view.Sorted(slices.Concat(l.proof, marked[k.Key])...)
+		}
 		if l.unfit != "" {
 			res.Key, res.Ops, res.Code, res.Reason = l.key, l.proof, code.Unsuitable, l.unfit
 			return Losses{Result: res}

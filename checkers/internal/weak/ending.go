@@ -36,7 +36,7 @@ func (e evidence) source(h *history.History) source {
 		return byClients
 	case slices.ContainsFunc(h.Phases, func(p history.Phase) bool { return p.Name == history.PhaseRecovery && p.End > p.Start }):
 		return inRecovery
-	case slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Final() }):
+	case hasMarks(h):
 		return byMarks
 	}
 	return nowhere

@@ -21,8 +21,9 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 // with siblings, a read determines what its client's next write replaces.
 func FreshReadsAmong(opts verdict.Options, selected func(*history.Op) bool) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
-		if view.SeveralValues(in.History) {
-			return siblingsFresh(in, selected)
+		if hasListings(in.History) {
+			return checkListings(in.History, verdict.FreshReads, opts,
+				"each with every completed write, or one that replaced it", freshListing(selected))
 		}
 		if why := unfitForRegisters(in.History); why != "" {
 			return view.Unsuitable(verdict.FreshReads, why)
@@ -68,4 +69,25 @@ func staleReads(r *register, selected func(*history.Op) bool) (t tally, maxAge i
 		})
 	}
 	return t, maxAge
+}
+
+// freshListing returns the rule of no-stale-read for the selected listings.
+func freshListing(selected func(*history.Op) bool) listingRule {
+	rules := []listingRule{
+		onlyWritten,
+		includesWrites(code.StaleRead, func(write, read *history.Op) bool { return write.Return < read.Call }),
+		noResurrections.staysRemoved,
+		noComebacks.staysRemoved,
+	}
+	return func(c *causes, read int) (bool, *wrongListing) {
+		if !selected(c.At(read)) {
+			return false, nil
+		}
+		for _, rule := range rules {
+			if _, v := rule(c, read); v != nil {
+				return true, v
+			}
+		}
+		return true, nil
+	}
 }

@@ -14,7 +14,7 @@ import (
 // every replica holds a value that is older than w: one whose writes had all completed before w
 // was called, or the initial value. Whatever is concurrent with w, later than it, or of unknown
 // outcome may rightly have replaced it. A deleted value that is back at every replica is the same
-// case: an acknowledged delete was lost.
+// case: an acknowledged delete was lost. A value is also older than a compare-and-set that replaced it.
 //
 // This is what Jepsen's set-full checker calls lost, carried over to registers. Writes that
 // vanished and were then overwritten leave no trace at the end, see [DurabilityOptions.Overlap].
@@ -28,7 +28,8 @@ type sighting struct {
 	seen  bool
 	last  int64 // the end of its newest source; view.Beginning if it has none
 	value history.Value
-	by    int // the read, or -1 for a replica
+	call  int64 // of the read; history.Never for a replica
+	by    int   // the read, or -1 for a replica
 }
 
 // finalSighting returns a register's final value before any write has been attributed to it.
@@ -37,6 +38,23 @@ func (e *ending) finalSighting() sighting {
 		return sighting{}
 	}
 	return sighting{seen: true, last: view.Beginning, value: valueOf(e.states[0]), by: -1}
+}
+
+// sightings returns the distinct final values of a register.
+func (e *ending) sightings(v view.View) (all []sighting) {
+	for _, state := range e.states {
+		s := sighting{seen: true, last: view.Beginning, value: valueOf(state), call: history.Never, by: -1}
+		if slices.ContainsFunc(all, func(other sighting) bool { return other.value == s.value }) {
+			continue
+		}
+		for i := range v.Len() {
+			if value, wrote := view.Writes(v.At(i)); wrote && value == s.value {
+				s.last = max(s.last, v.At(i).End())
+			}
+		}
+		all = append(all, s)
+	}
+	return all
 }
 
 // attribute makes a write the source of the final sighting, if it is newer and some node has its value.
@@ -54,21 +72,26 @@ func (l *keyLoss) older(v history.Value) string {
 }
 
 func (d *durability) register(k view.KeyView, l *keyLoss) {
-	final := l.end.finalSighting()
-	for i := range k.Len() {
-		if value, wrote := view.Writes(k.At(i)); wrote {
-			l.end.attribute(&final, value, k.At(i).End())
-		}
-	}
-	after := func(int64) sighting { return final }
+	var finals []sighting
 	others := "as did every later read of the recovery phase"
 	switch d.src {
 	case inRecovery:
-		after = d.recoveryReads(k.View)
+		finals = d.recoveryReads(k.View)
 		l.end.conclusive = true
 	case byMarks:
-		after, l.end.silent = d.markedReads(k.View)
+		finals, l.end.silent = d.markedReads(k.View)
 		l.end.conclusive, others = l.end.silent == 0, "as did the last final read of every other reader"
+	default:
+		finals = l.end.sightings(k.View)
+	}
+	after := bestAfter(finals, func(a, b int64) bool { return a > b })
+	swaps := swapChainsOf(k.View, d.opts.Begins())
+	// replacedAll reports whether a compare-and-set replaced each final value that time alone does not show to be older.
+	replacedAll := func(i int) bool {
+		o := k.At(i)
+		return !slices.ContainsFunc(finals, func(s sighting) bool {
+			return s.call > o.Return && s.last >= o.Call && !swaps.replaced(i, s.value)
+		})
 	}
 	overlapping := func(int64) sighting { return sighting{} }
 	if d.opts.Overlap {
@@ -92,7 +115,7 @@ func (d *durability) register(k view.KeyView, l *keyLoss) {
 			missedBy(k.Index(i), early.by, "although its quorum shares a replica with the write's")
 		case !seen.seen:
 			l.unseen++
-		case seen.last >= o.Call:
+		case seen.last >= o.Call && !(swaps.replaced(i, seen.value) && replacedAll(i)):
 		case seen.by < 0:
 			l.miss(k.Index(i), func() string { return l.older(seen.value) })
 		default:
@@ -165,8 +188,8 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 	})
 }
 
-// recoveryReads returns the newest value that the reads of the recovery phase saw after a time.
-func (d *durability) recoveryReads(v view.View) func(t int64) sighting {
+// recoveryReads returns the reads of the recovery phase.
+func (d *durability) recoveryReads(v view.View) []sighting {
 	start := int64(history.Never)
 	for _, p := range d.h.Phases {
 		if p.Name == history.PhaseRecovery {
@@ -174,35 +197,28 @@ func (d *durability) recoveryReads(v view.View) func(t int64) sighting {
 		}
 	}
 	inRecovery := func(o *history.Op, _ sources) bool { return o.Call >= start }
-	return d.bestAfter(d.sightings(v, inRecovery), func(a, b int64) bool { return a > b })
+	return d.sightings(v, inRecovery)
 }
 
-// markedReads is recoveryReads for the last final read that each node answered. A process stands in for an
-// unknown node. silent counts those that answered none.
-func (d *durability) markedReads(v view.View) (after func(t int64) sighting, silent int) {
-	readerOf := func(o *history.Op) [2]int32 {
-		if o.Node >= 0 {
-			return [2]int32{int32(o.Node), none}
-		}
-		return [2]int32{none, o.Process}
-	}
+// markedReads returns the last final read that each reader answered. silent counts those that answered none.
+func (d *durability) markedReads(v view.View) (reads []sighting, silent int) {
 	asked, last := make(map[[2]int32]bool), make(map[[2]int32]*history.Op)
 	for i := range v.Len() {
 		if o := v.At(i); o.Final() {
-			asked[readerOf(o)] = true
+			asked[finalReader(o)] = true
 			if _, saw := d.opts.Observes(o); saw {
-				last[readerOf(o)] = o
+				last[finalReader(o)] = o
 			}
 		}
 	}
-	isLast := func(o *history.Op, _ sources) bool { return last[readerOf(o)] == o }
-	return d.bestAfter(d.sightings(v, isLast), func(a, b int64) bool { return a > b }), len(asked) - len(last)
+	isLast := func(o *history.Op, _ sources) bool { return last[finalReader(o)] == o }
+	return d.sightings(v, isLast), len(asked) - len(last)
 }
 
 // oldestReads returns the oldest written value that the reads saw after a time.
 func (d *durability) oldestReads(v view.View) func(t int64) sighting {
 	written := func(_ *history.Op, from sources) bool { return len(from) > 0 }
-	return d.bestAfter(d.sightings(v, written), func(a, b int64) bool { return a < b })
+	return bestAfter(d.sightings(v, written), func(a, b int64) bool { return a < b })
 }
 
 // sightings lists the selected reads of a key by call.
@@ -219,18 +235,18 @@ func (d *durability) sightings(v view.View, selected func(*history.Op, sources) 
 		if !selected(o, from) {
 			continue
 		}
-		s := sighting{seen: true, last: view.Beginning, value: value, by: v.Index(i)}
+		s := sighting{seen: true, last: view.Beginning, value: value, call: o.Call, by: v.Index(i)}
 		if len(from) > 0 {
 			s.last = from.newest().end
 		}
 		all = append(all, s)
 	}
-	sortByTime(all, func(s sighting) int64 { return d.h.Ops[s.by].Call })
+	sortByTime(all, func(s sighting) int64 { return s.call })
 	return all
 }
 
 // bestAfter returns a function that finds, among the reads called after t, the one with the best last.
-func (d *durability) bestAfter(reads []sighting, better func(a, b int64) bool) func(t int64) sighting {
+func bestAfter(reads []sighting, better func(a, b int64) bool) func(t int64) sighting {
 	best := make([]sighting, len(reads)+1)
 	for i, s := range slices.Backward(reads) {
 		best[i] = best[i+1]
@@ -239,6 +255,6 @@ func (d *durability) bestAfter(reads []sighting, better func(a, b int64) bool) f
 		}
 	}
 	return func(t int64) sighting {
-		return best[sort.Search(len(reads), func(i int) bool { return d.h.Ops[reads[i].by].Call > t })]
+		return best[sort.Search(len(reads), func(i int) bool { return reads[i].call > t })]
 	}
 }

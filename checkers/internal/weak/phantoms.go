@@ -25,6 +25,9 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 			return res
 		}
 		kind, why := kindOf(h)
+		if view.SeveralValues(h) {
+			return checkListings(h, verdict.NoPhantoms, opts, "each of written values", onlyWritten)
+		}
 		var found []tally
 		switch kind {
 		case ofRegisters:

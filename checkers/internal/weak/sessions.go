@@ -83,6 +83,9 @@ func sessionChecker(
 	c verdict.Claim, opts SessionOptions, check func(*registerIndex, verdict.Budget) verdict.Result,
 ) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
+		if view.SeveralValues(in.History) && sessionsOverlap(in.History) == "" {
+			return checkListings(in.History, c, opts.Options, "none missing what its session knew", siblingSessionRules[c])
+		}
 		if growing(in.History) {
 			return sessionsOfCollections(in.History, c, opts.Options)
 		}
@@ -91,6 +94,13 @@ func sessionChecker(
 		}
 		return check(registersOf(in, opts.Options), b)
 	}
+}
+
+var siblingSessionRules = map[verdict.Claim]listingRule{
+	verdict.MonotonicReads: includesEarlierReads,
+	verdict.ReadYourWrites: includesWrites(code.MissedOwnWrite, func(write, read *history.Op) bool {
+		return write.Process == read.Process
+	}),
 }
 
 func unfitForSessions(h *history.History) string {

@@ -5,11 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
-	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // causes records which writes replaced which on a key with siblings; see [view.SeveralValues].
@@ -19,12 +16,15 @@ import (
 // read. As in a set, one copy of the value accounts for all of them.
 type causes struct {
 	view.KeyView
-	h        *history.History
-	latest   map[history.Value]int // the last write of a value
-	previous []int                 // by write: the previous write of its value
-	context  []int                 // by write or delete: the read whose values it replaces
-	seen     [][]int               // by read: the writes of its values
-	deletes  []int
+	h         *history.History
+	latest    map[history.Value]int // the last write of a value
+	previous  []int                 // by write: the previous write of its value
+	context   []int                 // by write or delete: the read whose values it replaces
+	seen      [][]int               // by read: the writes of its values
+	deletes   []int
+	reads     []int                   // the successful ones
+	replacers map[history.Value][]int // the writes and deletes whose context has a value
+	isList    bool                    // each addition needs its own copy
 
 	// Buffers of accounted.
 	done []bool
@@ -34,19 +34,24 @@ type causes struct {
 func causesOf(h *history.History, k view.KeyView) *causes {
 	c := &causes{
 		KeyView: k, h: h, latest: make(map[history.Value]int), seen: make([][]int, k.Len()),
-		previous: slices.Repeat([]int{-1}, k.Len()), context: slices.Repeat([]int{-1}, k.Len()),
+		replacers: make(map[history.Value][]int),
+		previous:  slices.Repeat([]int{-1}, k.Len()), context: slices.Repeat([]int{-1}, k.Len()),
 	}
 	lastRead := make(map[int32]int) // by process
 	for i := range k.Len() {
 		o := k.At(i)
 		if o.F == history.ReadAll && o.Outcome == history.OK {
 			lastRead[o.Process] = i
+			c.reads = append(c.reads, i)
 		}
 		if o.F == history.ReadAll || o.Outcome == history.Fail {
 			continue
 		}
 		if read, ok := lastRead[o.Process]; ok && o.F != history.Add {
 			c.context[i] = read
+			for _, v := range c.listOf(read) {
+				c.replacers[v] = append(c.replacers[v], i)
+			}
 		}
 		if o.F == history.Delete {
 			c.deletes = append(c.deletes, i)
@@ -181,74 +186,4 @@ func (d *durability) siblings(k view.KeyView, l *keyLoss) {
 				d.h.ListText(final, d.h.ValueText))
 		}
 	}
-}
-
-// siblingsFresh checks no-stale-read on siblings: a read returns only values that had been written, and
-// those account for every write that was acknowledged before it began. A replaced value may remain,
-// because a client may replace less than it has read.
-func siblingsFresh(in verdict.Input, selected func(*history.Op) bool) verdict.Result {
-	h := in.History
-	res, fit := view.Answer(verdict.FreshReads, h)
-	if !fit {
-		return res
-	}
-	for _, k := range view.ByKey(h.Ops) {
-		c := causesOf(h, k)
-		for i := range k.Len() {
-			o := k.At(i)
-			if o.F == history.ReadAll && o.Outcome == history.OK && selected(o) {
-				c.checkRead(i, &res)
-			}
-		}
-	}
-	reads := textfmt.Plural(res.Checked, "read")
-	switch {
-	case res.Violations > 0:
-		res.Verdict = verdict.Broken
-		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s",
-			textfmt.Count(res.Violations), reads, view.KeyText(h, res.Key), res.Reason)
-	case res.Checked == 0:
-		res.Code, res.Reason = code.NoEvidence, "the history has no ok reads"
-	default:
-		res.Verdict = verdict.Held
-		res.Reason = reads + " saw every completed write, or one that replaced it"
-	}
-	return res
-}
-
-// checkRead counts a read in res, and describes it if it is the first violation.
-func (c *causes) checkRead(read int, res *verdict.Result) {
-	res.Checked++
-	phantom, missed := slices.Index(c.seenBy(read), -1), c.missedBy(read)
-	if phantom < 0 && missed < 0 {
-		return
-	}
-	res.Violations++
-	if res.Violations > 1 {
-		return
-	}
-	res.Key = c.Key
-	if phantom >= 0 {
-		value := c.listOf(read)[phantom]
-		res.Code, res.Ops, res.Reason = describePhantom(c.h, c.KeyView, c.Index(read), value, "written")
-		return
-	}
-	ops, rule := c.explain(missed, c.seenBy(read))
-	res.Code, res.Ops, res.Rule = code.StaleRead, view.Sorted(append(ops, c.Index(read))...), rule
-	age := c.h.RecordedTime(c.At(read).Call) - c.h.RecordedTime(c.At(missed).Return)
-	res.Reason = fmt.Sprintf(
-		"%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it",
-		view.Describe(c.h, c.Index(read)), view.Describe(c.h, c.Index(missed)), view.Span(age))
-}
-
-// missedBy returns the first write that a read must account for and does not, or -1.
-func (c *causes) missedBy(read int) int {
-	o := c.At(read)
-	accounted := c.accounted(c.seenBy(read), o.Return)
-	for w := range read {
-		if !accounted[w] && c.acknowledged(w) && c.At(w).Return < o.Call {
-			return w
-		}
-	}
-	return -1
 }

@@ -2,18 +2,21 @@ package weak
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 // A write depends on the acknowledged writes that its session made before it (monotonic-writes), or on
 // the writes that its session read before it (writes-follow-reads), on any key. A claim holds if each read
 // can be given one of its sources, so that a session that has observed a write never afterwards observes a
 // write that is older than one of its dependencies. On the key of that write, it must not observe a dependency
-// either. A write that was observed took effect, even if it timed out. Dependencies are not transitive.
+// either. A write that was observed took effect, even if it timed out. Observing a write also requires the
+// dependencies of its dependencies, though only a direct one is known to be older on the same key.
 //
 // A check takes O(n log n + n·s) in the worst case, where s is the number of sessions that use a key.
 
@@ -76,7 +79,7 @@ func (rule dependencyRule) checkSessions(keys []keyDependencies, reads sessionRe
 	sessions := reads.processes.N
 	found := make([]tally, min(4*view.Shares, sessions))
 	view.InParallel(len(found), view.Shares, func(part int) {
-		r := reader{rule: rule, order: order, keys: keys, observed: make([]observation, sessions)}
+		r := reader{rule: rule, order: order, keys: keys, reads: reads, observed: make([]observation, sessions)}
 		for i := range r.observed {
 			r.observed[i].reader = none
 		}
@@ -93,18 +96,22 @@ type reader struct {
 	rule     dependencyRule
 	order    Order
 	keys     []keyDependencies
+	reads    sessionReads
+	horizon  int64 // reads that returned earlier cannot lead to a violation
 	process  int32
 	observed []observation // by writing process
 }
 
 // observation is the latest write of a process that a reader has certainly observed.
 type observation struct {
-	reader      int32 // the observation is void for other readers
-	write, read int32 // indices into the history
+	reader      int32        // the observation is void for other readers
+	write, read int32        // indices into the history
+	via         *observation // of the write that depends on this one, unless the reader read it itself
 }
 
 func (r *reader) check(reads []location, t *tally) {
 	observedAny := false
+	r.horizon = r.horizonOf(reads)
 	for _, at := range reads {
 		k := &r.keys[at.key]
 		from := k.sourcesOf(at.place)
@@ -118,16 +125,64 @@ func (r *reader) check(reads []location, t *tally) {
 				t.add(k.Key, func() (code.Code, []int, string) { return r.report(k, at.place, d, o) })
 			}
 		}
-		if !k.writers.sole(from) {
-			continue
+		observedAny = observedAny || k.writers.sole(from)
+		r.observe(at, nil)
+	}
+}
+
+// observe records the write that a read returned, and then those that its writer had read.
+func (r *reader) observe(at location, via *observation) {
+	k := &r.keys[at.key]
+	from := k.sourcesOf(at.place)
+	if !k.writers.sole(from) {
+		return
+	}
+	writer, write := k.process[k.session(from[0].place)], int32(k.Index(int(from[0].place)))
+	o, known := &r.observed[writer], none
+	if o.reader == r.process {
+		known = o.write
+	}
+	if write <= known {
+		return
+	}
+	*o = observation{reader: r.process, write: write, read: r.index(at), via: via}
+	if r.horizon == history.Never {
+		return
+	}
+	via = new(*o)
+	reads := r.reads.of(int(writer))
+	before := sort.Search(len(reads), func(i int) bool { return r.index(reads[i]) > write })
+	for _, read := range slices.Backward(reads[:before]) {
+		if i := r.index(read); i < known || k.h.RecordedTime(k.h.Ops[i].Return) < r.horizon {
+			break
 		}
-		writer := k.process[k.session(from[0].place)]
-		observedAny = true
-		write := int32(k.Index(int(from[0].place)))
-		if o := &r.observed[writer]; o.reader != r.process || write > o.write {
-			*o = observation{reader: r.process, write: write, read: int32(k.Index(int(at.place)))}
+		r.observe(read, via)
+	}
+}
+
+func (r *reader) index(at location) int32 { return int32(r.keys[at.key].Index(int(at.place))) }
+
+// horizonOf returns the call of the first write that one of some reads missed although it had been read before. A
+// linearizable history has none, so it needs no indirect dependencies.
+func (r *reader) horizonOf(reads []location) int64 {
+	horizon := history.Never
+	switch {
+	case r.rule.claim != verdict.WritesFollowReads:
+		return horizon
+	case r.order == SessionOrder:
+		return view.Beginning
+	}
+	for _, at := range reads {
+		k := &r.keys[at.key]
+		call := k.h.RecordedTime(k.op(at.place).Call)
+		newer := calledAfter(k.byCall, k.sourcesOf(at.place).newest().end)
+		for i := 0; i < len(newer) && k.h.RecordedTime(newer[i].call) <= min(call, horizon-1); i++ {
+			if k.h.RecordedTime(k.op(newer[i].place).Return) <= call {
+				horizon = k.h.RecordedTime(newer[i].call)
+			}
 		}
 	}
+	return horizon
 }
 
 // binds reports whether a dependency applies to a read with the given sources.
@@ -184,11 +239,18 @@ func calledAfter(all []dependency, t int64) []dependency {
 func (r *reader) report(k *keyDependencies, read int32, d *dependency, o observation) (code.Code, []int, string) {
 	old := k.sourcesOf(read).newest().place
 	ops := append(k.proof(read, old, d.place, d.write), int(o.write), int(o.read))
+	observed := view.Describe(k.h, int(o.write))
+	if o.via != nil {
+		observed = "a write that depends on " + observed
+	}
+	for link := o.via; link != nil; link = link.via {
+		ops = append(ops, int(link.write), int(link.read))
+	}
 	value := "a newer value"
 	if d.write == old {
 		value = "that value"
 	}
 	why := fmt.Sprintf("%s saw %s, but its session had observed %s, whose session %s %s before it: %s",
-		k.describe(read), k.describe(old), view.Describe(k.h, int(o.write)), r.rule.verb, value, k.describe(d.place))
+		k.describe(read), k.describe(old), observed, r.rule.verb, value, k.describe(d.place))
 	return r.rule.anomaly, view.Sorted(ops...), why
 }

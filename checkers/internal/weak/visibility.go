@@ -125,9 +125,20 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 	if opts.Age == 0 {
 		opts.Age = 500 * time.Millisecond
 	}
-	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
-		if why := unfitForRegisters(in.History); why != "" {
+	return func(in verdict.Input, b verdict.Budget) verdict.Result {
+		h := in.History
+		if why := unfitForRegisters(h); why != "" && !hasListings(h) {
 			return view.Unsuitable(verdict.BoundedStaleness, why)
+		}
+		if why := view.UnknownDurations(h); why != "" && FreshReadsWith(opts.Options)(in, b).Verdict == verdict.Broken {
+			return view.Unsuitable(verdict.BoundedStaleness, "no-stale-read is broken, and "+why)
+		}
+		held := "none stale by more than " + view.Span(int64(opts.Age))
+		if hasListings(h) {
+			overdue := func(write, read *history.Op) bool {
+				return h.RecordedTime(read.Call)-h.RecordedTime(write.Return) > int64(opts.Age)
+			}
+			return checkListings(h, verdict.BoundedStaleness, opts.Options, held, includesWrites(code.StaleRead, overdue))
 		}
 		index := registersOf(in, opts.Options)
 		lags := allLags(index)
@@ -136,7 +147,6 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			tallies[k] = opts.judge(&index.keys[k], lags[k])
 		}
 		s := stalenessOf(lags)
-		held := "none stale by more than " + view.Span(int64(opts.Age))
 		if opts.Versions > 0 {
 			held += " or " + textfmt.Plural(opts.Versions, "version")
 		}

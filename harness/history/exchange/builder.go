@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -20,7 +21,8 @@ type builder struct {
 	to        *history.Sink // takes the operations; nil: they go into h
 	how       foreign.Reading
 	clock     foreign.Clock
-	ops       int // invoked so far
+	first     foreign.Stamp // of the first operation
+	ops       int           // invoked so far
 	open      map[int32]pending
 	errors    map[string]uint16
 	keys      foreign.Names
@@ -138,6 +140,7 @@ func (b *builder) add(e *foreign.Event) error {
 		return errors.New("an event after the end")
 	}
 	if b.ops == 0 {
+		b.first = e.Order
 		b.h.Model = cmp.Or(e.Whole.Get(ednModel).Text, b.h.Model)
 	}
 	e.Query = b.h.Model != "" && e.Whole.Get("query").Text == "true"
@@ -178,6 +181,18 @@ func (b *builder) add(e *foreign.Event) error {
 	return fmt.Errorf("unknown type %q; use invoke, ok, fail or info", foreign.Short(e.Type))
 }
 
+// typicalLatency returns the median duration of the first successful operations.
+func (b *builder) typicalLatency() time.Duration {
+	all := []int64{0}
+	for _, o := range b.h.Ops[:min(len(b.h.Ops), 1000)] {
+		if o.Outcome == history.OK {
+			all = append(all, o.Return-o.Call)
+		}
+	}
+	slices.Sort(all)
+	return time.Duration(all[len(all)/2])
+}
+
 func (b *builder) markUntimed() {
 	b.h.Untimed = true
 	if b.to != nil && b.to.Untimed != nil {
@@ -203,6 +218,7 @@ func (b *builder) number(e *foreign.Event) error {
 // collection, so reads become ReadAll here: all reads of a key for which one returned a list, except those that
 // returned a single value.
 func (b *builder) history() (*history.History, error) {
+	b.h.UnitGuessed = !b.own.ours && b.first.UnitGuessed(b.typicalLatency())
 	h := b.h
 	if b.clock.Still() && !b.own.ours {
 		b.how.Still = true
@@ -332,7 +348,9 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	if err := b.arguments(&p, &e); err != nil {
 		return err
 	}
-	markFinal(&p.op, &e)
+	if err := markFinal(&p.op, &e); err != nil {
+		return err
+	}
 	b.ops++
 	b.open[e.Process] = p
 	return b.emit(&p, false)
@@ -419,7 +437,9 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 	if p.op.F == 0 {
 		return b.completeBatch(*e, p)
 	}
-	markFinal(&p.op, e)
+	if err := markFinal(&p.op, e); err != nil {
+		return err
+	}
 	b.reason(e, &p, outcome)
 	var err error
 	if p.op.Out, err = b.output(e, &p, outcome); err != nil {

@@ -78,7 +78,7 @@
 // A time is a number or an RFC 3339 date, optionally with a space for the T or without a zone. All times
 // of a file have one form. A number has the unit that ends its field's name (_ns, _us, _ms, _s).
 // Otherwise integers are nanoseconds; if any time has a fraction, all are seconds, or the largest
-// smaller unit that keeps them below 146 years. The unit affects only reports.
+// smaller unit that keeps them below 146 years. Time bounds are not checked if that unit is uncertain.
 //
 // # Tables
 //

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -9,30 +10,37 @@ import (
 
 // markFinal marks a read or a transaction that an event calls final: by :final? true, as Maelstrom does, or by
 // the function :final-read.
-func markFinal(o *history.Op, e *foreign.Event) {
-	reads := o.F == history.Read || o.F == history.ReadAll || o.F == history.Transact
-	if reads && (e.F == "final-read" || saysFinal(e.Whole.Items)) {
+func markFinal(o *history.Op, e *foreign.Event) error {
+	if o.F != history.Read && o.F != history.ReadAll && o.F != history.Transact {
+		return nil
+	}
+	if e.F == "final-read" {
 		o.SetFinal()
 	}
-}
-
-// saysFinal runs for every read of a file, so it looks at names only where a value can be a mark.
-func saysFinal(fields []foreign.Datum) bool {
+	fields := e.Whole.Items
 	for i := 1; i < len(fields); i += 2 {
-		if !strings.EqualFold(fields[i].Text, "true") && fields[i].Num != 1 {
+		name, _ := fields[i-1].Word()
+		if !isFinalMark(name) || fields[i].IsNil() {
 			continue
 		}
-		if name, _ := fields[i-1].Word(); isFinalMark(name) {
-			return true
+		switch strings.ToLower(strings.Trim(fields[i].String(), `": `)) {
+		case "true", "t", "yes", "y", "1", "1.0", "final":
+			o.SetFinal()
+		case "false", "f", "no", "n", "0", "0.0", "":
+		default:
+			return fmt.Errorf("the field %q marks final reads, so it must be true or false, not %v", name, fields[i])
 		}
 	}
-	return false
+	return nil
 }
 
 var nameSeparators = strings.NewReplacer("-", "", "_", "", " ", "", "?", "")
 
 // isFinalMark reports whether a field is named like final?, final-read?, is_final or finalRead.
 func isFinalMark(name string) bool {
+	if len(name) < len("final") || !strings.ContainsAny(name, "fF") { // It runs for every field of every read.
+		return false
+	}
 	name = strings.TrimPrefix(nameSeparators.Replace(strings.ToLower(name)), "is")
 	return name == "final" || name == "finalread"
 }

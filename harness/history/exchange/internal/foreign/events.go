@@ -243,6 +243,7 @@ func (s *Events) read(from role, to *Stamp) (err error) {
 		to.alias = slot.field
 	}
 	to.Timed = err == nil
+	to.bare = slot.unit == 0 && to.unit != 0
 	return err
 }
 

@@ -17,6 +17,7 @@ type Stamp struct {
 	// hasTime is set where the event has a time, even one that is not used.
 	hasTime bool
 	unit    time.Duration // of the number in the file; 0 for a date
+	bare    bool          // it is a number, and its field names no unit
 	alias   *field        // of the time, unless that is called "time"
 }
 
@@ -26,6 +27,17 @@ func (s Stamp) format(t int64) string {
 		return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
 	}
 	return plainest(fmt.Sprintf("%de-%d", t, len(strconv.Itoa(int(s.unit)))-1))
+}
+
+// UnitGuessed reports whether the unit of a file's first time is uncertain, given how long its typical operation takes
+// in that unit. Integers are nanoseconds by convention, unless they look like those of a coarser clock.
+func (s Stamp) UnitGuessed(latency time.Duration) bool {
+	const year2001, year2100 = 1e18, 4.1e18
+	isDate := func(ns float64) bool { return year2001 < ns && ns < year2100 }
+	if !s.bare || isDate(float64(s.Time)) {
+		return false
+	}
+	return s.unit != time.Nanosecond || latency < 100*time.Microsecond || isDate(1e3*float64(s.Time))
 }
 
 // origin names the field of the time for a message, if it has another name than "time".

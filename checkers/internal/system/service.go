@@ -1,0 +1,97 @@
+package system
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// A service is a class of operations that must succeed again after healing.
+type service struct {
+	node int // -1 for operations that name none, or anyNode
+	f    history.F
+	// commits selects the transactions that write. All transactions are of one kind, so a system that can only read
+	// serves that kind.
+	commits bool
+}
+
+const anyNode = -2
+
+func serviceOf(o *history.Op) service { return service{node: int(max(o.Node, -1)), f: o.F} }
+
+func commitsAt(node int) service { return service{node, history.Transact, true} }
+
+func (k service) includes(h *history.History, o *history.Op) bool {
+	atNode := k.node == anyNode || k.node == serviceOf(o).node
+	return o.F == k.f && atNode && (!k.commits || h.TxnOf(o).Writes())
+}
+
+// names returns the kind and the node, as a reason names them.
+func (k service) names() (kind, node string) {
+	kind = k.f.String()
+	if k.commits {
+		kind = "writing " + kind
+	}
+	switch {
+	case k.node == anyNode:
+		return kind, "any node"
+	case k.node < 0:
+		return kind, "a client"
+	}
+	return kind, fmt.Sprintf("node %d", k.node)
+}
+
+// services lists what must be served, in the order of a report. A correct replica may refuse writes, so commits are
+// required of a single node only if it was one of several that committed before the faults.
+func (r recovery) services() (all []service) {
+	for _, node := range append([]int{-1}, r.nodes...) {
+		for _, f := range r.kinds {
+			all = append(all, service{node: node, f: f})
+		}
+	}
+	writes := func(o history.Op) bool { return r.h.TxnOf(&o).Writes() }
+	if !slices.Contains(r.kinds, history.Transact) || !slices.ContainsFunc(r.h.Ops, writes) {
+		return all
+	}
+	all = append(all, commitsAt(anyNode))
+	var writers []service
+	firstFault := r.firstFault()
+	for _, node := range r.nodes {
+		k := commitsAt(node)
+		committed := func(o history.Op) bool { return o.Return < firstFault && o.Served() && k.includes(r.h, &o) }
+		if slices.ContainsFunc(r.h.Ops, committed) {
+			writers = append(writers, k)
+		}
+	}
+	if len(writers) < 2 {
+		return all
+	}
+	return append(all, writers...)
+}
+
+func (r recovery) firstFault() int64 {
+	first := r.start
+	for i := range r.h.Faults {
+		first = min(first, r.h.Faults[i].Start)
+	}
+	return first
+}
+
+// conflictRate estimates how often the operations of a service fail in a working system, as under contention. It
+// counts those at all nodes, before the faults and between healing and a time.
+func (r recovery) conflictRate(k service, until int64) float64 {
+	k.node = anyNode
+	firstFault := r.firstFault()
+	a := AvailabilityOf(r.h, func(o *history.Op) bool {
+		healed := o.Call >= r.start && o.Return < until
+		return (o.Return < firstFault || healed) && k.includes(r.h, o)
+	})
+	return float64(a.Fail+a.Info+1) / float64(a.Total()+1) // few calls do not show that none fails
+}
+
+// onlyConflicts reports whether ordinary conflicts are a likely reason why a single node has not committed.
+func (r recovery) onlyConflicts(k service, s *seen) bool {
+	return k.commits && k.node != anyNode && math.Pow(r.conflictRate(k, r.start), float64(s.tries)) > 0.05
+}

@@ -1,0 +1,190 @@
+package weak
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// A listing is a read that returns several values: siblings, or the elements of a set or a list. An element is a
+// sibling that nothing replaces, so the same rules check all three.
+
+// hasListings reports whether a history is one of siblings, sets or lists.
+func hasListings(h *history.History) bool { return view.SeveralValues(h) || growing(h) }
+
+// A listingRule checks one listing. It returns whether it applied, and the violation if there is one.
+type listingRule func(c *causes, read int) (checked bool, v *wrongListing)
+
+type wrongListing struct {
+	code      code.Code
+	ops       []int
+	why, rule string // see [verdict.Result.Rule]
+}
+
+// checkListings applies a rule to each successful read.
+func checkListings(
+	h *history.History, claim verdict.Claim, opts verdict.Options, held string, rule listingRule,
+) verdict.Result {
+	if res, fit := view.Answer(claim, h); !fit {
+		return res
+	}
+	h = withoutUnrecordedReads(h, opts)
+	var t tally
+	first := &wrongListing{}
+	for _, k := range view.ByKey(h.Ops) {
+		c := causesOf(h, k)
+		c.isList = opts.Model == verdict.ModelList
+		for _, read := range c.reads {
+			checked, v := rule(c, read)
+			if checked {
+				t.checked++
+			}
+			if v != nil {
+				t.add(k.Key, func() (code.Code, []int, string) {
+					first = v
+					return v.code, view.Sorted(append(v.ops, k.Index(read))...), v.why
+				})
+			}
+		}
+	}
+	res := together(h, claim, []tally{t}, "read", held, "the history has no ok reads that could violate the claim")
+	if view.SeveralValues(h) {
+		res.Rule = first.rule
+	}
+	return res
+}
+
+func (c *causes) describe(i int) string { return view.Describe(c.h, c.Index(i)) }
+
+// onlyWritten is the rule that a listing has only values that were written.
+func onlyWritten(c *causes, read int) (bool, *wrongListing) {
+	phantom := slices.Index(c.seenBy(read), -1)
+	if phantom < 0 {
+		return true, nil
+	}
+	var v wrongListing
+	v.code, v.ops, v.why = describePhantom(c.h, c.KeyView, c.Index(read), c.listOf(read)[phantom], "written")
+	return true, &v
+}
+
+// includesWrites returns the rule that a listing accounts for each acknowledged write that is due. A replaced value may
+// remain, because a client may replace less than it has read.
+func includesWrites(anomaly code.Code, due func(write, read *history.Op) bool) listingRule {
+	return func(c *causes, read int) (checked bool, _ *wrongListing) {
+		accounted := c.accounted(c.seenBy(read), c.At(read).Return)
+		var copies map[history.Value]int
+		if c.isList {
+			copies = copiesIn(c.listOf(read))
+		}
+		for w := range read {
+			if !c.acknowledged(w) || !due(c.At(w), c.At(read)) {
+				continue
+			}
+			checked = true
+			if c.isList {
+				copies[c.At(w).Arg]--
+			}
+			if !accounted[w] || copies[c.At(w).Arg] < 0 {
+				age := c.h.RecordedTime(c.At(read).Call) - c.h.RecordedTime(c.At(w).Return)
+				return true, c.missing(anomaly, read, w, "had completed "+view.Span(age)+" earlier")
+			}
+		}
+		return checked, nil
+	}
+}
+
+// includesEarlierReads is the rule that a listing accounts for the values that its session has read before.
+func includesEarlierReads(c *causes, read int) (checked bool, _ *wrongListing) {
+	accounted := c.accounted(c.seenBy(read), c.At(read).Return)
+	for _, earlier := range c.reads {
+		if earlier >= read || c.At(earlier).Process != c.At(read).Process {
+			continue
+		}
+		for _, w := range c.seenBy(earlier) {
+			for w >= 0 && c.previous[w] >= 0 {
+				w = c.previous[w]
+			}
+			checked = true
+			if w >= 0 && !accounted[w] {
+				v := c.missing(code.NonMonotonicRead, read, w, "its session had read")
+				v.ops = append(v.ops, c.Index(earlier))
+				return true, v
+			}
+		}
+	}
+	return checked, nil
+}
+
+func (c *causes) missing(anomaly code.Code, read, write int, which string) *wrongListing {
+	v := &wrongListing{code: anomaly}
+	v.ops, v.rule = c.explain(write, c.seenBy(read))
+	v.why = fmt.Sprintf("%s saw neither the value of %s, which %s, nor a write that replaced it",
+		c.describe(read), c.describe(write), which)
+	return v
+}
+
+// staysRemoved is the rule that a sibling does not return once a read has confirmed its removal.
+func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wrongListing) {
+	removedBefore := func(w int) bool {
+		o := c.At(w)
+		return (o.F == history.Delete) == rule.deletes && o.End() < c.At(read).Call && len(c.seenBy(c.context[w])) > 0
+	}
+	for i, value := range c.listOf(read) {
+		source := c.seenBy(read)[i]
+		for _, w := range c.replacers[value] {
+			if source < 0 || !removedBefore(w) || !c.allPrecede(source, w) {
+				continue
+			}
+			if observer := c.confirmation(value, w, read); observer >= 0 {
+				text := c.h.ValueText(value)
+				return true, &wrongListing{
+					code: rule.anomaly, ops: []int{c.Index(source), c.Index(c.context[w]), c.Index(w), c.Index(observer)},
+					rule: text + " is back, although it was removed and a read had confirmed that",
+					why: fmt.Sprintf("%s saw %s, although %s had removed it and %s had observed that",
+						c.describe(read), text, c.describe(w), c.describe(observer)),
+				}
+			}
+		}
+	}
+	for w := range read {
+		if removedBefore(w) && len(c.readsBetween(w, read, 1)) > 0 {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// allPrecede reports whether a write and the earlier ones of its value precede an operation.
+func (c *causes) allPrecede(write, op int) bool {
+	for write >= 0 && c.At(write).End() < c.At(op).Call {
+		write = c.previous[write]
+	}
+	return write < 0
+}
+
+// readsBetween returns the first n reads that follow one operation and precede another.
+func (c *causes) readsBetween(first, last, n int) (reads []int) {
+	for i := first; i < last && len(reads) < n; i++ {
+		if o := c.At(i); o.F == history.ReadAll && o.Outcome == history.OK &&
+			c.At(first).Return < o.Call && o.Return < c.At(last).Call {
+			reads = append(reads, i)
+		}
+	}
+	return reads
+}
+
+// confirmation returns a read between a removal and a later read that lacks a value, or -1. A client may replace less
+// than it has read, so a read confirms nothing if it may have observed another removal that is still in progress.
+func (c *causes) confirmation(value history.Value, removal, later int) int {
+	for _, read := range c.readsBetween(removal, later, c.Len()) {
+		inProgress := func(w int) bool { return c.At(w).Call <= c.At(read).Return && c.At(w).End() >= c.At(later).Call }
+		if !slices.Contains(c.listOf(read), value) && !slices.ContainsFunc(c.replacers[value], inProgress) {
+			return read
+		}
+	}
+	return -1
+}

@@ -1,0 +1,61 @@
+package weak
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+func hasMarks(h *history.History) bool {
+	return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Final() })
+}
+
+// finalReader identifies the node of a read. Its process stands in for an unknown node.
+func finalReader(o *history.Op) [2]int32 {
+	if o.Node >= 0 {
+		return [2]int32{int32(o.Node), none}
+	}
+	return [2]int32{none, o.Process}
+}
+
+// markedEnding returns each reader's last answer among the reads that are marked as final, in the form of
+// [verdict.Input.FinalReads], and those reads by key. Only an answer that follows all acknowledged writes counts.
+func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32][]int) {
+	written := make(map[int32]int64)
+	keys := 0
+	for _, o := range h.Ops {
+		for _, m := range view.Accesses(h, &o) {
+			keys = max(keys, int(m.Key)+1)
+			if o.Outcome == history.OK && !m.F.ReadOnly() {
+				written[m.Key] = max(written[m.Key], o.Return)
+			}
+		}
+	}
+	reads = make(map[int32][]int)
+	byReader := make(map[[2]int32][]harness.Replica)
+	for i, o := range slices.Backward(h.Ops) {
+		if !o.Final() {
+			continue
+		}
+		row := byReader[finalReader(&o)]
+		if row == nil {
+			row = slices.Repeat([]harness.Replica{{Elsewhere: true}}, keys)
+			byReader[finalReader(&o)] = row
+			rows = append(rows, row)
+		}
+		for _, m := range view.Accesses(h, &o) {
+			switch {
+			case !m.F.ReadOnly() || m.Key < 0 || !row[m.Key].Elsewhere:
+			case o.Outcome != history.OK || o.Call <= written[m.Key]:
+				row[m.Key].Unanswered = true
+			default:
+				present := len(m.List) > 0 || (m.F == history.Read && m.Value != history.Nil)
+				row[m.Key] = harness.Replica{Present: present, Value: m.Value, Values: m.List}
+				reads[m.Key] = append(reads[m.Key], i)
+			}
+		}
+	}
+	return rows, reads
+}
