@@ -108,6 +108,11 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			results = append(results, Result{Claim: c, Key: -1, Code: code.Unsuitable, Reason: why})
 			continue
 		}
+		if d, _ := Define(c); !d.aboutSiblings() && SeveralValues(in.History) {
+			why := fmt.Sprintf("the claim %s does not apply to keys with siblings", c)
+			results = append(results, Result{Claim: c, Key: -1, Code: code.Unsuitable, Reason: why})
+			continue
+		}
 		in, check := opts.understood(c, in), withinDeadline(c, check)
 		if in.History != nil && in.History.Cut != nil {
 			results = append(results, answered(in, unfinished(c, in, b, check)))

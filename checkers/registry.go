@@ -115,6 +115,10 @@ func (d Definition) About(model string) bool {
 		d.Claim == Linearizable && openmodel.Named(model) != nil
 }
 
+func (d Definition) aboutSiblings() bool {
+	return d.Models == nil || d.custom || slices.Contains(siblingClaims, d.Claim)
+}
+
 // everyClaim stands for several claims in a list.
 const everyClaim = "all"
 
@@ -179,7 +183,7 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	siblings := SeveralValues(in.History)
 	return ClaimsWhere(func(d Definition) bool {
 		if siblings && d.Models != nil && !d.custom {
-			return slices.Contains(siblingClaims, d.Claim)
+			return d.aboutSiblings()
 		}
 		if d.Claim == NoLostWrites && !hasEnding(in) && !system.UsesFinalReads(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
 			return false

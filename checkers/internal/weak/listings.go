@@ -68,6 +68,7 @@ func onlyWritten(c *causes, read int) (bool, *wrongListing) {
 	}
 	var v wrongListing
 	v.code, v.ops, v.why = describePhantom(c.h, c.KeyView, c.Index(read), c.listOf(read)[phantom], "written")
+	v.rule = "no write can have stored " + c.h.ValueText(c.listOf(read)[phantom])
 	return true, &v
 }
 
