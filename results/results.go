@@ -164,6 +164,12 @@ func GoTestInspection(run *Run) []string { return story.GoTestInspection(run) }
 // Headline returns the line that summarizes a result. For a broken claim it names the anomaly.
 func Headline(run *Run, r *checkers.Result) string { return story.Headline(run, r) }
 
+// Describe returns the sentence and the steps of a claim's violation. They are empty unless the run broke the claim.
+func Describe(run *Run, c checkers.Claim) rundir.Description { return story.Describe(run, c) }
+
+// FaultSummary names the faults of a run in a few words.
+func FaultSummary(t *Test) string { return story.FaultSummary(t) }
+
 // ViolationStory returns the explanation of a violation as plain text of the given width.
 func ViolationStory(run *Run, r *checkers.Result, width int) string {
 	return story.ViolationStory(run, r, width)

@@ -10,8 +10,8 @@ import (
 // diagnosis completes the error of a node that did not become ready.
 func (n *node) diagnosis() string { return diagnose(string(n.Log()), n.Refused()) }
 
-// diagnose puts the cause first: the runtime's last words, then the calls that the simulator has refused,
-// then the log without the stacks of other goroutines.
+// diagnose puts the cause first: the runtime's last words, and the log without the stacks of other goroutines.
+// Calls that the simulator has refused come last, because libraries make such calls and ignore the error.
 func diagnose(log string, refused []string) (text string) {
 	lines := strings.SplitAfter(log, "\n")
 	end := len(lines)
@@ -21,10 +21,6 @@ func diagnose(log string, refused []string) (text string) {
 			break
 		}
 	}
-	if len(refused) > 0 {
-		text += "; the simulator lacks " + strings.Join(refused, ", ") + " and returned an error " +
-			"(if that is the cause, switch off the feature that needs it, or use --world local)"
-	}
 	const most = 4 << 10
 	start, size := end, 0
 	for start > 0 && (size == 0 || size+len(lines[start-1]) <= most) { // whole lines where possible
@@ -32,7 +28,12 @@ func diagnose(log string, refused []string) (text string) {
 		size += len(lines[start])
 	}
 	tail := strings.Join(lines[start:end], "")
-	return text + "; the end of its log:\n" + tail[max(0, len(tail)-most):]
+	text += "; the end of its log:\n" + tail[max(0, len(tail)-most):]
+	if len(refused) > 0 {
+		text += "If the log does not explain it: the simulator returned an error from " + strings.Join(refused, ", ") +
+			", which --world local supports."
+	}
+	return text
 }
 
 // unstamped removes the time from a line of a log.

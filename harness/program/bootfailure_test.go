@@ -14,7 +14,7 @@ func TestCauseOfAFailedBootComesFirst(t *testing.T) {
 	log := stamped("opening\nfatal error: out of memory\n\ngoroutine 1 [running]:\nmain.open()" +
 		strings.Repeat("\n\ngoroutine 2 [idle]:\nruntime.gopark()", 200))
 	text := diagnose(log, []string{"unix.EpollCreate1"})
-	require.Regexp(t, `(?s)^: fatal error: out of memory; the simulator lacks unix.EpollCreate1 .*opening.*main.open`, text)
+	require.Regexp(t, `(?s)^: fatal error: out of memory; .*opening.*main.open.*an error from unix.EpollCreate1`, text)
 	require.NotContains(t, text, "idle")
 
 	text = diagnose(stamped(strings.Repeat("noise\n", 1000)+"no such disk"), nil)

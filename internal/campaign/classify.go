@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
 )
 
 // ScopeOf returns the scope of a run in a campaign that does not compare quorums.
@@ -27,5 +28,10 @@ func Classify(
 	r := ledger.Classify(e)
 	r.Series.Scope, r.Name = ScopeOf(s), s.Name()
 	r.Seed = s.Seed
+	for i, f := range r.Findings {
+		if f.Claim != "" {
+			r.Findings[i].Sentence = results.Describe(trial.Report(out), f.Claim).Sentence
+		}
+	}
 	return r
 }

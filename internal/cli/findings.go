@@ -111,7 +111,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			}
 		}
 		if kept != nil {
-			page.Link(&f, hunt.SavedIn(&f, kept, shrink > 0))
+			page.Link(&f, hunt.SavedIn(&f, kept))
 		}
 		if err = errors.Join(err, failed); first == nil {
 			first, shrunk = kept, shrink > 0

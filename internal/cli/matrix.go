@@ -7,12 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
@@ -25,9 +27,8 @@ import (
 const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.
 
 In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
-is one claim of one setting under one mix. The same --seed repeats the result
-of a simulated matrix. If a fault of a mix suspends a promise, a further column
-omits that fault.
+is one setting under one mix. The same --seed repeats a simulated matrix. If a
+fault of a mix suspends a promise, a further column omits that fault.
 
 By default, a quorum store also loses a node's data: in partition+replace or,
 with fixed members, partition+rollback. Your promises cover that mix only if
@@ -41,7 +42,7 @@ claims, and that no other such setting beats on latency and availability.
 --out receives a page, the matrix as text and JSON, a Markdown summary, and a
 run directory for each broken cell. The page and -v add reasons and all costs.
 
-A cell that most runs used to break is a canary. If enough runs no longer break
+A claim that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
 
 In real time, a cell has one run. With --quorums, or if the runs would take
@@ -164,12 +165,15 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if save != "" {
 				err = errors.Join(err, m.Save(save))
 			}
-			err = errors.Join(err, print(m, save))
 			if note := m.Thoroughness(); note != "" {
 				for line := range strings.Lines(textfmt.Wrap(80, "", "  ", note)) {
 					say.line("%s", strings.TrimSuffix(line, "\n"))
 				}
 			}
+			if others := alsoPromising(&cfg); others != nil && !flags.Changed("setting") {
+				say.line("Other settings promise these claims. To compare them, add --setting %s", strings.Join(others, ","))
+			}
+			err = errors.Join(err, print(m, save))
 			return ended(m.ExitStatus(), err)
 		},
 	}
@@ -206,6 +210,21 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.BoolVarP(&verbose, "verbose", "v", false, "also print rates, reasons and costs")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
+}
+
+// alsoPromising returns the settings that a matrix omits, although they promise all of the claims that were named.
+func alsoPromising(cfg *matrix.Config) (names []string) {
+	s := cfg.Base
+	unpromised := func(c checkers.Claim) bool {
+		expected, err := s.Expect(c)
+		return err != nil || !expected.Holds
+	}
+	for _, s.Setting = range s.Subject.Names() {
+		if cfg.Claims != nil && !slices.Contains(cfg.Settings, s.Setting) && !slices.ContainsFunc(cfg.Claims, unpromised) {
+			names = append(names, s.Setting)
+		}
+	}
+	return names
 }
 
 // formats lists the output formats of a matrix.

@@ -89,7 +89,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			cfg.Progress = say.part
 			cfg.Found = func(f nightly.Failure) {
-				say.line("failure in %s: %s", f.Cell, textfmt.Printable(textfmt.Clip(f.Reason, 200)))
+				say.line("failure in %s: %s", f.Cell, textfmt.Printable(textfmt.Clip(f.Sentence(), 200)))
 			}
 			s, err := nightly.Run(c.Context(), cfg)
 			say.end()

@@ -28,7 +28,7 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	s.Claims = []checkers.Claim{claim}
 	seeded, asCase := k.command(&s), !k.flags.otherTest() && campaign.Promised(&s)
 	o := k.saveOptions(seeded)
-	k.Logf("seed %d breaks %s; shrinking the run (repeat it with %s)", s.Seed, claim, textfmt.Command(seeded))
+	k.Logf("seed %d breaks %s; shrinking the run. To repeat it:\n%s", s.Seed, claim, textfmt.Command(seeded))
 	var unshrunk string
 	if asCase {
 		o = k.saveOptions(k.caseCommand())
@@ -70,10 +70,14 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	case !saved.Complete:
 		which += " found within " + textfmt.Span(o.Time)
 	}
-	if saved.Dir != nil && experiment.WorldNamed(s.World).Compiled {
-		note += "; after a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path()))
+	if saved.Spec.Seed != s.Seed {
+		which += " (shrinking also tries other seeds)"
 	}
-	k.Fatalf("%s is broken with seed %d; below is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
+	note = textfmt.Wrap(lineWidth, "", "", fmt.Sprintf("Below is %s, %s.", which, note))
+	if saved.Dir != nil && experiment.WorldNamed(s.World).Compiled {
+		note += "After a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path())) + "\n"
+	}
+	k.Fatalf("%s is broken with seed %d\n%s\n%s", claim, s.Seed, note, saved.Outcome.Story())
 }
 
 // saveUnshrunk saves a failing run at once, in case the test is killed while the run is shrunk. It returns

@@ -9,18 +9,26 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // recordsFile has the calls of Cluster.Record in a run directory.
 const recordsFile = "recorded.jsonl"
 
+// checkedRecords is the verdict on the recorded calls of a script.
+type checkedRecords struct {
+	checkers.Result
+	rundir.Description
+}
+
 // checkRecords checks the calls that a script has recorded, and saves them if dir is not nil. The result is nil if
 // there are none. An unknown verdict is an error.
-func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, error) {
+func checkRecords(session *script.Session, dir *results.Dir) (*checkedRecords, error) {
 	model, lines, doubt := session.Records()
 	if len(lines) == 0 {
 		return nil, nil
@@ -47,7 +55,11 @@ func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, 
 	var options checkers.JudgeOptions
 	options.Linearizable.Model = model
 	claims := []checkers.Claim{checkers.Linearizable}
-	result := checkers.Check(checkers.Input{History: h}, claims, checkers.Budget{}, options)[0]
+	found := checkers.Check(checkers.Input{History: h}, claims, checkers.Budget{}, options)
+	options.Minimize(checkers.Input{History: h}, found, checkers.MinimizeOptions{})
+	h.Untimed = true // Its times only count events.
+	run := &results.Run{History: h, Reading: options.Linearizable, Verdicts: &results.Verdicts{Results: found}}
+	result := checkedRecords{found[0], results.Describe(run, checkers.Linearizable)}
 	if result.Verdict == checkers.Unknown {
 		return nil, fmt.Errorf("the recorded calls could not be decided: %s", result.Reason)
 	}
@@ -60,10 +72,10 @@ func checkRecords(session *script.Session, dir *results.Dir) (*checkers.Result, 
 // reportRecords fails the test for a violation among the recorded calls, unless it expects one.
 func (k *scriptTest) reportRecords(r *scriptRun) {
 	k.Helper()
-	text := fmt.Sprintf("linearizable is broken by the recorded calls, with seed %d in the %s world: %s\n\nScript\n%s",
-		r.Spec.Seed, r.Spec.World, r.records.Reason, r.calls)
+	text := wrapEach(append([]string{r.records.Sentence}, report.Numbered(r.records.Steps)...)) + "\nScript\n" + r.calls
 	if k.opts.breaks != checkers.Linearizable {
-		k.Fatalf("%s", text)
+		k.Fatalf("linearizable is broken by the recorded calls, with seed %d in the %s world\n%s\nRun it again: %s",
+			r.Spec.Seed, r.Spec.World, text, textfmt.Command(k.command(&r.Spec)))
 	}
-	k.Logf("as expected, %s", text)
+	k.logExpected(r.records.Code, text)
 }

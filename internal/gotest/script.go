@@ -12,9 +12,11 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -43,7 +45,7 @@ type scriptRun struct {
 	calls   string
 	failure error // of the script itself
 	// records is the verdict on the calls of Cluster.Record, or nil if there were none.
-	records *checkers.Result
+	records *checkedRecords
 }
 
 // Script is assay.Script.
@@ -124,20 +126,41 @@ func (k *scriptTest) runSeeds() {
 		l.Add(last.Run)
 		all.add(last.Result)
 	}
-	if last.Spec.UsesOwnClients() {
+	if !last.Spec.UsesOwnClients() {
+		planner.ExpectPromises(&l, k.base)
+	} else if last.records == nil {
 		l.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, "the claims about data"),
 			ledger.Plan{Obstacle: "only the test's own clients were used"})
-	} else {
-		planner.ExpectPromises(&l, k.base)
 	}
+	if l.Status() != tally.Held && all.undecided != nil && all.undecided.Untested != "" && !k.flags.details {
+		k.Fatalf("the test could not be decided (for the whole report, add -assay.details)\n%s\nScript\n%s",
+			wrapEach([]string{all.undecided.Untested}), last.calls)
+	}
+	k.requireHeld(&l, &all)
+	if k.flags.details {
+		k.summarize(&l, &all)
+		return
+	}
+	line := fmt.Sprintf("held: %s, %s", textfmt.Plural(len(heldClaims(&l)), "claim"), k.describeRuns(&l, &all))
 	if last.records != nil {
-		k.Logf("the recorded calls are linearizable: %s", last.records.Reason)
+		line = "held, and the recorded calls are linearizable: " + k.describeRuns(&l, &all)
 	}
-	if all.crossCheck.Keys > 0 {
-		k.Log(all.crossCheck)
+	if names := l.Untested(); names != nil {
+		line += "; not tested: " + ledger.Largest(names, 30)
+		if !testing.Verbose() {
+			k.print(line)
+		}
 	}
-	k.base.Nemesis = last.Spec.Nemesis
-	k.conclude(&l, &all)
+	k.Log(line)
+}
+
+// logExpected reports the violation that a script is meant to show.
+func (k *scriptTest) logExpected(kind checkers.Code, details string) {
+	k.Helper()
+	k.Logf("as expected, %s is broken in the %s world: %s", k.opts.breaks, k.base.World, kind.Name())
+	if k.flags.details {
+		k.Log("\n" + details)
+	}
 }
 
 // mostStarts bounds the clusters that one seed starts, in case its script requests other faults each time.
@@ -212,7 +235,7 @@ func (k *scriptTest) reportScript(r *scriptRun) {
 		k.saveFailedStart(r.Err) // the error names the directory from now on
 		headline = "assay: the run failed " + where
 	case r.Err == nil && k.decisive(r.Findings).Claim == k.opts.breaks:
-		k.Logf("as expected, %s is broken %s: %s\n%s", k.opts.breaks, where, k.decisive(r.Findings).Reason, r.calls)
+		k.logExpected(k.decisive(r.Findings).Code, wrapEach([]string{k.decisive(r.Findings).Sentence})+r.calls)
 		return
 	default:
 		headline = fmt.Sprintf("%s is broken %s", k.decisive(r.Findings).Claim, where)

@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
-	"testing"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -16,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -30,11 +28,11 @@ type series struct {
 	aimed       int // runs
 	crossCheck  checkers.CrossCheck
 	leader      *harness.Leadership
-	failing     []planner.Result // the run that ended the series, and any that failed beside it
-	undecided   *planner.Result  // the first such ordinary run
+	failing     []planner.Result
+	undecided   *planner.Result // the first such ordinary run
 }
 
-func (all *series) add(r planner.Result) (proceed bool) {
+func (all *series) add(r planner.Result) {
 	if out := r.Outcome; out != nil {
 		all.crossCheck.Add(checkers.CrossCheckOf(out.Results))
 		all.leader = leadership.Sum(all.leader, leadership.Of(out.Run.Account))
@@ -49,7 +47,6 @@ func (all *series) add(r planner.Result) (proceed bool) {
 	} else if r.Status() == tally.Unknown && all.undecided == nil {
 		all.undecided = &r
 	}
-	return all.failing == nil
 }
 
 // runAll runs the regression cases and then the seeds, and passes or fails the test.
@@ -61,19 +58,16 @@ func (k *test) runAll() {
 	}
 	var all series
 	request, l := k.request(), new(ledger.Ledger)
-	request.Each = all.add
+	request.Each = func(r planner.Result) bool {
+		all.add(r)
+		return all.failing == nil || k.seeksOthers(&r, len(all.failing))
+	}
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
 	plan := runs.Add(request)
 	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
 	runs.Run(k.Context())
 	runs.Conclude(k.Context())
-	if all.crossCheck.Keys > 0 {
-		k.Log(all.crossCheck)
-	}
-	if all.leader != nil {
-		k.Log(leadership.Describe(all.leader))
-	}
 	if all.failing != nil {
 		k.reportFailures(all.failing)
 		return
@@ -81,7 +75,31 @@ func (k *test) runAll() {
 	if tally.Tolerated(plan.OrdinaryRuns().Undecided, plan.Runs) { // Otherwise the whole plan would fail too.
 		k.skipIfCut(l.Total().Runs)
 	}
-	k.conclude(l, &all)
+	k.requireHeld(l, &all)
+	k.summarize(l, &all)
+}
+
+// seeksOthers reports whether a test that has failed goes on after a run, because the store may have several bugs.
+func (k *test) seeksOthers(last *planner.Result, failures int) bool {
+	const mostFailures = 20 // One bug may break every run.
+	leavesTime := k.deadline.limit(k.shrink) == k.shrink && k.flags.during == 0
+	return experiment.Simulated(k.base.World) && k.opts.breaks == "" && last.Err == nil && leavesTime &&
+		failures < mostFailures
+}
+
+// resembles reports whether two runs have a symptom in common that one kind of fault may have caused.
+func (k *test) resembles(a, b *planner.Result) bool {
+	symptom := k.decisive(a.Findings).Symptom()
+	if !symptom.In(b.Outcome.Results) {
+		return false
+	}
+	mainFaults := func(r *planner.Result) []string {
+		all := slices.DeleteFunc(ingredient.Of(&r.Spec), func(name string) bool { return name == ingredient.Deletes })
+		return all[:min(len(all), max(1, len(all)-1))] // Most faults include the network, which comes last.
+	}
+	others := mainFaults(b)
+	shared := func(name string) bool { return slices.Contains(others, name) }
+	return symptom.Detail != "" || len(others) == 0 || slices.ContainsFunc(mainFaults(a), shared)
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken
@@ -101,6 +119,7 @@ func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
 func (k *test) reportFailures(runs []planner.Result) {
 	k.Helper()
 	var unexpected *planner.Result
+	var listed []*planner.Result
 	for _, r := range runs {
 		if r.Err != nil && !r.Stopped {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
@@ -109,15 +128,23 @@ func (k *test) reportFailures(runs []planner.Result) {
 		switch f := k.decisive(r.Findings); {
 		case f.Claim == "":
 		case f.Claim == k.opts.breaks:
-			k.Logf("as expected, %s is broken with seed %d: %s", f.Claim, r.Spec.Seed, f.Reason)
+			k.logWrapped(fmt.Sprintf("as expected, %s is broken with seed %d. %s", f.Claim, r.Spec.Seed, f.Sentence))
 		case unexpected == nil:
 			unexpected = &r
-		default:
-			k.Errorf("%s is also broken, with seed %d: %s", f.Claim, r.Spec.Seed, f.Reason)
+			listed = append(listed, &r)
+		case !slices.ContainsFunc(listed, func(other *planner.Result) bool { return k.resembles(&r, other) }):
+			listed = append(listed, &r)
+			run := fmt.Sprint("seed ", r.Spec.Seed)
+			if r.Entry != nil {
+				run = r.Entry.Name
+			}
+			line := fmt.Sprintf("%s is also broken (%s). %s", f.Claim, run, f.Sentence)
+			k.Errorf("%s", textfmt.Clip(line, firstLineWidth))
 		}
 	}
 	if unexpected != nil && unexpected.Entry != nil {
-		k.Logf("the aimed run %s failed; its seed derives from -assay.seed. %s", unexpected.Entry.Name, unexpected.Entry.Doc)
+		k.logWrapped(fmt.Sprintf("the aimed run %s failed; its seed derives from -assay.seed. %s",
+			unexpected.Entry.Name, unexpected.Entry.Doc))
 	}
 	switch {
 	case unexpected != nil && experiment.Simulated(k.base.World):
@@ -128,73 +155,6 @@ func (k *test) reportFailures(runs []planner.Result) {
 	case runs[0].Err != nil:
 		k.FailNow()
 	}
-}
-
-// conclude passes or fails a test in which no run failed.
-func (k *test) conclude(l *ledger.Ledger, all *series) {
-	k.Helper()
-	total := l.Counts[ledger.Series{Scope: campaign.ScopeOf(&k.base)}] // the ordinary runs
-	runs := textfmt.Plural(total.Runs, "run")
-	load := textfmt.Plural(all.ops, "operation") + " under " + textfmt.Plural(all.faults, "fault")
-	if all.aimed > 0 {
-		load = "and " + textfmt.Plural(all.aimed, "aimed run") + ", with " + load
-	}
-	first, last := k.base.Seed, k.base.Seed+uint64(total.Runs)-1
-	remarks := append(l.Remarks(), suspendedPromises(l)...)
-	evidence := strings.TrimSpace(l.GridText(textfmt.Width) + strings.Join(remarks, "\n"))
-	if k.opts.breaks != "" {
-		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the %s world, %s; %d undecided\n%s",
-			runs, k.opts.breaks, first, last, k.base.World, load, total.Undecided, evidence)
-	}
-	if l.Status() != tally.Held {
-		k.Fatalf("the test could not be decided, and none of %s broke a promise\n%s%s",
-			runs, evidence, k.undecidedReport(all.undecided))
-	}
-	faults := cmp.Or(k.base.Nemesis, "none")
-	if all.aimed > 0 && k.request().AnyFault {
-		faults += " in ordinary runs"
-	}
-	k.Logf("%s in the %s world, seeds %d to %d, %s (%s): held %s\n%s",
-		runs, k.base.World, first, last, load, faults,
-		checkers.ListClaims(heldClaims(l)), evidence)
-	if note := k.base.EmulationNote(); note != "" {
-		k.Log(note)
-	}
-	if all.undecided != nil {
-		k.Logf("%s (%s); the first has seed %d", total.Tally, tally.Policy, all.undecided.Spec.Seed)
-	}
-	if !testing.Verbose() { // The log of a passing test is not shown.
-		for _, remark := range l.Remarks() {
-			k.print(remark)
-		}
-	}
-}
-
-// print writes a line that, unlike a log, is shown without -v when go test runs in the package's directory.
-func (k *test) print(text string) {
-	fmt.Printf("assay: %s: %s\n", k.Name(), textfmt.Terminal(text))
-}
-
-// suspendedPromises returns a line for each fault that suspends claims which were checked under other faults.
-func suspendedPromises(l *ledger.Ledger) (lines []string) {
-	var all []checkers.Claim
-	promised := map[string][]checkers.Claim{} // by fault
-	for o, e := range l.Evidence {
-		if claim, _ := checkers.Define(o.Claim); e.Need > 0 && !claim.Incidental {
-			all = append(all, o.Claim)
-			promised[o.Fault] = append(promised[o.Fault], o.Claim)
-		}
-	}
-	all = checkers.SortClaims(all)
-	for _, fault := range slices.Sorted(maps.Keys(promised)) {
-		isPromised := func(c checkers.Claim) bool { return slices.Contains(promised[fault], c) }
-		suspended := slices.DeleteFunc(slices.Clone(all), isPromised)
-		if len(suspended) > 0 {
-			lines = append(lines, fmt.Sprintf("Not tested under %s: %s, which the setting does not promise under that fault.",
-				fault, checkers.ListClaims(suspended)))
-		}
-	}
-	return lines
 }
 
 // undecidedReport returns a paragraph with the report of a run, or "" for nil.

@@ -258,6 +258,14 @@ type Verdicts struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Severity is nil if no node was faulty, or the setting does not say what it survives.
 	Severity *Severity `json:"severity,omitempty"`
+	// Descriptions has the violations of a saved run in words. Earlier releases stored none.
+	Descriptions map[checkers.Claim]Description `json:"descriptions,omitempty"`
+}
+
+// Description is a violation as every report shows it.
+type Description struct {
+	Sentence string   `json:"sentence"`
+	Steps    []string `json:"steps,omitempty"`
 }
 
 // Severity compares the faults that occurred with [Test.Survives].

@@ -103,7 +103,7 @@ func untested(l *ledger.Ledger) string {
 	if l == nil || l.Status() != tally.Held || len(l.Omissions()) == 0 {
 		return ""
 	}
-	return " Not tested: " + textfmt.Clip(strings.Join(l.Omissions(), "; ")+".", 300)
+	return " Not tested: " + ledger.Largest(l.Untested(), 200) + "."
 }
 
 func describeHunt(r *hunt.Report) string {
@@ -172,7 +172,7 @@ func (r *report) readMatrix(file string) error {
 		}
 	}
 	r.Verdict = tally.Word(m.Exit)
-	r.About = fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "cell"))
+	r.About = fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "verdict"))
 	r.About += untested(m.Ledger)
 	return nil
 }

@@ -157,6 +157,9 @@ func (d *directory) collect(c *contents) {
 		r := report{Source: triage.Source{Path: d.rel, When: in.info.ModTime()}}
 		switch in.name {
 		case matrixFile:
+			if strings.HasPrefix(d.rel, "internal/") { // In assay's checkout, the folder results also has templates.
+				continue
+			}
 			r.Path, r.Link = file, "/file/"+escape(file)
 			c.Matrices = append(c.Matrices, r)
 		case nightlyFile:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
 
@@ -16,6 +17,8 @@ const mostLinks, mostNames = 20, 4
 // card shows a failure by the latest of its occurrences that match the query.
 type card struct {
 	Link, Title, Where, Cause, Reason, Facts, Note, Command string
+	Name, Commit                                            string
+	Steps                                                   []string
 	Evidence                                                []evidenceLine
 	Examples                                                []triage.Source
 	More                                                    int // examples that are left out
@@ -63,7 +66,7 @@ func newCard(f *triage.Failure, q query) *card {
 			continue
 		}
 		if c == nil {
-			c = &card{Link: o.Link, Title: title(o), Note: note(f),
+			c = &card{Link: o.Link, Title: title(o), Note: note(f), Name: o.Name, Commit: o.Commit, Steps: o.Steps,
 				Reason: textfmt.Printable(textfmt.Clip(o.Reason, 300))}
 			if f.Status < triage.Fixed {
 				c.Command = o.Test.ReplayCommand()
@@ -72,7 +75,7 @@ func newCard(f *triage.Failure, q query) *card {
 		for _, r := range matching {
 			places, claims = append(places, r.label()+" ("+r.Test.World+")"), append(claims, r.Broken...)
 		}
-		faults = append(faults, strings.FieldsFunc(o.Test.Plan.Nemesis, func(r rune) bool { return r == ',' })...)
+		faults = append(faults, strings.Split(results.FaultSummary(o.Test), ",")...)
 		if o.Code() != "" && title(o) != c.Title {
 			anomalies = append(anomalies, o.Code().Name())
 		}
@@ -114,7 +117,7 @@ func describeCause(claims, faults, otherAnomalies []string) string {
 	if len(claims) > 0 {
 		text = "Broke " + fewNames(claims)
 	}
-	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "none" }); len(faults) > 0 {
+	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "no fault" }); len(faults) > 0 {
 		text += " under " + fewNames(faults)
 	} else {
 		text += " without random faults"
@@ -137,13 +140,15 @@ func fewNames(names []string) string {
 func note(f *triage.Failure) string {
 	switch {
 	case f.Status >= triage.Fixed:
+	case f.Status == triage.Accepted:
+		return "Accepted: " + textfmt.Printable(f.Occurrences[len(f.Occurrences)-1].Acceptance)
 	case slices.ContainsFunc(f.Evidence, triage.Evidence.Suffices):
 		return "It has not yet passed in every world, setting and N/R/W in which it failed."
 	case f.Evidence != nil:
 		return "The passes since then may be chance."
 	case f.Returned:
 		return "It returned after it had passed."
-	case f.Status == triage.Ongoing:
+	case f.Status == triage.Known:
 		return "No later pass of a comparable test is recorded."
 	}
 	return ""

@@ -175,9 +175,10 @@ func (m *index) addFilters(c contents) {
 
 func (m *index) addFailures(all []*triage.Failure) {
 	m.Sections = [...]section{
-		triage.New:     {Name: "new", Title: "New failures", Class: "broken"},
-		triage.Ongoing: {Name: "ongoing", Title: "Ongoing failures", Class: "broken"},
-		triage.Fixed:   {Name: "fixed", Title: "Fixed failures", Class: "held"},
+		triage.New:      {Name: "new", Title: "New failures", Class: "broken"},
+		triage.Known:    {Name: "known", Title: "Known failures", Class: "broken"},
+		triage.Accepted: {Name: "accepted", Title: "Accepted failures", Class: "unknown"},
+		triage.Fixed:    {Name: "fixed", Title: "Fixed failures", Class: "held"},
 	}
 	for _, f := range all {
 		switch c := newCard(f, m.Query); {

@@ -53,11 +53,11 @@ func TestFilters(t *testing.T) {
 	saveRun(t, dir, testOn(1), checkers.Broken)
 	saveRun(t, dir, testOn(5), checkers.Broken)
 	saveRun(t, dir, testOn(6), checkers.Unknown)
-	requirePage(t, dir, "/", "1 ongoing", "2 runs; first", "1 run unknown", "&lt;b&gt;stale")
-	requirePage(t, dir, "/?setting=abd&quorums=3/2/2&world=sim", "1 ongoing", "3 of 3 runs")
-	requirePage(t, dir, "/?from=2026-01-05&to=2026-01-05", "1 ongoing", "1 run; first seen 2026-01-01", "1 of 3 runs")
+	requirePage(t, dir, "/", "1 known", "2 runs; first", "1 run unknown", "&lt;b&gt;stale")
+	requirePage(t, dir, "/?setting=abd&quorums=3/2/2&world=sim", "1 known", "3 of 3 runs")
+	requirePage(t, dir, "/?from=2026-01-05&to=2026-01-05", "1 known", "1 run; first seen 2026-01-01", "1 of 3 runs")
 	for _, q := range []string{"setting=x", "quorums=3/1/1", "world=docker", "from=2026-01-07", "to=2025-12-31"} {
-		requirePage(t, dir, "/?"+q, "0 ongoing", "0 of 3 runs")
+		requirePage(t, dir, "/?"+q, "0 known", "0 of 3 runs")
 	}
 	status, _, _ := get(t, start(t, dir), "/?from=yesterday")
 	require.Equal(t, http.StatusBadRequest, status)
@@ -76,7 +76,7 @@ func TestFailureOfNightlyRuns(t *testing.T) {
 	requirePage(t, dir, "/", ">1 new<", "7 runs; first")
 
 	night(2, nightly.Summary{})
-	requirePage(t, dir, "/", "1 ongoing", "No later pass of a comparable test is recorded.")
+	requirePage(t, dir, "/", "1 known", "No later pass of a comparable test is recorded.")
 
 	night(3, nightly.Summary{Resolved: []string{"it"}})
 	known := []campaign.Known{{Test: f.Test, Claims: f.Claims, Passed: "2026-01-03"}}
@@ -130,7 +130,7 @@ func TestNightlyPassesInRealTime(t *testing.T) {
 	saveNight(t, dir, 1, nightly.Cell{Runs: 1, Broken: 1}, nil, f)
 	saveNight(t, dir, 2, nightly.Cell{Runs: 22, Undecided: 2, Failed: 1}, nil)
 	saveNight(t, filepath.Join(dir, "other-subject"), 2, nightly.Cell{Runs: 50}, nil)
-	requirePage(t, dir, "/", "1 ongoing", "passed in 19 later runs")
+	requirePage(t, dir, "/", "1 known", "passed in 19 later runs")
 	saveNight(t, dir, 3, nightly.Cell{Runs: 1}, f.Claims)
 	requirePage(t, dir, "/", "1 fixed", "passed in 20 later runs")
 }

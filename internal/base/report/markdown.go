@@ -64,14 +64,24 @@ func (l List) markdown() string {
 		if it.Link != "" {
 			lines[0] += " ([counterexample](<" + linkEscapes.Replace(it.Link) + ">))"
 		}
+		for _, step := range Numbered(it.Steps) {
+			lines = append(lines, strings.Replace(MarkdownText(step), ".", `\.`, 1)) // A nested list would absorb the facts.
+		}
 		for _, fact := range it.Facts {
 			lines = append(lines, MarkdownText(fact))
 		}
 		if !strings.Contains(it.Command, it.Path) {
 			lines = append(lines, "Saved in "+code(it.Path))
 		}
-		lines = append(lines, code(it.Command))
-		entries = append(entries, "- "+join("  \n  ", lines...))
+		lines = append(lines, code(it.Command), MarkdownText(it.SnippetUse))
+		entry := "- " + join("  \n  ", lines...)
+		if it.Snippet != nil {
+			entry += "\n"
+		}
+		for _, line := range it.Snippet {
+			entry += "\n      " + textfmt.Printable(line)
+		}
+		entries = append(entries, entry)
 	}
 	return join("\n", entries...)
 }

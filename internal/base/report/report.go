@@ -3,6 +3,7 @@
 package report
 
 import (
+	"fmt"
 	"html/template"
 	"slices"
 )
@@ -82,8 +83,12 @@ type List struct {
 // An Item is an entry of a list. It needs a Title or a Text.
 type Item struct {
 	Title, Text string
+	Steps       []string // are numbered
 	Facts       []string // a line each
 	Command     string
+	// Snippet has lines to copy into a file, and SnippetUse says why.
+	SnippetUse string
+	Snippet    []string
 	// Path is the directory of a counterexample, and Link is its URL relative to the report.
 	Path, Link string
 }
@@ -131,4 +136,12 @@ func Items(texts ...string) (items []Item) {
 		}
 	}
 	return items
+}
+
+// Numbered returns each step after its number.
+func Numbered(steps []string) (lines []string) {
+	for i, step := range steps {
+		lines = append(lines, fmt.Sprintf("%d. %s", i+1, step))
+	}
+	return lines
 }

@@ -48,7 +48,7 @@ func (l List) text(width int) string {
 		if l.Verdict != "" {
 			head += l.Verdict.Mark() + " "
 		}
-		for _, line := range append([]string{it.Title, it.Text}, it.Facts...) {
+		for _, line := range slices.Concat([]string{it.Title, it.Text}, Numbered(it.Steps), it.Facts) {
 			if line != "" {
 				text += textfmt.Wrap(width, head, indent, line)
 				head = indent
@@ -59,6 +59,10 @@ func (l List) text(width int) string {
 		}
 		if it.Command != "" {
 			text += indent + textfmt.Printable(it.Command) + "\n"
+		}
+		text += wrap(width, indent, indent, it.SnippetUse)
+		for _, line := range it.Snippet {
+			text += indent + "  " + textfmt.Printable(line) + "\n"
 		}
 	}
 	return text

@@ -176,7 +176,8 @@ func (f *Failure) describe() view.Failure {
 	if f.Expected {
 		title += ", as expected"
 	}
-	return view.Failure{Broken: true, Title: title, Reason: f.Reason, Faults: f.Test.Plan.Nemesis}
+	sentence := cmp.Or(f.findings()[0].Sentence, f.Reason)
+	return view.Failure{Broken: true, Title: title, Reason: sentence, Faults: f.Test.Plan.Nemesis}
 }
 
 func describeSignature(signature []string) string {

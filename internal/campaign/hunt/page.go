@@ -29,12 +29,11 @@ type Page struct {
 type SavedRun struct {
 	Dir     string
 	Command []string
-	Shrunk  bool
 }
 
 // SavedIn describes the run of a violation that was saved in a directory.
-func SavedIn(f *Failure, dir *results.Dir, shrunk bool) SavedRun {
-	return SavedRun{dir.Path(), campaign.RepeatCommand(&experiment.Spec{World: f.Test.World}, dir), shrunk}
+func SavedIn(f *Failure, dir *results.Dir) SavedRun {
+	return SavedRun{dir.Path(), campaign.RepeatCommand(&experiment.Spec{World: f.Test.World}, dir)}
 }
 
 // Link makes a failure refer to a run.
@@ -67,7 +66,11 @@ func RepeatArgs(r *Report) (args []string) {
 // failure describes a failure with its saved run.
 func (p *Page) failure(f *Failure) view.Failure {
 	v, run := f.describe(), p.runs[f.Key()]
-	v.Link, v.Command, v.Shrunk = p.linkTo(cmp.Or(run.Dir, f.Path)), textfmt.Command(run.Command), run.Shrunk
+	v.Link, v.Command = p.linkTo(cmp.Or(run.Dir, f.Path)), textfmt.Command(run.Command)
+	if saved, err := results.Peek(cmp.Or(run.Dir, f.Path)); err == nil && v.Link != "" {
+		d := results.Describe(saved, f.Claim)
+		v.Reason, v.Steps, v.Faults = cmp.Or(d.Sentence, v.Reason), d.Steps, results.FaultSummary(&saved.Test)
+	}
 	return v
 }
 

@@ -94,9 +94,6 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	}
 	if untried != nil && r.Shard.Of == 1 && r.Lost == nil {
 		remedy := "use at least " + textfmt.Plural(openingRounds*len(r.required()), "run")
-		if r.inRealTime() {
-			remedy = huntLonger
-		}
 		all = append(all, fmt.Sprintf("%s had no run (%s): %s",
 			textfmt.Plural(len(untried), "scenario"), textfmt.List(untried), remedy))
 	}

@@ -21,8 +21,6 @@ const fewestTested = 10
 // In real time fewer runs are enough, if they had so many episodes of faults.
 const fewestRealRuns, fewestEpisodes = 3, 5
 
-const huntLonger = "raise --for or --runs"
-
 // Ledger returns the evidence that decides the hunt. The caller may change the result.
 func (r *Report) Ledger() *ledger.Ledger {
 	l, t := r.baseLedger(), r.Total()
@@ -63,9 +61,9 @@ func (r *Report) shortfalls(t *Tally, l *ledger.Ledger) (all []string) {
 		return nil
 	case t.Tested >= fewestTested, t.Tested >= fewestRealRuns && t.Episodes >= fewestEpisodes:
 	case r.inRealTime():
-		return []string{fmt.Sprintf("%s with %s tested enough, and a hunt needs %d runs with %d faults: %s",
+		return []string{fmt.Sprintf("%s with %s tested enough, and a hunt needs %d runs with %d faults: use --runs %d",
 			textfmt.Plural(t.Tested, "run"), textfmt.Plural(t.Episodes, "verified fault"),
-			fewestRealRuns, fewestEpisodes, huntLonger)}
+			fewestRealRuns, fewestEpisodes, fewestTested)}
 	default:
 		return []string{fmt.Sprintf("%s tested enough, and a hunt needs %d",
 			textfmt.Plural(t.Tested, "run"), fewestTested)}

@@ -59,6 +59,8 @@ func Describe(l *harness.Leadership) string {
 	switch {
 	case l.Checks == 0 && l.Polled:
 		return "Leader changes were not measured, because the nodes named no common leader twice."
+	case !l.Polled && l.Targeted == 0 && l.Changes == 0:
+		return "Leader changes were not measured."
 	case l.Checks == 0:
 		return aimed + "leader changes were not measured."
 	case Unchanged(l) && !l.Polled:

@@ -47,7 +47,7 @@ func Classify(e Ending) Run {
 		}
 		switch {
 		case a.Verdict == checkers.Broken:
-			r.Findings = append(r.Findings, Finding{failure.Of(result), result.Reason})
+			r.Findings = append(r.Findings, Finding{Kind: failure.Of(result), Reason: result.Reason})
 		case a.Verdict == checkers.Held && (e.Err != nil || tested.Verdict != checkers.Held):
 			a.Verdict, a.Reason = checkers.Unknown, "the run was incomplete"
 		case result.Code == checkers.Untested && e.Err == nil:
@@ -58,7 +58,7 @@ func Classify(e Ending) Run {
 	slices.SortFunc(r.Findings, func(a, b Finding) int { return a.Compare(b.Kind) })
 	if e.Err != nil && !r.Stopped && len(r.Findings) == 0 {
 		reason, _, _ := strings.Cut(e.Err.Error(), "\n")
-		r.Findings = []Finding{{failure.OfError(e.Err), reason}}
+		r.Findings = []Finding{{Kind: failure.OfError(e.Err), Reason: reason}}
 	}
 	if e.Recorded != nil && e.Recorded.History != nil {
 		r.measure(e.Recorded.History, e.Results)

@@ -8,12 +8,15 @@ import (
 )
 
 // Legend explains the cells of [Ledger.Grid].
-const Legend = "Runs in which the claim held and the fault took effect (?: evidence is missing; -: not promised)"
+const Legend = "Runs in which each claim held under each fault (-: not promised; *: not in every setting)"
 
 // Grid returns the evidence for all obligations as rows of text, or nil if there are none. The first row
-// names the claims, and each other row is a fault. Scopes are added up, and a "?" remains if one of them
+// names the claims, and each other row is a fault. Scopes are added up, and a "*" remains if one of them
 // lacks evidence.
-func (l *Ledger) Grid() [][]string {
+func (l *Ledger) Grid() [][]string { return l.GridIn("") }
+
+// GridIn is [Ledger.Grid] for one world, or for all if world is "".
+func (l *Ledger) GridIn(world string) [][]string {
 	type position struct {
 		claim checkers.Claim
 		fault string
@@ -22,6 +25,9 @@ func (l *Ledger) Grid() [][]string {
 	var faults []string
 	sums, missing := map[position]Evidence{}, map[position]bool{}
 	for _, o := range l.obligations(func(e Evidence) bool { return e.Need > 0 }) {
+		if world != "" && o.World != world {
+			continue
+		}
 		at, e := position{o.Claim, o.Fault}, l.Evidence[o]
 		sums[at] = sums[at].merge(e)
 		missing[at] = missing[at] || !e.Decided()
@@ -55,11 +61,11 @@ func cellText(e Evidence, missing bool) string {
 	case e.Need == 0:
 		return "-"
 	case e.Broken > 0:
-		return textfmt.Count(e.Broken) + " broken"
+		return textfmt.Count(e.Held) + " (" + textfmt.Count(e.Broken) + " broken)"
 	case e.Held == 0:
-		return "?"
+		return "none"
 	case missing:
-		return textfmt.Count(e.Held) + " ?"
+		return textfmt.Count(e.Held) + "*"
 	}
 	return textfmt.Count(e.Held)
 }

@@ -79,13 +79,13 @@ func (o Omission) String() string {
 }
 
 // Missing returns the series that lack runs or evidence, without those that keep the campaign from holding.
-func (l *Ledger) Missing() []Omission {
-	return l.omissions(func(s Series, c Count) bool {
-		if c.Runs == 0 {
-			return !c.Needed && !c.Delegated && !l.covers(s)
-		}
-		return c.Runs < c.Planned || inVain(s, c)
-	})
+func (l *Ledger) Missing() []Omission { return l.omissions(l.isMissing) }
+
+func (l *Ledger) isMissing(s Series, c Count) bool {
+	if c.Runs == 0 {
+		return !c.Needed && !c.Delegated && !l.covers(s)
+	}
+	return c.Runs < c.Planned || inVain(s, c)
 }
 
 func inVain(s Series, c Count) bool {
@@ -141,6 +141,9 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 		}
 		if unstarted[s.Scope] && s.Topic == Runs {
 			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, ""
+		}
+		if l.Interrupted {
+			o.Obstacle = cmp.Or(o.Obstacle, "of the interruption")
 		}
 		byScope = o.join(byScope, func(x Omission) []string { return x.Settings })
 	}

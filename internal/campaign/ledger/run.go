@@ -45,6 +45,8 @@ type Run struct {
 type Finding struct {
 	failure.Kind
 	Reason string `json:"reason"`
+	// Sentence is the violation in the words of reports. Earlier releases stored none.
+	Sentence string `json:"sentence,omitempty"`
 }
 
 // Answer is the verdict of a run on a claim.

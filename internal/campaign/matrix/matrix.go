@@ -267,7 +267,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
 	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World),
-		Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
+		Title: fmt.Sprintf("Claims, checked with %s per setting and mix of faults (%s, %s each, %s%s)",
 			runs, sizes, durations(rows), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)

@@ -24,7 +24,8 @@ type sweep struct {
 
 	shown      int // rows that Show has received
 	progress   Progress
-	anyResults bool // some run has started
+	anyResults bool  // some run has started
+	startErr   error // of the first row that could not start
 	err        error
 	priceErr   error // unlike err, it leaves the verdicts valid
 }
@@ -32,9 +33,10 @@ type sweep struct {
 // rowRuns is the state of one row.
 type rowRuns struct {
 	*row
-	cells  []*cell // parallel to the columns
-	prices []priceRun
-	filled bool // its cells in the matrix are final, except for the paths of counterexamples
+	cells   []*cell // parallel to the columns
+	prices  []priceRun
+	started bool // one of its runs has recorded a history
+	filled  bool // its cells in the matrix are final, except for the paths of counterexamples
 }
 
 // run fills the matrix. An error means that it could not be carried out.
@@ -65,6 +67,9 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 	w.m.Tested, w.m.CrossCheck, w.m.Interrupted = tested(all), all.CrossCheck, w.m.Ledger.Interrupted
 	w.priceErr = w.enterCosts(w.m, rows, prices)
 	w.noteIgnoredQuorums()
+	if !w.anyResults {
+		return cmp.Or(w.err, w.startErr)
+	}
 	return w.err
 }
 
@@ -78,7 +83,7 @@ func (w *sweep) addRow(ctx context.Context, cells []*cell) *rowRuns {
 		request := w.request(cl, r.cells)
 		request.Each = func(run planner.Result) bool {
 			if !run.Cell.Extra {
-				w.noteOrdinary(cl, &run)
+				w.noteOrdinary(r, cl, &run)
 			}
 			return w.note(ctx, r, &run)
 		}
@@ -93,9 +98,10 @@ func (w *sweep) addRow(ctx context.Context, cells []*cell) *rowRuns {
 	return r
 }
 
-func (w *sweep) noteOrdinary(cl *cell, run *planner.Result) {
+func (w *sweep) noteOrdinary(r *rowRuns, cl *cell, run *planner.Result) {
 	if out := run.Outcome; out != nil {
 		t := out.Record()
+		r.started = true
 		w.anyResults, cl.firstHash = true, cmp.Or(cl.firstHash, out.Hash)
 		w.leaders[t.Setting] = leadership.Sum(w.leaders[t.Setting], leadership.Of(out.Run.Account))
 		if note := t.Emulated.Note(t.Workload); note != "" && !slices.Contains(w.m.Notes, note) {
@@ -105,9 +111,10 @@ func (w *sweep) noteOrdinary(cl *cell, run *planner.Result) {
 	if w.Observe != nil && !cl.exploratory {
 		w.Observe(run.Spec, run.Outcome, run.Err)
 	}
-	// A missing engine or a failed build would fail every other run too.
-	if !w.anyResults && !experiment.WorldNamed(w.Base.World).StateMachines {
-		w.err = run.Err
+	// A missing engine or a rejected setting would fail the other runs of the row too.
+	if !r.started && !experiment.WorldNamed(w.Base.World).StateMachines {
+		w.startErr = cmp.Or(w.startErr, run.Err)
+		w.series.Abandon(r.scope())
 	}
 	if w.Insist && inDoubt(cl.plan, w.m.Ledger.Cells[run.Cell]) {
 		cl.plan.AddRuns(1)

@@ -157,7 +157,7 @@ func (n *night) accept() {
 			}
 			used = true
 			if why := a.obstacle(f, g, n.cfg.Date); why != "" {
-				f.Reason = "Not accepted, because " + why + ". " + f.Reason
+				f.qualify("Not accepted, because " + why + ".")
 				continue
 			}
 			f.Accepted = strings.TrimSpace(a.Reason)
@@ -171,15 +171,15 @@ func (n *night) accept() {
 		}
 	}
 	for i, g := range n.current {
-		const doubt = "there was no time to check that all runs counted as %s are that failure; raise --for"
+		const doubt = "there was no time to check that all runs counted as %s are that failure; %s"
 		lead := g.members[0]
 		unexamined := lead.repeatable() && !lead.examined && !g.settled() && !selfEvident(lead.symptom)
 		switch f := &n.summary.Failures[i]; {
 		case !unexamined && len(g.doubtful()) == 0 && len(n.missingControls(f, g)) == 0:
 		case f.Accepted != "":
-			n.ledger.Gap(doubt, f.Name)
+			n.ledger.Gap(doubt, f.Name, n.raiseFor(n.budgetToExamine(g)))
 		default:
-			n.note(doubt, f.Name)
+			n.note(doubt, f.Name, n.raiseFor(n.budgetToExamine(g)))
 		}
 	}
 	if _, anyHeld := n.ledger.AlwaysBroken(); !anyHeld && n.summary.onlyAccepted() {

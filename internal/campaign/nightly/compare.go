@@ -99,7 +99,7 @@ func compareFailures(a, b *Summary) results.ComparisonPart {
 // compareCells lists the cells whose verdict changed, and the settings and worlds that only one side ran.
 func compareCells(pairs []cellPair) results.ComparisonPart {
 	part := results.ComparisonPart{
-		Heading: "Settings that changed", Columns: []string{"stage and setting", "first", "second", "why"},
+		Heading: "Settings that changed", Columns: []string{"setting", "first", "second", "why"},
 	}
 	add := func(name string, p cellPair) {
 		cells := []string{name, p.first.word(), p.second.word(), textfmt.Clip(cmp.Or(p.second.Why, p.first.Why), 120)}

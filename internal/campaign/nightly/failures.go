@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -13,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -42,6 +44,8 @@ type Failure struct {
 	Needs []string `json:"needs,omitempty"`
 	// Accepted is the reason for which the failure does not affect the verdict, or "".
 	Accepted string `json:"accepted,omitempty"`
+	// Description replaces Reason in reports, if it is present.
+	Description rundir.Description `json:"description,omitzero"`
 }
 
 // entry returns the failure as an entry of the list, without dates.
@@ -179,8 +183,9 @@ func (f *Failure) describe(r *planner.Result) {
 	at := slices.IndexFunc(r.Findings, func(x ledger.Finding) bool { return x.Claim == kinds[0].Claim })
 	if at >= 0 {
 		f.Reason = cmp.Or(string(kinds[0].Claim), "the run failed") + ": " + r.Findings[at].Reason
+		f.Description = rundir.Description{Sentence: r.Findings[at].Sentence}
 	} else {
-		f.Reason += " (the saved repetition of the run did not fail in this way)"
+		f.qualify("The saved repetition of the run did not fail in this way.")
 	}
 	if r.Dir == nil {
 		return
@@ -191,9 +196,28 @@ func (f *Failure) describe(r *planner.Result) {
 	if run, err := results.Peek(r.Dir.Path()); err == nil {
 		f.Test, f.Command = run.Test, run.Test.ReplayCommand()
 		f.Test.Failures = kinds
+		f.Description.Steps = results.Describe(run, kinds[0].Claim).Steps
 		if r.Outcome != nil {
 			saved := campaign.CaseOf(r.Outcome)
 			f.Test.HistoryHash, f.Test.Recurrence = saved.HistoryHash, saved.Recurrence
 		}
 	}
+}
+
+// Sentence describes the failure for a reader.
+func (f *Failure) Sentence() string { return cmp.Or(f.Description.Sentence, f.Reason) }
+
+// qualify puts a remark before the description.
+func (f *Failure) qualify(remark string) {
+	f.Description.Sentence = remark + " " + f.Sentence()
+	f.Reason = remark + " " + f.Reason
+}
+
+// acceptance returns the lines of [AcceptedFile] that accept the failure.
+func (f *Failure) acceptance() []string {
+	lines := []string{"- failure: " + f.Name, "  claims: [" + checkers.ListClaims(f.Claims) + "]"}
+	if !experiment.Simulated(f.Test.World) && f.Detail == "" {
+		lines = append(lines, "  needs: ["+strings.Join(f.Needs, ", ")+"] # the faults that cause it, such as power")
+	}
+	return append(lines, "  reason: Not fixed yet.")
 }

@@ -5,9 +5,11 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
@@ -104,16 +106,16 @@ func (u *junitSuite) addFailures(failures []Failure) {
 		if used[name] > 1 { // Readers keep only one case of a name.
 			name += fmt.Sprintf(" (%d)", used[name])
 		}
-		status, message := tally.Broken, "New: "+f.Reason
+		status, message := tally.Broken, "New: "+f.Sentence()
 		if len(f.Claims) == 0 {
 			status = tally.Failed
 		}
 		if f.Accepted != "" {
 			status, message = skippedCase, it.Text
 		} else if f.Since != "" {
-			message = "Known since " + f.Since + ": " + f.Reason
+			message = "Known since " + f.Since + ": " + f.Sentence()
 		}
-		lines := append([]string{message, f.where()}, it.Facts...)
+		lines := slices.Concat([]string{message}, report.Numbered(it.Steps), []string{f.where()}, it.Facts)
 		if f.Command != "" {
 			lines = append(lines, "Run it again: "+f.Command)
 		}

@@ -142,7 +142,7 @@ func newNight(cfg Config) *night {
 	n.realTimeBase = cfg.withWaits(experiment.Default(cfg.Subject, n.realTime()))
 	n.summary = Summary{
 		Schema: formats.Nightly.Current, Date: cfg.Date, Started: time.Now().UTC(),
-		Budget: cfg.Budget, Assay: results.ThisBuild(),
+		Budget: cfg.Budget, Assay: results.ThisBuild(), Commit: commitOf(cfg.Subject),
 	}
 	return n
 }
@@ -324,7 +324,7 @@ func (n *night) note(format string, args ...any) {
 // finish writes the results of the nightly run.
 func (n *night) finish(err error) (*Summary, error) {
 	if w := n.realTime(); w != "" && n.summary.runs(w) == 0 && len(n.ledger.Gaps) == 0 {
-		n.ledger.Gap("there was no time for a run %s; raise --for", experiment.Where(w))
+		n.ledger.Gap("there was no time for a run %s; %s", experiment.Where(w), n.raiseFor(n.budgetFor(true)))
 	}
 	for _, d := range n.canaries.doubts() {
 		n.ledger.Gap("%s", d)

@@ -3,16 +3,10 @@ package nightly
 import (
 	"cmp"
 	_ "embed" // the page
-	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/report"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/campaign/matrix"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 var (
@@ -22,101 +16,48 @@ var (
 )
 
 const pageStyle = `
-.terms { columns: 2 320px; max-width: 900px; font-size: 13px; list-style: none; padding: 0; }
-.cells { width: auto; min-width: 0; }
-.cells th, .cells td { border: 0; padding: 1px; font-weight: 400; white-space: normal; }
-.cells thead th { padding: 0 6px; text-align: center; }
-.cells tbody th { padding-right: 12px; color: var(--ink); position: sticky; left: 0; background: var(--paper); }
-.cells td span { display: block; min-width: 26px; text-align: center; line-height: 20px; }
-.cells .broken { font-weight: 800; outline: 1px solid var(--broken); }`
+.trend { display: flex; gap: 4px; align-items: flex-end; list-style: none; margin: 6px 0; padding: 0; }
+.trend li { flex: 0 1 56px; min-width: 0; text-align: center; font-size: 12px; }
+.trend a { color: inherit; text-decoration: none; }
+.trend span { display: block; border-top: 3px solid; font-weight: 700; }
+details { margin: 14px 0; }`
 
-// pageStage is a stage as a table, the settings by the mixes of faults.
-type pageStage struct {
-	Name, About string
-	Matrix      bool // It has a page of its own.
-	Mixes       []string
-	Rows        []pageRow
-}
-
-type pageRow struct {
-	Setting string
-	Cells   []*pageCell // parallel to Mixes; nil: it was not run
-}
-
-type pageCell struct {
+// A trendBar is a nightly run in the picture of the trend. Its height shows the number of runs.
+type trendBar struct {
 	report.Verdict
-	Title string
-}
-
-type pageNight struct {
-	report.Verdict
-	Date, Link string
+	Date, Day, Link, Headline string
+	Height                    int
 }
 
 // HTML draws the night as one file that needs no other file and no network; nights are the
 // earlier ones.
 func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
-	var stages []pageStage
-	for _, st := range s.Stages {
-		if len(st.Cells) > 0 {
-			stages = append(stages, drawStage(st))
-		}
-	}
-	var earlier []pageNight
-	for _, n := range recent(nights) {
-		link := "../" + filepath.Base(cmp.Or(n.Path, n.Date)) + "/" + pageFile // A date may have several runs.
-		earlier = append(earlier, pageNight{report.Verdict(n.Word()), n.Date, link})
+	var trend report.Section
+	if len(nights) > 0 {
+		bars := trendBars(append(recent(nights), s))
+		trend = report.Titled(trendTitle, report.Embedded{HTML: blockTemplates.Lookup("trend"), Data: bars})
 	}
 	r := s.opening(nights)
 	r.Title, r.Verdict, r.Style = "Nightly run of "+s.Date, report.Verdict(s.Word()), pageStyle
-	r.Lead = append(r.Lead, report.Embedded{HTML: blockTemplates.Lookup("trend"), Data: earlier})
-	r.Body = append(s.details(true), report.Embedded{HTML: blockTemplates.Lookup("stages"), Data: stages}, legend)
+	r.Body = s.details(true, trend)
+	if s.runs(matrixStage) > 0 {
+		r.Body = append(r.Body, report.Embedded{HTML: blockTemplates.Lookup("matrix")})
+	}
 	r.Footer = report.Paragraphs(s.Assay.String())
 	return r.HTML(w)
 }
 
-// mixOf returns the name and position of a cell's faults in the matrix. Other faults keep their names, and come
-// last.
-func mixOf(faults string) (name string, place int) {
-	all := matrix.Mixes(experiment.Sim)
-	for i, m := range all {
-		if faults == m.Name || faults == m.Nemesis {
-			return m.Name, i
-		}
+func trendBars(nights []*Summary) (bars []trendBar) {
+	mostRuns := 1
+	for _, n := range nights {
+		mostRuns = max(mostRuns, n.total().Runs)
 	}
-	return strings.ReplaceAll(faults, ",", ", "), len(all)
-}
-
-func drawStage(st *Stage) pageStage {
-	out := pageStage{Name: st.Name, About: st.about(), Matrix: st.Name == matrixStage}
-	place := map[string]int{} // of the mixes
-	split := func(c *Cell) (setting, mix string) {
-		mix, at := mixOf(c.scope().Faults)
-		place[mix] = at
-		return c.scope().cluster(), mix
+	for _, n := range nights {
+		bars = append(bars, trendBar{
+			Verdict: report.Verdict(n.Word()), Date: n.Date, Day: n.Date[max(0, len(n.Date)-len("01-02")):],
+			Link:     "../" + filepath.Base(cmp.Or(n.Path, n.Date)) + "/" + pageFile, // A date may have several runs.
+			Headline: n.Headline(), Height: 22 + 60*n.total().Runs/mostRuns,
+		})
 	}
-	for _, c := range st.Cells {
-		if _, mix := split(c); !slices.Contains(out.Mixes, mix) {
-			out.Mixes = append(out.Mixes, mix)
-		}
-	}
-	slices.SortStableFunc(out.Mixes, func(a, b string) int { return place[a] - place[b] })
-	for _, c := range st.Cells { // in order of their names
-		setting, mix := split(c)
-		if n := len(out.Rows); n == 0 || out.Rows[n-1].Setting != setting {
-			out.Rows = append(out.Rows, pageRow{setting, make([]*pageCell, len(out.Mixes))})
-		}
-		if c.Runs == 0 {
-			continue
-		}
-		title := fmt.Sprintf("%s, %s", textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "check"))
-		if c.Availability.Runs > 0 {
-			title += ", " + percent(c.Availability.mean()) + " available"
-		}
-		if c.Why != "" {
-			title += "; " + c.Why
-		}
-		out.Rows[len(out.Rows)-1].Cells[slices.Index(out.Mixes, mix)] = &pageCell{report.Verdict(c.word()), title}
-	}
-	return out
+	return bars
 }

@@ -12,12 +12,14 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // Text writes the findings and the stages for a terminal of a width. It follows the [Summary.Headline].
 func (s *Summary) Text(w io.Writer, width int) error {
-	r := report.Report{Body: s.details(false)}
+	r := report.Report{Body: s.details(false, report.Section{})}
 	_, err := io.WriteString(w, r.Text(width))
 	return err
 }
@@ -25,7 +27,7 @@ func (s *Summary) Text(w io.Writer, width int) error {
 // Markdown writes the whole report; nights are the earlier nightly runs.
 func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 	r := s.opening(nights)
-	r.Body = append(s.details(false), report.Titled("Recent nightly runs", s.trendTable(nights)), legend)
+	r.Body = s.details(false, report.Titled(trendTitle, s.trendTable(nights)))
 	_, err := io.WriteString(w, r.Markdown())
 	return err
 }
@@ -38,6 +40,7 @@ type findingGroup struct {
 }
 
 const (
+	trendTitle    = "Recent nightly runs"
 	unknownTitle  = "Unknown"
 	acceptedTitle = "Accepted failures"
 )
@@ -73,8 +76,8 @@ func (s *Summary) failuresByState() (fresh, known, accepted []report.Item) {
 }
 
 // details returns the body of the report. Only the page is linked to the saved runs.
-func (s *Summary) details(linked bool) (blocks []report.Block) {
-	section := func(g findingGroup) report.Block {
+func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Block) {
+	section := func(g findingGroup) report.Section {
 		for i, it := range g.items {
 			if linked && it.Path != "" {
 				g.items[i].Link = rundir.PageLink(s.Path, it.Path)
@@ -85,16 +88,26 @@ func (s *Summary) details(linked bool) (blocks []report.Block) {
 	for _, g := range s.findings() {
 		blocks = append(blocks, section(g))
 	}
-	stages := [][]string{{"stage", "cells", "runs", "operations", "checks", "broken", "unknown", "failed", "time"}}
+	blocks = append(blocks, trend)
+	for _, world := range s.evidence().Worlds() {
+		table := report.Table{Caption: ledger.Legend, Rows: s.evidence().GridIn(world), Names: 1}
+		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), table))
+	}
+	work := [][]string{{"work", "runs", "operations", "checks", "broken", "unknown", "failed", "time"}}
 	for _, st := range s.Stages {
 		t := st.total()
-		row := appendFigures([]string{st.Name}, len(st.Cells), t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed)
-		stages = append(stages, append(row, textfmt.Span(st.Took.Round(time.Second))))
+		row := appendFigures([]string{st.Name}, t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed)
+		work = append(work, append(row, textfmt.Span(st.Took.Round(time.Second))))
 	}
-	return append(blocks, s.omissionsSection(),
+	for _, minor := range []report.Section{
+		report.Titled("Skipped, and not covered by the verdict", report.List{Items: report.Items(s.Skipped...)}),
 		section(findingGroup{"Undecided runs that do not affect the verdict", "", s.undecidedItems(true)}),
-		report.Titled("Evidence", report.Table{Caption: ledger.Legend, Rows: s.evidence().Grid(), Names: 1}),
-		report.Titled("Stages", report.Paragraph{Text: s.Counts()}, report.Table{Rows: stages, Names: 1}))
+		report.Titled("Where the time went", report.Paragraph{Text: s.Counts()}, report.Table{Rows: work, Names: 1}),
+	} {
+		minor.Folded = true
+		blocks = append(blocks, minor)
+	}
+	return blocks
 }
 
 func (s *Summary) trendTable(nights []*Summary) report.Table {
@@ -124,7 +137,7 @@ func (f *Failure) where() string {
 	if f.Test.Setting == "" {
 		return f.Cell
 	}
-	return scopeOf(f.Test.Plan).label() + " (" + f.Test.World + ")"
+	return scopeOf(f.Test.Plan).cluster() + under + results.FaultSummary(&f.Test) + " (" + f.Test.World + ")"
 }
 
 func (f *Failure) item() report.Item {
@@ -147,12 +160,15 @@ func (f *Failure) item() report.Item {
 	if r := f.Test.Recurrence; r != nil && r.Runs > 0 {
 		facts = append(facts, fmt.Sprintf("recurs in %d of %s with other seeds", r.Failed, textfmt.Plural(r.Runs, "run")))
 	}
-	it := report.Item{Title: f.where(), Text: f.Reason, Command: f.Command, Path: f.Path}
+	it := report.Item{Title: f.where(), Text: f.Sentence(), Steps: f.Description.Steps, Command: f.Command, Path: f.Path}
 	if f.Name != "" {
 		it.Title = f.Name + " in " + it.Title
 	}
 	if f.Accepted != "" {
-		it.Text, it.Facts = "Accepted: "+f.Accepted, []string{f.Reason}
+		it.Text, it.Facts = "Accepted: "+f.Accepted, []string{f.Sentence()}
+		it.Steps = nil
+	} else if f.Name != "" && len(f.Claims) > 0 {
+		it.SnippetUse, it.Snippet = "To accept it for now, add to "+AcceptedFile+":", f.acceptance()
 	}
 	it.Facts = append(it.Facts, strings.Join(facts, "; ")+".")
 	return it
@@ -184,7 +200,7 @@ func (s *Summary) undecidedItems(tolerated bool) (items []report.Item) {
 		}
 		facts := textfmt.Plural(runs, "run")
 		if len(all) > 1 {
-			facts += " in " + textfmt.Plural(len(all), "cell")
+			facts += " in " + textfmt.Plural(len(all), "combination") + " of setting and faults"
 		}
 		items = append(items, report.Item{
 			Title: all[0].Cell, Text: all[0].Reason, Facts: []string{facts + "."},
@@ -206,36 +222,6 @@ func (st *Stage) undecidedOf(c *Cell) (all []Undecided) {
 		return []Undecided{{Cell: c.Name, Cause: why, Runs: c.undecided(), Reason: why, Command: c.Command}}
 	}
 	return all
-}
-
-var legend = report.Titled("Legend", report.List{Class: "terms", Items: report.Items(
-	"✓ held: no promise was broken, except by accepted failures",
-	"✗ broken: a run broke a promise",
-	"? unknown: required work was not done, or more than 1 in 4 runs of a cell were undecided",
-	"! failed: a run could not be carried out",
-	"undecided: the run tested too little, or a check could not decide",
-	"cell: one setting under one mix of faults; an empty one was not run",
-	"check: one promise in one run",
-	"3/2/2: N/R/W, the replicas of a key and the read and write quorums",
-)})
-
-// about says what the stage runs.
-func (st *Stage) about() string {
-	switch {
-	case st.Name == knownStage:
-		return "earlier failures"
-	case st.Name == huntStage:
-		return "guided search under random faults"
-	case st.Name == matrixStage:
-		return "the claims matrix"
-	case len(st.Cells) == 1:
-		return st.Cells[0].scope().cluster()
-	}
-	settings := map[string]bool{}
-	for _, c := range st.Cells {
-		settings[c.scope().Setting] = true
-	}
-	return "new seeds for " + textfmt.Plural(len(settings), "setting")
 }
 
 func (st *Stage) total() Cell { return (&Summary{Stages: []*Stage{st}}).total() }

@@ -52,7 +52,7 @@ func (s *Summary) opening(nights []*Summary) *report.Report {
 		Title: "Nightly run of " + s.Date + ": " + s.Word(),
 		Lead: []report.Block{
 			report.Paragraph{Label: strings.ToUpper(s.Word()), Text: s.Headline()},
-			s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(),
+			s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
 		},
 	}
 }
@@ -173,10 +173,37 @@ func (s *Summary) testedLine() report.Paragraph {
 			faults = appendNew(faults, o.Fault)
 		}
 	}
-	text := "runs by stage: " + strings.Join(stages, ", ") + "."
+	text := "runs: " + strings.Join(stages, ", ") + "."
 	if claims != nil {
 		text = fmt.Sprintf("%s, %s and %s of fault; %s", textfmt.Plural(len(settings), "setting"),
 			textfmt.Plural(len(claims), "claim"), textfmt.Plural(len(faults), "kind"), text)
 	}
+	if s.Commit != "" {
+		text = "commit " + s.Commit + " with " + text
+	}
 	return report.Paragraph{Label: "Tested", Text: text}
+}
+
+// omissionsLine names the largest things that were not tested.
+func (s *Summary) omissionsLine() report.Paragraph {
+	names := s.evidence().Untested()
+	if names == nil { // as in summaries of earlier releases
+		names = s.Skipped
+	}
+	if names == nil {
+		return report.Paragraph{}
+	}
+	return report.Paragraph{Label: "Not tested", Text: ledger.Largest(names, 170) + "."}
+}
+
+// nextLine advises a budget if some runs lacked time. A failure has its own command.
+func (s *Summary) nextLine() report.Paragraph {
+	forTime := func(o ledger.Omission) bool { return o.Obstacle == "" }
+	if s.Enough == 0 || len(s.Failures) > 0 || !slices.ContainsFunc(s.evidence().Missing(), forTime) {
+		return report.Paragraph{}
+	}
+	if len(s.Doubts) > 0 {
+		return report.Paragraph{Label: "Next", Text: "if the reasons below are a lack of time, " + raiseTo(s.Enough) + "."}
+	}
+	return report.Paragraph{Label: "Next", Text: "to make every planned run, " + raiseTo(s.Enough) + "."}
 }

@@ -71,7 +71,7 @@ func (n *night) noteDropped(ctx context.Context, r *planner.Result) {
 		n.abort(r.Err)
 	case r.Dir == nil:
 	case errors.Is(context.Cause(ctx), context.DeadlineExceeded): // It may have waited for a system that is stuck.
-		n.ledger.Gap("%s had not ended when the time was up; see %s, or raise --for", r.Cell.Name, r.Path)
+		n.ledger.Gap("%s had not ended when the time was up; see %s, or %s", r.Cell.Name, r.Path, n.raiseFor(0))
 		return
 	case ctx.Err() == nil && r.Err != nil:
 		n.ledger.Gap("%s was not run %s: %v", r.Spec.Setting, experiment.Where(r.Spec.World), r.Err)

@@ -5,12 +5,15 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // unfinished is the gap in every summary but the last.
@@ -22,6 +25,7 @@ func (n *night) report(gaps ...string) *Summary {
 	s.Ledger = &ledger.Ledger{Gaps: gaps}
 	s.Ledger.Merge(&n.ledger)
 	s.Doubts, s.Skipped = s.Ledger.Doubts(), s.Ledger.Omissions()
+	s.Enough = n.roundBudget(n.budgetFor(len(s.Doubts) > 0))
 	s.CrossCheck = s.Ledger.AllCells().CrossCheck
 	s.Took = n.cfg.now().Sub(n.start)
 	return &s
@@ -77,4 +81,14 @@ func (n *night) removeUnusedRuns() {
 			n.saveErr = cmp.Or(n.saveErr, os.RemoveAll(path))
 		}
 	}
+}
+
+// commitOf returns the git commit of a subject's file, or else of the working directory. It is "" outside a checkout.
+func commitOf(s *subject.Subject) string {
+	git := exec.Command("git", "describe", "--always", "--dirty", "--exclude=*", "--abbrev=12")
+	if flag := s.FileFlag(); len(flag) == 2 {
+		git.Dir = filepath.Dir(flag[1])
+	}
+	out, _ := git.Output()
+	return strings.TrimSpace(string(out))
 }

@@ -51,6 +51,10 @@ type Summary struct {
 	NotReproduced []string `json:"not_reproduced,omitempty"`
 	// Ledger decides the verdict, and the other fields describe it. Summaries of earlier releases have none.
 	Ledger *ledger.Ledger `json:"ledger,omitempty"`
+	// Enough estimates the budget for the runs that lacked time: those that a verdict needs if it is unknown, or else all.
+	Enough time.Duration `json:"enough_ns,omitempty"`
+	// Commit is the git commit of the tested store, if it is known.
+	Commit string `json:"commit,omitempty"`
 	// Notes are remarks that do not affect the verdict, as sentences.
 	Notes []string      `json:"notes,omitempty"`
 	Assay results.Build `json:"assay"`

@@ -111,9 +111,15 @@ func (s *Series) enter(p *Plan, run *Run, r Result) (proceed bool) {
 	p.learn(run, &r)
 	proceed = p.Each(r)
 	if s.Done(p.scope()) { // A large matrix would spend its time on asking finished plans.
-		s.plans = slices.DeleteFunc(s.plans, func(other *Plan) bool { return other.shared == p.shared })
+		s.Abandon(p.scope())
 	}
 	return proceed
+}
+
+// Abandon starts no further run of a scope. Those that were planned remain omissions.
+func (s *Series) Abandon(scope ledger.Scope) {
+	shared := s.scopes[scope]
+	s.plans = slices.DeleteFunc(s.plans, func(p *Plan) bool { return p.shared == shared })
 }
 
 // Done reports whether no run of a scope is left, or under way.

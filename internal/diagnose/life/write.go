@@ -96,6 +96,7 @@ func (n *node) followWrite(op *history.Op, found bool) *rundir.Life {
 		n.pick(start)
 		return n.acknowledged(n.life(rundir.NeverWritten, ""), op, nil)
 	}
+	rewritten := slices.ContainsFunc(all, func(r *replica) bool { return r.written > start && n.inRecovery(start, r.written) })
 	all = slices.DeleteFunc(all, func(r *replica) bool { return r.written > start })
 	main, fate := slices.MaxFunc(all, func(a, b *replica) int { return a.gone - b.gone }), rundir.Discarded
 	switch {
@@ -115,8 +116,12 @@ func (n *node) followWrite(op *history.Op, found bool) *rundir.Life {
 			main, fate = all[i], rundir.Destroyed
 		}
 	}
-	if fate == rundir.Survived && main.gone > start && main.gone < n.end(start) && n.inRecovery(start, main.gone) {
+	hasOtherCopy := rewritten || slices.ContainsFunc(all, func(r *replica) bool { return r.gone == 0 || r.gone > n.end(start) })
+	if fate == rundir.Survived && !hasOtherCopy && main.gone > start && main.gone < n.end(start) && n.inRecovery(start, main.gone) {
 		fate = rundir.DiscardedByRecovery
+	}
+	if fate == rundir.Survived && rewritten { // Recovery has kept it, so the files explain nothing.
+		return nil
 	}
 	onDisk := fate == rundir.Survived || fate == rundir.DiscardedByRecovery
 	n.pickReplica(main, fate != rundir.Survived, found)

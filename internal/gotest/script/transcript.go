@@ -70,20 +70,24 @@ func errorLine(err error) string { return textfmt.Clip(textfmt.Printable(err.Err
 // outsideScript are the prefixes of the functions that may stand between a script and its steps.
 var outsideScript = []string{
 	sources.Module + ".", sources.Module + "/internal/gotest/script.",
-	"runtime.", "testing.", "github.com/stretchr/testify/",
+	"runtime.", "sync.", "testing.", "github.com/stretchr/testify/",
 }
 
-// caller returns the file and line of the script's current call.
+// caller returns the file and line of the script's current call. If a helper function made it, that is the line which
+// called the helper, followed by the helper's own.
 func caller() string {
 	pcs := make([]uintptr, 32)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
-	for {
-		frame, more := frames.Next()
+	var places []string
+	for more := true; more && len(places) < 2; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
 		matches := func(prefix string) bool { return strings.HasPrefix(frame.Function, prefix) }
-		if !more || !slices.ContainsFunc(outsideScript, matches) {
-			return fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line)
+		if !slices.ContainsFunc(outsideScript, matches) {
+			places = slices.Insert(places, 0, fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line))
 		}
 	}
+	return strings.Join(places, " > ")
 }
 
 // goroutineID orders goroutines whose calls are the same. The runtime numbers them mostly in the order of their starts.

@@ -35,6 +35,12 @@ func Recorded(d *rundir.Dir, test rundir.Test, files map[string][]byte, h *histo
 // Finish saves a checked run, whose history and logs are in the directory already. The options are those
 // of its linearizability check.
 func Finish(d *rundir.Dir, run *rundir.Run, opts checkers.Options) error {
+	if broken := results.Broken(run); broken != nil {
+		run.Verdicts.Descriptions = map[checkers.Claim]rundir.Description{}
+		for _, r := range broken {
+			run.Verdicts.Descriptions[r.Claim] = results.Describe(run, r.Claim)
+		}
+	}
 	return inOrder(
 		part(d.WriteTest, &run.Test),
 		part(d.WriteVerdicts, run.Verdicts),

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
@@ -142,7 +141,7 @@ func (c *clauses) clause(o *history.Op) string {
 			return c.failed(o, from[0], it)
 		case len(from) > 0 && from.after(o.Return):
 			first := slices.MinFunc(from, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
-			return fmt.Sprintf(", %s before any write of %s began", textfmt.Span(time.Duration(first.Call-o.Return)), it)
+			return fmt.Sprintf(", %s before any write of %s began", elapsed(c.h, first.Call-o.Return), it)
 		}
 	}
 	acked := c.latest(o, func(p *history.Op) bool {
@@ -156,7 +155,7 @@ func (c *clauses) clause(o *history.Op) string {
 		return ", although it had just deleted it"
 	}
 	if acked != nil {
-		ago := textfmt.Span(time.Duration(o.Call - acked.Return))
+		ago := elapsed(c.h, o.Call-acked.Return)
 		if acked.F == history.Delete {
 			return fmt.Sprintf(", although it had been deleted %s earlier", ago)
 		}
@@ -174,14 +173,14 @@ func (c *clauses) clause(o *history.Op) string {
 	if seen.Return == o.Call {
 		return ", just after it had read " + optext.Value(c.h, w)
 	}
-	return fmt.Sprintf(", %s after %s had read %s", textfmt.Span(time.Duration(o.Call-seen.Return)), who(seen, o), optext.Value(c.h, w))
+	return fmt.Sprintf(", %s after %s had read %s", elapsed(c.h, o.Call-seen.Return), who(seen, o), optext.Value(c.h, w))
 }
 
 // failed describes a read of a value whose only write failed.
 func (c *clauses) failed(o, writer *history.Op, it string) string {
 	switch {
 	case writer.Call > o.Return:
-		return fmt.Sprintf(", which no operation had written: an attempt %s later failed", textfmt.Span(time.Duration(writer.Call-o.Return)))
+		return fmt.Sprintf(", which no operation had written: an attempt %s later failed", elapsed(c.h, writer.Call-o.Return))
 	case writer.Return >= o.Call:
 		return fmt.Sprintf(", although writing %s failed", it)
 	}
@@ -292,7 +291,7 @@ func (c *clauses) lock(o *history.Op) string {
 	if between {
 		return ""
 	}
-	ago, undone := textfmt.Span(time.Duration(o.Call-before.Return)), "released it since"
+	ago, undone := elapsed(c.h, o.Call-before.Return), "released it since"
 	if o.F == history.Release {
 		undone = "acquired it since"
 	}
@@ -315,7 +314,7 @@ func (c *clauses) text(o *history.Op) string {
 		return ""
 	}
 	return fmt.Sprintf(", although %s had been appended %s earlier",
-		optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
+		optext.Value(c.h, missing.Arg), elapsed(c.h, o.Call-missing.Return))
 }
 
 // txn describes a transaction that read a value which was never written.
@@ -366,7 +365,7 @@ func (c *clauses) all(o *history.Op) string {
 		return ""
 	}
 	return fmt.Sprintf(", although %s had been added %s earlier",
-		optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
+		optext.Value(c.h, missing.Arg), elapsed(c.h, o.Call-missing.Return))
 }
 
 // explain describes the cycle, if all its operations are among the steps.
@@ -411,7 +410,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 		if h.Ops[o.After].Call == h.Ops[o.Before].Return {
 			return fmt.Sprintf("process %d completed %s before it began %s", h.Ops[o.After].Process, name(o.Before), name(o.After))
 		}
-		gap := textfmt.Span(time.Duration(h.Ops[o.After].Call - h.Ops[o.Before].Return))
+		gap := elapsed(h, h.Ops[o.After].Call-h.Ops[o.Before].Return)
 		return fmt.Sprintf("%s had ended %s before %s began", name(o.Before), gap, name(o.After))
 	case checkers.ReadsFrom:
 		if o.Before == o.After {

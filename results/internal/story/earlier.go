@@ -2,8 +2,10 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -19,6 +21,8 @@ type scene struct {
 	at    int64
 	// written is when the key that replicas lack was last written; Never if that is not the point.
 	written int64
+	// since is the time before which only faults that damaged files are relevant.
+	since int64
 	// damage has the harm that each fault did to files, if the scene may be a late effect of that.
 	damage map[int]harm
 }
@@ -43,6 +47,9 @@ func sceneOf(run *rundir.Run, r *checkers.Result) scene {
 	m := violation.Locate(h, run.Account, r)
 	if m.Evidence != violation.None {
 		s.nodes, s.at = m.Nodes, m.At
+	}
+	if m.Evidence == violation.Crash {
+		s.since = m.At - int64(10*time.Second)
 	}
 	if m.Evidence == violation.Watched || m.Evidence == violation.Crash || r.Claim == checkers.Recovers {
 		s.damage = damagingFaults(run.Account)
@@ -166,7 +173,7 @@ func (s scene) suspects(h *history.History, node int) []*history.Fault {
 	var harmful [lostDurable + 1]*history.Fault
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		if f.Start > s.at || !touches(f, node) {
+		if longAgo := f.End < s.since && s.damage[f.ID] == 0; longAgo || f.Start > s.at || !touches(f, node) {
 			continue
 		}
 		if last == nil || f.End >= last.End {
@@ -234,6 +241,7 @@ func (t *Telling) aboutData() bool {
 // value, because only a replay shows which file had that value.
 func (t *Telling) faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) string {
 	line := textfmt.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
+	line += leaderHit(run.Account, f.ID)
 	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" && !t.aboutData() {
 		line += "; lost: " + lost
 	}
@@ -241,4 +249,17 @@ func (t *Telling) faultLine(run *rundir.Run, f *history.Fault, where string, dec
 		line += "; hit: " + hit
 	}
 	return line
+}
+
+// leaderHit returns a clause if a fault was aimed at the leader, since an election may then have followed.
+func leaderHit(a *harness.Account, fault int) string {
+	if a == nil {
+		return ""
+	}
+	for _, p := range a.Planned {
+		if p.ID != nil && *p.ID == fault && p.Leader != nil && p.State == "" {
+			return fmt.Sprintf("; n%d was the leader", *p.Leader)
+		}
+	}
+	return ""
 }

@@ -23,9 +23,38 @@ func Headline(run *rundir.Run, r *checkers.Result) string {
 	return t.Headline()
 }
 
-// Headline names the anomaly in one sentence, followed by how often it occurred. It falls back on
-// the checker's reason if no single step shows the anomaly.
-func (t *Telling) Headline() string {
+// Describe returns the sentence and the steps of a claim's violation, if the run has one.
+func Describe(run *rundir.Run, c checkers.Claim) (d rundir.Description) {
+	if run.Verdicts == nil {
+		return d
+	}
+	r := checkers.ResultOf(run.Verdicts.Results, c)
+	if r.Verdict != checkers.Broken || run.History == nil {
+		return run.Verdicts.Descriptions[c]
+	}
+	t := Tell(run, &r, mostStorySteps, 0)
+	d.Sentence, d.Steps = t.sentence(), t.Frames
+	for _, s := range t.Steps {
+		if !run.History.Untimed {
+			s.Text = s.When + ": " + s.Text
+		}
+		d.Steps = append(d.Steps, s.Text)
+	}
+	if ShowsAtEnd(&r) && t.Ending != "" {
+		d.Steps = append(d.Steps, t.Ending)
+	}
+	return d
+}
+
+// summarized reports whether the steps have a summary that can replace the checker's reason. That of a spurious failure
+// names the option for stores that allow it.
+func (t *Telling) summarized() bool {
+	r := t.Result
+	return t.summary != "" && r.Code != "" && !r.Informational && r.Code != spuriousCASFailure
+}
+
+// sentence names the anomaly.
+func (t *Telling) sentence() string {
 	r, reason := t.Result, textfmt.Printable(t.Result.Reason)
 	if r.Code == "" {
 		return reason
@@ -33,22 +62,24 @@ func (t *Telling) Headline() string {
 	name := textfmt.Printable(r.Code.Name())
 	first, size := utf8.DecodeRuneInString(name)
 	name = string(unicode.ToUpper(first)) + name[size:]
-	// The reason of a spurious failure names the option for stores that allow it.
-	if t.summary == "" || r.Informational || r.Code == spuriousCASFailure {
-		if i := r.Isolation; i != nil && len(i.Anomalies) > 0 && strings.EqualFold(string(i.Anomalies[0].Name), string(r.Code)) {
-			reason = strings.TrimPrefix(reason, string(i.Anomalies[0].Name)+": ") // the name is not repeated
-		}
-		return name + ": " + strings.TrimSuffix(reason, ".") + "."
+	if t.summarized() {
+		return name + ": " + t.summary + when(r.ByProgramOrder, optext.ByProgramOrder) + "."
 	}
-	line := name + ": " + t.summary
-	if r.ByProgramOrder {
-		line += optext.ByProgramOrder
+	if i := r.Isolation; i != nil && len(i.Anomalies) > 0 && strings.EqualFold(string(i.Anomalies[0].Name), string(r.Code)) {
+		reason = strings.TrimPrefix(reason, string(i.Anomalies[0].Name)+": ") // the name is not repeated
 	}
-	line += "."
+	return name + ": " + strings.TrimSuffix(reason, ".") + "."
+}
+
+// Headline names the anomaly in one sentence, followed by how often it occurred.
+func (t *Telling) Headline() string {
+	r, line := t.Result, t.sentence()
 	switch {
+	case !t.summarized():
+		return line
 	case r.Lost > 0:
 		line += " " + textfmt.Plural(r.Lost, "acknowledged write") + " lost."
-	case r.Rate != nil:
+	case r.Rate != nil && r.Rate.Of > 1:
 		line += " " + textfmt.Printable(r.Rate.String()) + "."
 	}
 	if t.Anomaly != nil {

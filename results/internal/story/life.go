@@ -86,7 +86,8 @@ func LifeStory(run *rundir.Run, width int) string {
 }
 
 func lifeFinding(l *rundir.Life) string {
-	node, faults, data := fmt.Sprintf("n%d", l.Node), textfmt.List(l.Faults), "the value"
+	const data = "the value"
+	node, faults := fmt.Sprintf("n%d", l.Node), textfmt.List(l.Faults)
 	var text string
 	if w := l.Write; w != nil {
 		text = "Following the write in which " + w.Text + ". "
@@ -95,8 +96,8 @@ func lifeFinding(l *rundir.Life) string {
 				w.Supersedes + ". "
 		}
 		if !w.Found && l.Fate != rundir.NeverWritten {
-			text += "Its value was not recognized in any file, so the writes between its request and its reply stand for it. "
-			data = "that data"
+			return text + "Its value was not recognized in any file, so its fate is unknown. " +
+				"The steps follow what " + node + " wrote between the request and the reply."
 		}
 	}
 	switch l.Fate {
@@ -110,11 +111,13 @@ func lifeFinding(l *rundir.Life) string {
 	case rundir.Discarded:
 		text += fmt.Sprintf("%s itself discarded %s from %s, and no other copy was seen.", node, data, l.Path)
 	case rundir.DiscardedByRecovery:
-		text += fmt.Sprintf("On %s, %s survived in %s until the restart. Recovery then discarded it.", node, data, l.Path)
+		text += fmt.Sprintf("On %s, %s survived in %s until the restart. Recovery then removed that copy, "+
+			"and no other was seen.", node, data, l.Path)
 	case rundir.SurvivedUnread:
 		text += fmt.Sprintf("On %s, %s survived in %s, but recovery did not read it.", node, data, l.Path)
 	case rundir.Survived:
-		text += fmt.Sprintf("On %s, %s survived in %s. Recovery read it, but did not return it.", node, data, l.Path)
+		text += fmt.Sprintf("On %s, %s survived in %s, and recovery read it. The cause may lie outside the files.",
+			node, data, l.Path)
 	case rundir.Damaged:
 		text += fmt.Sprintf("Before the failure, %s hit %s on %s.", faults, l.Path, node)
 	case rundir.Undamaged:

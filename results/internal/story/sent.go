@@ -26,7 +26,7 @@ type FinalRead struct {
 // ShowsAtEnd reports whether the final state of a result's key is part of its counterexample.
 func ShowsAtEnd(r *checkers.Result) bool {
 	claim, _ := checkers.Define(r.Claim)
-	return r.Key >= 0 && (claim.Replicas || r.Lost > 0)
+	return r.Key >= 0 && (claim.Replicas || r.Lost > 0 || r.By == checkers.NoLostWrites)
 }
 
 // addStatements adds what the clients sent for the steps, and for the final reads of the key.

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -152,14 +153,32 @@ func Title(t *rundir.Test) string {
 	if t.World == "" { // a history from elsewhere
 		return what
 	}
-	under := t.Synced().Plan.Nemesis
-	if under == "" || under == "none" {
-		under = "no fault"
-	}
+	under := FaultSummary(t)
 	if len(t.Script) > 0 {
 		under = "a script with " + under
 	}
 	return fmt.Sprintf("%s under %s (%s, seed %d)", what, under, t.World, t.Seed)
+}
+
+// FaultSummary returns the fault list of a run. For a shrunk run or a long list, it names the kinds that were scheduled.
+func FaultSummary(t *rundir.Test) string {
+	const longest = 80
+	list := t.Synced().Plan.Nemesis
+	if schedule, err := nemesis.Decode(t.Schedule); err == nil && (t.Small || len(list) > longest) {
+		var kinds []string
+		for _, e := range schedule {
+			if kind := e.Fault.Kind(); !slices.Contains(kinds, kind) {
+				kinds = append(kinds, kind)
+			}
+		}
+		if kinds != nil || t.Small {
+			list = strings.Join(kinds, ",")
+		}
+	}
+	if list == "" || list == "none" {
+		return "no fault"
+	}
+	return list
 }
 
 // tally counts what a history holds.
@@ -538,6 +557,9 @@ func storyViolation(b *text, t Telling) {
 		return
 	}
 	if d, _ := checkers.Define(t.Result.Claim); d.Told { // its headline has all details
+		if t.Frames != nil {
+			b.WriteString("\nWhere the node crashed\n  " + strings.Join(t.Frames, "\n  ") + "\n")
+		}
 		storyFaultsAlone(b, t)
 		return
 	}
@@ -557,6 +579,10 @@ func storyViolation(b *text, t Telling) {
 		head := fmt.Sprintf("  %d. %s%s  ", i+1, s.When, textfmt.Spaces(width-len([]rune(s.When))))
 		b.wrap(head, textfmt.Spaces(len([]rune(head))), s.Text)
 		storySent(b, textfmt.Spaces(5), t.Sent[s.Op])
+	}
+	if t.staleAtEnd() && t.Ending != "" {
+		b.wrap(fmt.Sprintf("  %d. ", len(t.Steps)+1), textfmt.Spaces(5), t.Ending)
+		t.Ending = ""
 	}
 	switch {
 	case t.Result.Rule != "":

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/diagnose/violation"
@@ -41,6 +42,8 @@ type Telling struct {
 	// Ending is what the replicas held of the key at the end, or how a process
 	// ended, or what an anomaly is; "" if none is the point.
 	Ending string
+	// Frames are the innermost calls of a crash.
+	Frames []string
 	// Sent are the statements of the steps, by Step.Op, and FinalReads those that show the Ending.
 	// Unsent says why some are missing.
 	Sent       map[int][]Sent
@@ -91,6 +94,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		return t
 	}
 	if claim.Told {
+		t.Frames = crashFrames(run.Account, r)
 		t.addEarlier(run, sceneOf(run, r), history.Never, clockDecimals)
 		return t
 	}
@@ -149,21 +153,49 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	}
 	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
+		if t.staleAtEnd() && run.Replicas != nil {
+			t.Ending = atEachNode(run, run.Replicas.Reads, r.Key, "returned")
+		}
 	}
 	t.addStatements(run)
-	if r.Lost > 0 && t.summary == "" && t.Ending != "" && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) &&
-		h.Ops[r.Ops[0]].F == history.Write {
-		w := &h.Ops[r.Ops[0]]
-		t.summary = fmt.Sprintf("process %d %s, but the write is missing at the end", w.Process, optext.DidAt(h, w, ""))
-	}
+	t.summary = cmp.Or(t.summary, t.summaryOfAll(h, ops))
 	return t
+}
+
+// staleAtEnd reports whether a final read is the last step of the violation.
+func (t *Telling) staleAtEnd() bool {
+	return t.Result.By == checkers.NoLostWrites && t.Result.Lost == 0
+}
+
+// summaryOfAll summarizes a violation that no single step shows. It returns "" if the checker's reason is needed.
+func (t *Telling) summaryOfAll(h *history.History, ops []int) string {
+	r := t.Result
+	if len(ops) == 0 {
+		return ""
+	}
+	last := &h.Ops[ops[len(ops)-1]]
+	if r.Lost > 0 && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) {
+		last = &h.Ops[r.Ops[0]]
+	}
+	did := fmt.Sprintf("process %d %s", last.Process, optext.DidAt(h, last, ""))
+	switch {
+	case r.Lost > 0 && t.Ending != "" && len(r.Ops) == 1 && (last.F == history.Write || last.F == history.Delete):
+		return did + ", but the write is missing at the end"
+	case t.staleAtEnd() && t.Ending != "":
+		return did + ", but a final read returned an older value"
+	case r.Rule != "" && r.Lost == 0 && r.Claim != checkers.Converges && checkers.SeveralValues(h):
+		return did + ", but " + textfmt.Printable(r.Rule)
+	case len(t.Because) > 0 && r.Claim == checkers.Linearizable && r.Lost == 0:
+		return fmt.Sprintf("%s, which contradicts %s", did, textfmt.Plural(len(ops)+t.More-1, "other operation"))
+	}
+	return ""
 }
 
 // NoOrder reports whether the claim is that one order explains the operations, and nothing
 // shows why none does.
 func (t *Telling) NoOrder() bool {
 	claim, _ := checkers.Define(t.Result.Claim)
-	return claim.Order && t.Result.Lost == 0 && len(t.Because) == 0 && len(t.Steps) > 1
+	return claim.Order && t.Result.Lost == 0 && !t.staleAtEnd() && len(t.Because) == 0 && len(t.Steps) > 1
 }
 
 // mainSteps selects the steps of a long counterexample: those of the cycle if they are few enough, or else the last
@@ -278,16 +310,20 @@ func endStates(run *rundir.Run, key int32) string {
 	if len(run.Replicas.States) == 0 {
 		return endReads(run, key)
 	}
+	return atEachNode(run, run.Replicas.States, key, "held")
+}
+
+func atEachNode(run *rundir.Run, states [][]harness.Replica, key int32, verb string) string {
 	var parts []string
-	for node, row := range run.Replicas.States {
+	for node, row := range states {
 		switch {
 		case row == nil:
 			parts = append(parts, fmt.Sprintf("node %d could not be read", node))
 		case int(key) >= len(row), row[key].Elsewhere:
 		case !row[key].Present:
-			parts = append(parts, fmt.Sprintf("node %d held nothing", node))
+			parts = append(parts, fmt.Sprintf("node %d %s nothing", node, verb))
 		default:
-			parts = append(parts, fmt.Sprintf("node %d held %s", node, HeldText(run.History, &row[key])))
+			parts = append(parts, fmt.Sprintf("node %d %s %s", node, verb, HeldText(run.History, &row[key])))
 		}
 	}
 	if len(parts) == 0 {

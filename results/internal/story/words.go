@@ -1,6 +1,8 @@
 package story
 
 import (
+	"time"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -25,4 +27,12 @@ func HeldText(h *history.History, r *harness.Replica) string {
 		return optext.List(h, r.Values)
 	}
 	return optext.Value(h, r.Value)
+}
+
+// elapsed formats the difference between two times of a history, which may have no clock.
+func elapsed(h *history.History, difference int64) string {
+	if h.Untimed {
+		return "some time"
+	}
+	return textfmt.Span(time.Duration(difference))
 }

@@ -42,7 +42,7 @@ func (m *Matrix) advice() (all []advice) {
 		say(nil, "No setting is shown to keep %s (%s).", needs, r.reasons())
 	}
 	if rows := r.rejectedAs(brokePromise); rows != nil {
-		say(nil, "Excluded for a broken promise, in a cell or while costs were measured: %s.", m.labels(rows))
+		say(nil, "Excluded for a broken promise: %s.", m.labels(rows))
 	}
 	if r.Beaten != nil {
 		say(nil, "Promised and held, but slower or less available: %s.", m.labels(r.Beaten))

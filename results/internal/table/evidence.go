@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/report"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -21,22 +20,12 @@ func (m *Matrix) notes(all bool) []string {
 	if all || len(remarks) <= mostRemarks+1 {
 		return slices.Concat(remarks, m.Notes)
 	}
-	// The last remarks are about obligations without evidence. One line names their faults instead.
-	shown := min(mostRemarks, len(m.Ledger.Doubts())+len(m.Ledger.Omitted)+len(m.Ledger.Missing()))
-	more := fmt.Sprintf("For %d more such notes, see %s or add -v.", len(remarks)-shown, savedTable)
-	if faults := m.unmetFaults(); faults != nil {
-		more = fmt.Sprintf("Not tested: some promises under %s. For all %d notes, see %s or add -v.",
-			textfmt.List(faults), len(remarks), savedTable)
+	shown := remarks[:min(mostRemarks, len(m.Ledger.Doubts()))]
+	more := fmt.Sprintf("For all %d notes, see %s or add -v.", len(remarks), savedTable)
+	if names := m.Ledger.Untested(); names != nil {
+		more = "Not tested: " + ledger.Largest(names, 120) + ". " + more
 	}
-	return slices.Concat(remarks[:shown], []string{more}, m.Notes)
-}
-
-func (m *Matrix) unmetFaults() (faults []string) {
-	for _, o := range m.Ledger.Unmet() {
-		faults = append(faults, o.Fault)
-	}
-	slices.Sort(faults)
-	return slices.Compact(faults)
+	return slices.Concat(shown, []string{more}, m.Notes)
 }
 
 // evidence returns the ledger's grid, which may be empty.

@@ -13,10 +13,11 @@ import (
 // Grid prints a matrix for a terminal: a line per setting, with its quorums, a column per claim, and
 // its cost.
 type Grid struct {
-	m   *Matrix
-	w   io.Writer
-	o   TableOptions
-	err error // the first write error
+	m     *Matrix
+	w     io.Writer
+	o     TableOptions
+	brief bool  // details are omitted, so that the table stays on the screen
+	err   error // the first write error
 }
 
 // defaultWidth is used for output that is not a terminal.
@@ -46,16 +47,26 @@ func (g *Grid) Show(n int) {}
 // End prints the table, the cells that need attention and the verdict. dir is where the matrix was
 // saved, or "". It returns the first error of all that was printed.
 func (g *Grid) End(dir string) error {
+	const screen = 40
+	text := g.render(dir)
+	if !g.o.Verbose && strings.Count(text, "\n") > screen {
+		g.brief = true
+		text = g.render(dir)
+	}
+	g.print(text)
+	return g.err
+}
+
+func (g *Grid) render(dir string) string {
 	var b strings.Builder
 	g.table(&b)
 	if g.o.Verbose {
 		g.m.details(&b, g.o)
 	}
 	g.m.notable(&b, g.o)
-	g.m.conclude(&b, g.o, dir)
+	g.m.conclude(&b, g.o, dir, g.brief)
 	g.m.printAdvice(&b, g.o)
-	g.print(b.String())
-	return g.err
+	return b.String()
 }
 
 // layout is one way to fit the table to the screen.
@@ -93,6 +104,13 @@ func (g *Grid) table(b *strings.Builder) {
 		columns = slices.Concat(columns, more)
 	}
 	l.print(b, g.o, columns)
+	if g.brief && faults != nil {
+		b.WriteString(flow(g.o.Width, append(v.marks, footnoteMark+" under some faults (see -v)")))
+		if v.figures != nil {
+			b.WriteString(flow(g.o.Width, []string{"avail, stale: during partitions", "r/w ms: read/write latency"}))
+		}
+		return
+	}
 	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes))
 	if v.figures != nil {
 		b.WriteString(flow(g.o.Width, v.figures))

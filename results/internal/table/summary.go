@@ -104,7 +104,7 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 		if cells == 0 {
 			continue
 		}
-		heading := textfmt.Wrap(o.Width, "", "  ", fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "cell")))
+		heading := textfmt.Wrap(o.Width, "", "  ", fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "verdict")))
 		b.WriteString("\n" + o.paint(marks[s].color, strings.TrimSuffix(heading, "\n")) + "\n")
 		told := len(all)
 		if !o.Verbose {
@@ -120,7 +120,7 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 }
 
 // conclude prints the verdict, the amount of evidence, the saved files and the next command.
-func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
+func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string, brief bool) {
 	if o.Verbose && m.Ledger != nil {
 		b.WriteString("\n" + m.Ledger.GridText(o.Width))
 	}
@@ -129,10 +129,10 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	for _, note := range m.notes(o.Verbose) {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(note)))
 	}
-	if m.Tested != "" {
+	if m.Tested != "" && !brief {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
 	}
-	if m.CrossCheck.Keys > 0 {
+	if m.CrossCheck.Keys > 0 && !brief {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", m.CrossCheck.String()+"."))
 	}
 	hint := func(label, text string) { fmt.Fprintf(b, "%-11s %s\n", label+":", o.clean(text)) }
@@ -140,7 +140,7 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 		hint("Page", filepath.ToSlash(filepath.Join(dir, savedPage)))
 	}
 	paths, next := m.counterexamples()
-	if len(paths) > 0 {
+	if len(paths) > 0 && !brief {
 		hint("Saved", textfmt.Plural(len(paths), "counterexample")+" in "+path.Dir(next))
 	}
 	if next != "" && m.Simulated {
@@ -173,20 +173,20 @@ func (m *Matrix) verdict() (word, color, says string) {
 	case status == command.ExitBroken:
 		return "BROKEN", "1;91", fmt.Sprintf("%s of %s", textfmt.Count(in[Surprise]), textfmt.Plural(promised, "promise"))
 	case status == command.ExitInterrupted:
-		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "cell"))
+		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "verdict"))
 	case status == command.ExitFailed:
-		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "cell"), kept)
+		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "verdict"), kept)
 	case status == command.ExitUnknown && m.Ledger != nil && in[Undecided]+in[Silent] == 0:
 		return "UNKNOWN", "1;33", "evidence is missing; " + kept
 	case status == command.ExitUnknown:
-		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "cell"), kept)
+		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "verdict"), kept)
 	}
 	says = "all " + textfmt.Plural(promised, "promise")
 	if promised == 0 {
 		says = "nothing was promised"
 	}
 	if others := tried - promised; others > 0 {
-		says += fmt.Sprintf("; %s of %s without a promise were broken", textfmt.Count(broken), textfmt.Plural(others, "cell"))
+		says += fmt.Sprintf("; broken, but not promised: %s of %s", textfmt.Count(broken), textfmt.Count(others))
 	}
 	return "HELD", "1;32", says
 }

@@ -48,6 +48,8 @@ type process struct {
 	now    int64 // its time: ahead of the clock's by what its host calls took
 	behind int64 // when it has to let the others catch up
 
+	calls, countedFrom int64 // its host calls since a time; see checkBusy
+
 	// What it waits for, while it does.
 	until   int64 // the time
 	polling bool  // or anything that happens to its files
@@ -81,6 +83,7 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
 	m.unsupported = nil
+	p.countedFrom = m.c.clock.Now()
 	p.stepped, p.sites = program.Stepped, program.Sites
 	if program.Preempt {
 		p.env = append(slices.Clip(p.env), preemptVariable)
@@ -186,6 +189,10 @@ func (p *process) tick() {
 		p.collectAll()
 	}
 	p.now += int64(p.c.cfg.CallCost)
+	p.calls++
+	if p.calls >= busyCalls {
+		p.checkBusy()
+	}
 	if p.now >= p.behind {
 		p.wait(p.now, false)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // AddRun adds a run directory, and reports whether expected breaks are its only problem.
@@ -39,13 +40,16 @@ func (l *Log) AddRun(from Source, t *results.Test, v *results.Verdicts) (onlyExp
 	}
 	switch {
 	case broken != nil:
-		l.addOccurrence(from, t, broken...)
+		o := l.addOccurrence(from, t, broken...)
+		o.describe(v.Descriptions[o.Claim()])
 		return false
 	case v.Error != "" && !v.Interrupted():
 		l.addOccurrence(from, t, ledger.Finding{Kind: failure.OfError(errors.New(v.Error)), Reason: v.Error})
 		return false
 	case expected != nil:
-		l.addOccurrence(from, t, expected...).expected = true
+		o := l.addOccurrence(from, t, expected...)
+		o.describe(v.Descriptions[o.Claim()])
+		o.expected = true
 	case v.Verdict == checkers.Held:
 		held = append(held, "")
 	}
@@ -72,10 +76,8 @@ func (l *Log) AddNightly(from Source, s *nightly.Summary, passed []campaign.Know
 		}
 		o.Keys, o.expected = append(o.Keys[:1], keys[1:]...), false
 		o.Runs, o.Settings, o.series = max(f.Runs, 1), f.Settings, path.Dir(from.Path)
-		o.name = f.Name
-		if f.Accepted != "" {
-			o.Reason = "Accepted: " + f.Accepted + ". " + o.Reason
-		}
+		o.Name, o.Acceptance, o.Commit = f.Name, f.Accepted, s.Commit
+		o.describe(f.Description)
 		o.known, o.fresh = f.Since != "", f.Since == "" && f.Runs > 0 // Earlier releases recorded neither field.
 	}
 	for _, k := range passed {
@@ -169,6 +171,10 @@ func (l *Log) addOccurrence(from Source, t *results.Test, findings ...ledger.Fin
 	}
 	l.occurrences = append(l.occurrences, o)
 	return o
+}
+
+func (o *Occurrence) describe(d rundir.Description) {
+	o.Reason, o.Steps = cmp.Or(d.Sentence, o.Reason), d.Steps
 }
 
 func (l *Log) find(match func(*Occurrence) bool) *Occurrence {

@@ -1,11 +1,11 @@
-// Package triage groups the failures of a results directory, and decides which are new, ongoing or fixed.
+// Package triage groups the failures of a results directory, and decides which are new, known or fixed.
 //
 // A run starts a failure if it has a [ledger.Key] that no earlier run of its subject had, unless a hunt found that it
 // probably has the cause of another. A break is expected only if its run recorded that the claim was not promised.
 //
 // A failure is new if it appeared, or returned, within a day of the latest result, and no nightly run or hunt has
 // since reported it as known. It is fixed if each world, setting and N/R/W in which a run of it was recorded has
-// [Evidence] from after its last occurrence. Every other failure is ongoing, including one that was not tested again.
+// [Evidence] from after its last occurrence. Every other failure is known, including one that was not tested again.
 //
 // In a simulator, a pass with the seed and schedule of a violation is shown but does not suffice, because a change
 // of the code can move a bug to other seeds. In real time a seed repeats
@@ -36,7 +36,8 @@ type Status int
 // The states, the most urgent first.
 const (
 	New Status = iota
-	Ongoing
+	Known
+	Accepted // by the latest nightly run that had it
 	Fixed
 	Expected
 )
@@ -59,8 +60,10 @@ type Occurrence struct {
 	Reason   string
 	Runs     int
 	Settings []string // of all its runs, if a nightly run recorded them
+	Steps    []string
+	// Name, Acceptance and Commit come from its nightly run, and may be empty.
+	Name, Acceptance, Commit string
 
-	name         string // that its nightly run gave it, if any
 	expected     bool
 	fresh, known bool      // what its nightly run or hunt reported, if anything
 	cause        huntCause // zero outside hunts
@@ -119,7 +122,7 @@ func assign(all []*Failure, o *Occurrence) []*Failure {
 	if len(unseen) > 0 {
 		f = byCause
 	}
-	if o.name != "" {
+	if o.Name != "" {
 		f = byName(all, o, byKey)
 	}
 	if f == nil {
@@ -135,8 +138,8 @@ func byName(all []*Failure, o *Occurrence, similar *Failure) *Failure {
 	for _, f := range all {
 		for _, x := range f.Occurrences {
 			switch {
-			case x.name == "" || x.series != o.series:
-			case x.name == o.name:
+			case x.Name == "" || x.series != o.series:
+			case x.Name == o.Name:
 				return f
 			case f == similar:
 				similar = nil
@@ -149,7 +152,7 @@ func byName(all []*Failure, o *Occurrence, similar *Failure) *Failure {
 // isClosed reports whether a nightly run has closed the failure of an occurrence.
 func (l *Log) isClosed(o *Occurrence) bool {
 	return slices.ContainsFunc(l.nights, func(n night) bool {
-		return path.Dir(n.Path) == o.series && slices.Contains(n.summary.Closed, o.name)
+		return path.Dir(n.Path) == o.series && slices.Contains(n.summary.Closed, o.Name)
 	})
 }
 
@@ -201,7 +204,9 @@ func (l *Log) classify(f *Failure) {
 	switch {
 	case fixed, l.isClosed(f.Occurrences[len(f.Occurrences)-1]):
 		f.Status = Fixed
+	case f.Occurrences[len(f.Occurrences)-1].Acceptance != "":
+		f.Status = Accepted
 	case known || l.latest.Sub(since) >= newFor:
-		f.Status = Ongoing
+		f.Status = Known
 	}
 }

@@ -69,8 +69,8 @@ func TestStatus(t *testing.T) {
 	check("the same seed", []run{broken(), held()}, New)
 	check("held earlier", []run{held(), broken()}, New)
 	check("returned", append(times(30, fails("port 1")), held(), fails("port 1")), New)
-	check("new first", append(times(30, broken()), broken(crash("a")), broken()), New, Ongoing)
-	check("other seeds", append(times(1, broken()), times(30, held(seed))...), Ongoing)
+	check("new first", append(times(30, broken()), broken(crash("a")), broken()), New, Known)
+	check("other seeds", append(times(1, broken()), times(30, held(seed))...), Known)
 	check("other faults", []run{broken(), held(func(r *run) { r.test.Plan.Nemesis = "" })}, New)
 	check("other release", []run{broken(), held(func(r *run) { r.test.Release = "v1" })}, New)
 	check("other claim", []run{broken(), held(crash(""))}, New)
@@ -100,10 +100,10 @@ func TestHunts(t *testing.T) {
 	ran := hunt.Question{Known: []string{f.Case}}
 	l.AddHunt(hour(1), &hunt.Report{Question: ran, Regressions: []hunt.Failure{f}}, cases)
 	l.AddHunt(hour(3), &hunt.Report{Question: ran}, cases)
-	require.Equal(t, []Status{Ongoing}, statuses(&l), "the last hunt decided nothing")
+	require.Equal(t, []Status{Known}, statuses(&l), "the last hunt decided nothing")
 	decided := []*hunt.Tally{{Claims: map[checkers.Claim]hunt.Answers{f.Claim: {Held: 1}}}}
 	l.AddHunt(hour(4), &hunt.Report{Blocks: decided}, cases)
-	require.Equal(t, []Status{Ongoing}, statuses(&l), "the last hunt did not run the case")
+	require.Equal(t, []Status{Known}, statuses(&l), "the last hunt did not run the case")
 	l.AddHunt(hour(5), &hunt.Report{Question: ran, Blocks: decided}, cases)
 	require.Equal(t, []Status{Fixed}, statuses(&l))
 }
@@ -114,5 +114,5 @@ func TestAFurtherBrokenPromiseIsNew(t *testing.T) {
 	lost := checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken}
 	l.AddRun(hour(0), &r.test, &results.Verdicts{Results: []checkers.Result{r.result}})
 	l.AddRun(hour(30), &r.test, &results.Verdicts{Results: []checkers.Result{r.result, lost}})
-	require.Equal(t, []Status{New, Ongoing}, statuses(&l))
+	require.Equal(t, []Status{New, Known}, statuses(&l))
 }

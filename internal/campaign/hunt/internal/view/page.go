@@ -51,7 +51,7 @@ func (h *Hunt) failures() report.Section {
 	for _, c := range h.Causes {
 		list := report.List{Verdict: "broken"}
 		for i, f := range c.Failures {
-			it := report.Item{Title: f.Title, Text: f.Reason, Link: f.Link, Command: f.Command}
+			it := report.Item{Title: f.Title, Text: f.Reason, Steps: f.Steps, Link: f.Link, Command: f.Command}
 			if i > 0 {
 				it.Title = "Probably the same cause: " + f.Title
 			} else if !f.Broken {
@@ -61,9 +61,6 @@ func (h *Hunt) failures() report.Section {
 				it.Facts = []string{"Faults: " + f.Faults}
 			}
 			it.Facts = append(it.Facts, f.Origin)
-			if f.Shrunk {
-				it.Facts = append(it.Facts, "Shrinking may have changed the faults, keys and values of the saved run.")
-			}
 			list.Items = append(list.Items, it)
 		}
 		b.add(list)
@@ -85,7 +82,7 @@ func (h *Hunt) unreached() report.Section {
 		}
 		b.add(report.Titled(g.Title, names))
 	}
-	if len(h.Gaps) == 0 {
+	if len(h.Gaps) == 0 && !h.Stopped {
 		b.say("The hunt recorded no fault, scenario or claim that it missed.")
 	}
 	b.say("Faults that the hunt could not choose are not listed. --nemesis selects others.")

@@ -52,11 +52,11 @@ type Failure struct {
 	Broken bool   // false: the runs could not be carried out
 	Title  string // the claim and the runs
 	Reason string
+	Steps  []string
 	Origin string // a sentence on how the first run was derived, if it was targeted
 	Faults string // of the first run
 
 	Link, Command string // of the saved run, if there is one
-	Shrunk        bool
 }
 
 // A Table has its headings in the first row. All columns but the first are numbers.

@@ -1,0 +1,103 @@
+package ledger
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// A gapKind ranks what was not tested, the largest first.
+type gapKind int
+
+const (
+	faultGap gapKind = iota
+	settingGap
+	featureGap
+	promiseGap
+	aimedGap
+)
+
+// Untested names the [Ledger.Omissions] without their reasons, the largest first. It names worlds if there are several.
+func (l *Ledger) Untested() (phrases []string) {
+	var names [aimedGap + 1]map[string][]string // by world
+	for kind := range names {
+		names[kind] = map[string][]string{}
+	}
+	add := func(kind gapKind, world, name string) { names[kind][world] = union(names[kind][world], name) }
+	injected, unstarted := map[string][]string{}, l.unstarted()
+	for _, o := range l.obligations(Evidence.Decided) {
+		injected[o.World] = union(injected[o.World], o.Fault)
+	}
+	for _, o := range l.Unmet() {
+		if o.Fault != NoFault && !slices.Contains(injected[o.World], o.Fault) {
+			add(faultGap, o.World, o.Fault)
+		} else if !unstarted[o.Scope] {
+			add(promiseGap, o.World, faultText(o.Fault))
+		}
+	}
+	for s, c := range l.Counts {
+		switch {
+		case !l.isMissing(s, c):
+		case unstarted[s.Scope]:
+			add(settingGap, s.World, s.Setting)
+		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
+			add(faultGap, s.World, s.Name)
+		case s.Topic == Runs && s.Extra:
+			add(aimedGap, s.World, s.Name)
+		case s.Topic == Runs:
+			add(featureGap, s.World, "further seeds")
+		default:
+			add(featureGap, s.World, s.Name)
+		}
+	}
+	for kind, byWorld := range names {
+		for _, world := range slices.Sorted(maps.Keys(byWorld)) {
+			phrase := gapKind(kind).phrase(byWorld[world])
+			if world != "" && len(l.Worlds()) > 1 {
+				phrase += " in " + world
+			}
+			phrases = append(phrases, phrase)
+		}
+	}
+	return append(phrases, l.Omitted...)
+}
+
+func (k gapKind) phrase(names []string) string {
+	list := textfmt.List(names)
+	switch {
+	case k == faultGap:
+		return list + " faults"
+	case k == featureGap:
+		return list
+	case k == promiseGap:
+		return "some promises under " + list
+	}
+	noun := "aimed run"
+	if k == settingGap {
+		noun = "setting"
+	}
+	if len(names) > 2 {
+		return textfmt.Plural(len(names), noun)
+	}
+	return textfmt.Plural(len(names), noun) + " (" + list + ")"
+}
+
+// Largest joins as many phrases of [Ledger.Untested] as fit a length, and counts the others.
+func Largest(phrases []string, length int) string {
+	text := strings.Join(phrases, "; ")
+	for n := len(phrases) - 1; n > 0 && len(text) > length; n-- {
+		text = fmt.Sprintf("%s; and %d more", strings.Join(phrases[:n], "; "), len(phrases)-n)
+	}
+	return text
+}
+
+// Worlds returns the worlds of the obligations.
+func (l *Ledger) Worlds() (worlds []string) {
+	for o := range l.Evidence {
+		worlds = union(worlds, o.World)
+	}
+	return worlds
+}

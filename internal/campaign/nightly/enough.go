@@ -1,0 +1,50 @@
+package nightly
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// budgetFor estimates the budget for the planned runs, or for only those that a verdict needs.
+func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
+	for _, world := range n.cfg.Worlds {
+		runs := 0
+		for s, c := range n.ledger.Counts {
+			if s.World == world && s.Topic == ledger.Runs && c.Needed {
+				runs++
+			}
+		}
+		if !onlyNeeded {
+			runs += len(n.cfg.Settings) * len(catalogue.Aimed(world))
+		}
+		perRun := n.pace()
+		if !experiment.Simulated(world) {
+			perRun = 2*n.cfg.DockerDuration + n.overhead[world]
+		}
+		budget = max(budget, 4*perRun*time.Duration(runs)) // A world is sure of only a quarter of the budget.
+	}
+	return budget
+}
+
+// budgetToExamine estimates the budget whose reserve lets the triage examine a failure; see [night.searchEnd].
+func (n *night) budgetToExamine(g *group) (budget time.Duration) {
+	for _, s := range g.members {
+		budget = max(budget, 12*s.took*time.Duration(mostVariations(s.spec.World)))
+	}
+	return budget
+}
+
+// roundBudget rounds an estimate up to whole minutes. It is at least twice the budget that was too small.
+func (n *night) roundBudget(estimate time.Duration) time.Duration {
+	return (max(estimate, 2*n.cfg.Budget) + time.Minute - 1).Truncate(time.Minute)
+}
+
+func (n *night) raiseFor(estimate time.Duration) string { return raiseTo(n.roundBudget(estimate)) }
+
+func raiseTo(budget time.Duration) string {
+	return fmt.Sprintf("raise --for to about %.0fm", budget.Minutes())
+}

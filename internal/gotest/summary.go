@@ -1,0 +1,139 @@
+package gotest
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/leadership"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+)
+
+// These widths leave room within 120 columns for what go test adds to a log: a file name, or an indentation.
+const firstLineWidth, lineWidth = 92, 112
+
+func (k *test) logWrapped(text string) {
+	k.Helper()
+	k.Log(strings.TrimSpace(textfmt.Wrap(firstLineWidth, "", "", text)))
+}
+
+func (k *test) ordinaryRuns(l *ledger.Ledger) ledger.Count {
+	return l.Counts[ledger.Series{Scope: campaign.ScopeOf(&k.base)}]
+}
+
+// describeRuns counts the runs of a test.
+func (k *test) describeRuns(l *ledger.Ledger, all *series) string {
+	runs := k.ordinaryRuns(l).Runs
+	text := fmt.Sprintf("%s in the %s world", textfmt.Plural(runs, "run"), k.base.World)
+	if runs > 1 {
+		text += fmt.Sprintf(", seeds %d to %d", k.base.Seed, k.base.Seed+uint64(runs)-1)
+	}
+	if all.aimed > 0 {
+		text += ", and " + textfmt.Plural(all.aimed, "aimed run")
+	}
+	return text
+}
+
+// requireHeld fails a test in which no run failed, if it expected a violation or lacks evidence.
+func (k *test) requireHeld(l *ledger.Ledger, all *series) {
+	k.Helper()
+	total := k.ordinaryRuns(l)
+	runs := textfmt.Plural(total.Runs, "run")
+	evidence := strings.TrimSpace(l.GridText(lineWidth) + wrapEach(l.Remarks()))
+	if k.opts.breaks != "" {
+		k.Fatalf("none of %s broke %s, which was expected\n%s; %d undecided\n%s",
+			runs, k.opts.breaks, k.describeRuns(l, all), total.Undecided, evidence)
+	}
+	if l.Status() != tally.Held {
+		k.Fatalf("the test could not be decided, and none of %s broke a promise\n%s%s",
+			runs, evidence, k.undecidedReport(all.undecided))
+	}
+}
+
+// summarize prints the verdict of a passing test, what it did not test, and how to go on.
+func (k *test) summarize(l *ledger.Ledger, all *series) {
+	k.Helper()
+	facts := []string{textfmt.Plural(all.ops, "operation") + " under " + textfmt.Plural(all.faults, "fault")}
+	if all.crossCheck.Keys > 0 {
+		facts = append(facts, all.crossCheck.String())
+	}
+	if changes := leadership.Count(all.leader); changes != "" {
+		facts = append(facts, changes)
+	}
+	sentences, names := k.untested(l, all)
+	untested, next := wrapEach(sentences), "To search further, add -assay.for=5m."
+	if k.flags.during > 0 {
+		next = fmt.Sprintf("To search other seeds, add -assay.seed=%d.", k.base.Seed+uint64(k.ordinaryRuns(l).Runs))
+	}
+	if strings.Count(untested, "\n") > 2 && !k.flags.details {
+		untested = wrapEach([]string{"Not tested: " + ledger.Largest(names, 180) + "."})
+		next = "For the reasons, add -assay.details. " + next
+	}
+	k.Logf("held: %s\n%s.\n%s%s%s", k.describeRuns(l, all), strings.Join(facts, "; "), l.GridText(lineWidth), untested, next)
+	if !testing.Verbose() && len(l.Omissions()) > 0 { // The log of a passing test is not shown.
+		k.print("held\n" + untested + next)
+	}
+}
+
+// untested returns what qualifies a pass, both as sentences and as short names.
+func (k *test) untested(l *ledger.Ledger, all *series) (sentences, names []string) {
+	sentences, names = l.Remarks(), l.Untested()
+	add := func(name string, more ...string) {
+		sentences = append(sentences, more...)
+		names = append(names, name)
+	}
+	if leadership.Unchanged(all.leader) {
+		add("failover", leadership.Describe(all.leader))
+	}
+	if note := k.base.EmulationNote(); note != "" {
+		add("the store's own "+k.base.Workload+" operations", note)
+	}
+	if suspended := suspendedPromises(l); suspended != nil {
+		add("the claims marked -", suspended...)
+	}
+	if total := k.ordinaryRuns(l); all.undecided != nil {
+		add(textfmt.Plural(total.Undecided, "undecided seed"),
+			fmt.Sprintf("%s (%s); the first has seed %d", total.Tally, tally.Policy, all.undecided.Spec.Seed))
+	}
+	return sentences, names
+}
+
+func wrapEach(sentences []string) (text string) {
+	for _, s := range sentences {
+		text += textfmt.Wrap(lineWidth, "", "  ", s)
+	}
+	return text
+}
+
+// print writes a line that, unlike a log, is shown without -v when go test runs in the package's directory.
+func (k *test) print(text string) {
+	fmt.Printf("assay: %s: %s\n", k.Name(), textfmt.Terminal(text))
+}
+
+// suspendedPromises returns a line for each fault that suspends claims which were checked under other faults.
+func suspendedPromises(l *ledger.Ledger) (lines []string) {
+	var all []checkers.Claim
+	promised := map[string][]checkers.Claim{} // by fault
+	for o, e := range l.Evidence {
+		if claim, _ := checkers.Define(o.Claim); e.Need > 0 && !claim.Incidental {
+			all = append(all, o.Claim)
+			promised[o.Fault] = append(promised[o.Fault], o.Claim)
+		}
+	}
+	all = checkers.SortClaims(all)
+	for _, fault := range slices.Sorted(maps.Keys(promised)) {
+		isPromised := func(c checkers.Claim) bool { return slices.Contains(promised[fault], c) }
+		suspended := slices.DeleteFunc(slices.Clone(all), isPromised)
+		if len(suspended) > 0 {
+			lines = append(lines, fmt.Sprintf("Not tested under %s: %s, which the setting does not promise under that fault.",
+				fault, checkers.ListClaims(suspended)))
+		}
+	}
+	return lines
+}
