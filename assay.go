@@ -1,13 +1,35 @@
 // Package assay tests whether a replicated store keeps its promises under faults.
 //
-// A [Subject] describes the store: its configurations, how to start a node and connect a client,
-// and what it promises. Four functions test it:
+// A [Subject] describes the store: its configurations, how to start a node and connect a client, and what it promises.
+// Package subject/subjectfile loads one from YAML. The examples use the reference store.
 //
-//   - [Test] runs a workload with many seeds under go test. It shrinks a failure, reports it, and
-//     saves it as a regression case that every later go test runs first.
-//   - [Hunt] does the same as a guided search over faults, cluster sizes and loads.
-//   - [Script] performs the operations and faults that the test chooses, and checks their history.
-//   - [Main] provides the whole assay command for your subjects.
+// # Run chaos tests
+//
+// [Test] runs a workload under faults. It shrinks a failure, reports it, and saves it as a regression case. In a file
+// with the build tag chaos, go test -tags chaos also runs it in containers.
+//
+//	func TestStore(t *testing.T) {
+//		assay.Test(t, sut.Subject(), "register", assay.In("abd"))
+//	}
+//
+// [Hunt] searches for longer, and [Script] lets the test choose each operation and fault.
+//
+// # Run every night
+//
+// [Main] makes your program the assay command for your subjects. Its command nightly tries new seeds, and follows
+// each failure until it is fixed.
+//
+//	func main() { assay.Main(sut.Subject()) }
+//
+//	$ go build -o kvtest . && ./kvtest nightly --for 30m
+//
+// # Compare N, R and W
+//
+// The command matrix shows which claims each choice of quorums keeps, and at what cost.
+//
+//	$ ./kvtest matrix --quorums 3/1/1,3/2/2 --claims no-stale-read
+//
+// # Worlds
 //
 // A subject runs in one or more worlds, depending on the interfaces that its System implements:
 // harness/program.System for an unmodified Go server in the simulator, harness/docker.System for

@@ -2,6 +2,8 @@ package assay_test
 
 import (
 	"fmt"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,7 +48,12 @@ func ExampleHunt() {
 	}
 }
 
-func ExampleMain() {
-	// The body of func main:
+func ExampleMain_nightly() {
+	os.Args = strings.Fields("kvtest nightly --world sim --setting abd --for 10s")
+	assay.Main(sut.Subject())
+}
+
+func ExampleMain_quorums() {
+	os.Args = strings.Fields("kvtest matrix --quick --quorums 3/1/1,3/2/2 --claims no-stale-read --nemesis partition")
 	assay.Main(sut.Subject())
 }

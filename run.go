@@ -26,7 +26,7 @@ func Main(subjects ...*Subject) {
 //
 // These flags of go test apply to every such test: -assay.seed, -assay.runs, -assay.for,
 // -assay.jobs, -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
-// -assay.checker, -assay.recover-within, -assay.start-timeout, -assay.twice and -assay.out.
+// -assay.checker, -assay.recover-within, -assay.start-timeout, -assay.twice, -assay.details and -assay.out.
 //
 // A test runs in the first of the worlds sim, program and docker that the setting supports;
 // [Worlds] chooses others. Containers need the build tag chaos. The tag does not move a test into

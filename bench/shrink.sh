@@ -11,7 +11,7 @@ set -eu
 cd "$(dirname "$0")/.."
 budget=${BUDGET:-60} out=$(realpath -m "${OUT:-results/shrink-bench}") ticks=$(getconf CLK_TCK)
 
-# A case is a directory under examples, and the flags of its run. It uses the first seed that fails.
+# A case is a directory under bench or examples, and the flags of its run. It uses the first seed that fails.
 three="--nemesis partition@3s,kill@4s,pause@4s --clients 60 --rate 100 --duration 60s"
 one="--nodes 1 --nemesis power@3s,pause@3s --clients 60 --duration 40s"
 declare -A cases=(
@@ -31,7 +31,7 @@ measure() (
 	name=$1
 	read -r example flags <<<"${cases[$name]:?unknown case}"
 	dir=$out/$name
-	cd "examples/$example"
+	if [[ -d bench/$example ]]; then cd "bench/$example"; else cd "examples/$example"; fi
 	go build -buildvcs=false -ldflags=-w -o "$out/$example.bin" .
 	for seed in {1..10}; do
 		[[ -d $dir/original ]] && break

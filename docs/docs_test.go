@@ -63,7 +63,7 @@ func pages(t *testing.T) (all []string) {
 		}
 		return nil
 	}))
-	require.Subset(t, all, []string{filepath.FromSlash("../README.md"), filepath.FromSlash("../examples/etcd/README.md")})
+	require.Subset(t, all, []string{filepath.FromSlash("../README.md"), filepath.FromSlash("../bench/etcd/README.md")})
 	return all
 }
 

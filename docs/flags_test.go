@@ -114,8 +114,8 @@ func (c *checker) program(dir string, args []string) []string {
 	switch name := pageName(dir); {
 	case name == "cmd/assay":
 		return c.assay(args)
-	case path.Dir(name) == "examples" && name != "examples/track-record": // assay.Main adds --subject if there are several
-		return c.assay(args, "subject")
+	case path.Dir(name) == "examples", path.Dir(name) == "bench" && name != "bench/track-record":
+		return c.assay(args, "subject") // assay.Main adds that flag if there are several
 	}
 	known := []string{"h", "help"}
 	for _, s := range c.sources.linked(dir, false) {
@@ -159,7 +159,7 @@ func (c *checker) goTest(dir string, args []string) (packages, problems []string
 // all others in the root.
 func (c *checker) check(page, text string) (problems []string) {
 	home := ".."
-	if strings.HasPrefix(pageName(page), "examples/") {
+	if dir := path.Dir(pageName(page)); strings.HasPrefix(dir, "examples") || strings.HasPrefix(dir, "bench/") {
 		home = filepath.Dir(page)
 	}
 	report := func(m mention, found []string) {
@@ -225,15 +225,15 @@ func TestCommandsUseFlagsThatExist(t *testing.T) {
 		{"", "`assay run --sead 1`", `assay run has no flag "sead"`},
 		{"", "`assay serve --seed 1`", `assay serve has no flag "seed"`},
 		{"", "`assay walk --seed 1`", `assay has no command "walk"`},
-		{"", "`go -C examples/etcd run . run --sead 1`", `assay run has no flag "sead"`},
-		{"", "`go -C bench run ./cmd/compare --sead 1`", `bench/cmd/compare has no flag "sead"`},
+		{"", "`go -C bench/etcd run . run --sead 1`", `assay run has no flag "sead"`},
+		{"", "`go -C bench/cmd run ./compare --sead 1`", `bench/cmd/compare has no flag "sead"`},
 		{"", "`go run ./nowhere`", "there is no package nowhere"},
 		{"", "`go test ./nowhere/...`", "there is no package ./nowhere/..."},
 		{"", "`go test ./docs ./nemesis -update`", `the test of nemesis has no flag "update"`},
 		{"", "`go test ./docs -bench Mentions`", "-bench Mentions selects nothing"},
 		{"", "| flag | meaning |\n| `--sead 1` | |", `assay has no flag "sead"`},
-		{"examples/etcd/README.md", "```sh\ngo test -assay.seed 1 -out runs\n```", `the test of examples/etcd has no flag "out"`},
-		{"examples/etcd/README.md", "`-seed` draws other faults", `go test has no flag "seed"`},
+		{"bench/etcd/README.md", "```sh\ngo test -assay.seed 1 -out runs\n```", `the test of bench/etcd has no flag "out"`},
+		{"bench/etcd/README.md", "`-seed` draws other faults", `go test has no flag "seed"`},
 	} {
 		problems := c.check(filepath.Join("..", cmp.Or(tc.page, "README.md")), tc.text)
 		require.Len(t, problems, 1, tc.text)

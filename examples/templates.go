@@ -1,4 +1,5 @@
 // Package examples holds the example subject files, which are also the templates of assay init.
+// This package is outside assay's supported API.
 package examples
 
 import "embed"

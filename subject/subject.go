@@ -403,7 +403,7 @@ func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error
 	}
 	if w.NeedsWatch && !slices.Contains(s.workloads(), name) {
 		return w, fmt.Errorf("workload %s needs a change feed, and subject %s offers none: "+
-			"see docs/reference/workloads.md and examples/etcd", name, s.Name)
+			"see docs/reference/workloads.md and bench/etcd", name, s.Name)
 	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
 		return w, fmt.Errorf("subject %s has no workload %s; it has: "+

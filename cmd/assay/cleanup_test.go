@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	//lint:ignore SA1019 The implementation is internal to harness.
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/results"
 )

@@ -1,5 +1,6 @@
 // Package hotkey is a workload that assay does not have: nine of ten operations are on one
 // key. A program or a test that imports it can name it. This file is all that it takes.
+// This package is outside assay's supported API.
 package hotkey
 
 import (

@@ -1,6 +1,7 @@
 // Package seats has operations and a model that assay does not have: guests book the seats of
 // flights, and cancel. A program or a test that imports it can name the workload and the model
 // "seats". This file is all that it takes.
+// This package is outside assay's supported API.
 package seats
 
 import (

@@ -1,5 +1,6 @@
 // Package rundir keeps what a run left behind. [Create] makes a run directory, whose methods
 // write its files; [Load] reads one back as a [Run].
+// This package is outside assay's supported API.
 //
 //	test.json        what was run, with the seed and the command to run it again
 //	history.assay    every operation and fault, written while the run goes on

@@ -1,6 +1,7 @@
 // Package serve serves a results directory over HTTP: its failures, runs, hunts, matrices and nightly runs, with an
 // interactive view of each run's operations. The server is read-only, executes nothing, and serves no
 // file outside the directory.
+// This package is outside assay's supported API.
 //
 // The index groups failures as package [github.com/assay-chaos/assay/results/serve/internal/triage] describes.
 // Its query parameters are setting, quorums (such as 3/2/2), world, from and to (inclusive dates in UTC), verdict,

@@ -1,6 +1,7 @@
 // Package codec writes the records of a replica as bytes, and reads them again.
 // The storage engine and the simulator's disk both keep their records so: a bit
 // that flips in the simulator meets the decoder of production.
+// This package is outside assay's supported API.
 //
 // Start with [Append] and [Decode]. [Seal] and [Open] do the same for bytes that
 // are not a record. Where the bytes are kept, and under which name, is the

@@ -1,4 +1,5 @@
 // Package engine keeps one replica's records on disk, in a Pebble database.
+// This package is outside assay's supported API.
 //
 // It implements [replica.Storage] and the durable half of the protocol core's
 // contract: writes are visible at once, become durable together (group

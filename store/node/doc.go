@@ -1,5 +1,6 @@
 // Package node runs the protocol core of store/replica as a real process: a
 // network, a disk, a clock and clients.
+// This package is outside assay's supported API.
 //
 //	clients ──HTTP──▶ handlers ────────────▶┌──────┐──▶ outboxes ──gRPC──▶ other nodes
 //	other nodes ──gRPC──▶ peer streams ────▶│ loop │

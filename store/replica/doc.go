@@ -1,6 +1,7 @@
 // Package replica is the protocol core of the reference store: one node's
 // coordinator and replica for get, put and delete with N, R and W, or with
 // compare-and-set for CASPaxos.
+// This package is outside assay's supported API.
 //
 // The core is a deterministic state machine. It does no I/O, starts no
 // goroutine, takes no lock and reads no clock; a driver (the real node in

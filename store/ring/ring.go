@@ -1,5 +1,6 @@
 // Package ring places keys on nodes: consistent hashing with virtual nodes
 // (Karger et al. 1997, in the form of Dynamo, DeCandia et al. 2007).
+// This package is outside assay's supported API.
 //
 //	token   0 ──────────────────────────────────────────▶ 2^64
 //	owner   │  2    0      1  2     0 0   1      2   1  │ wraps

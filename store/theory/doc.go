@@ -1,6 +1,7 @@
 // Package theory states which claims a quorum setting is expected to keep under given faults, and why.
 // testdata/expected.txt lists every expectation. docs/explanation/quorums.md has the main arguments;
 // this comment has the rest. Most have a message-by-message scenario in store/replica/testdata.
+// This package is outside assay's supported API.
 //
 // # Overlap
 //

@@ -4,7 +4,7 @@
 // other work disturbs them; the ratio of two systems that took turns means more
 // than either figure.
 //
-//	go -C bench run ./cmd/compare --rounds 5 --json compare.json
+//	go -C bench/cmd run ./compare --rounds 5 --json compare.json
 //
 // Both write to disk before they acknowledge, and both reads are linearizable:
 // abd 3/2/2 here, Raft with read index there. Compare-and-set is CASPaxos here, and

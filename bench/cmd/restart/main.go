@@ -2,7 +2,7 @@
 // data: how soon it serves, and how much memory it takes while anti-entropy
 // counts its keys, while clients read and write, and afterwards.
 //
-//	go -C bench run ./cmd/restart --keys 10000000
+//	go -C bench/cmd run ./restart --keys 10000000
 //
 // The data is written through store/engine, as a node that was shut down leaves
 // it; the node is the program that containers run too, with a process of its

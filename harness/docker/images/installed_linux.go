@@ -136,7 +136,8 @@ func (o overlay) findPrograms(name string) ([]string, error) {
 		}
 	}
 	if strings.Contains(name, "/") {
-		return nil, fmt.Errorf("program %q is not installed: no file matches", name)
+		return nil, fmt.Errorf("program %q is not installed: no file matches; "+
+			"install its package on this machine, or name a registry image, as in image: postgres:15", name)
 	}
 	return nil, fmt.Errorf("program %q is not installed: it is in neither PATH nor an sbin directory; "+
 		"install it, or give its path", name)

@@ -208,6 +208,7 @@ func TestTables(t *testing.T) {
 	} {
 		h, err := Import(strings.NewReader(in), "h")
 		if assert.NoError(t, err, name) {
+			want.UnitGuessed = !strings.Contains(in, "time_ns")
 			assert.Equal(t, want, h, name)
 		}
 	}

@@ -1,5 +1,5 @@
 // Package trackrecord reproduces published bugs of real systems and generates the pages that count
-// and list them. It is the command examples/track-record.
+// and list them. It is the command bench/track-record.
 //
 // The subjects are separate modules, so the package builds each one and runs its command line, as a
 // reader of the pages would. It reads the JSON output and the run directories.

@@ -36,7 +36,7 @@ func TestHeadlineOfHuntsCountsEveryBugOnce(t *testing.T) {
 		{ID: "unreachable", Hunt: &Hunt{Unreachable: "It needs a large value."}},
 		{ID: "real-time"},
 	})
-	require.Contains(t, b.String(), "on average **1.5 of the 4 simulator bugs**. The median find takes 20 CPU seconds.")
+	require.Contains(t, b.String(), "on average **1.5 of the 4 tuning bugs**. The median find takes 20 CPU seconds.")
 }
 
 func TestHeldOutBugsAreReportedSeparately(t *testing.T) {
@@ -45,12 +45,12 @@ func TestHeldOutBugsAreReportedSeparately(t *testing.T) {
 	page := func() string {
 		var b markdown
 		b.huntTotals([]*Row{known, heldOut})
-		require.Contains(t, b.String(), "**1 of the 1 simulator bug**. The median find takes 10 CPU seconds.")
+		require.Contains(t, b.String(), "**1 of the 1 tuning bug**. The median find takes 10 CPU seconds.")
 		return b.String()
 	}
-	require.Contains(t, page(), "No hunt has been measured for the 1 held-out bug.")
+	require.Contains(t, page(), "No hunt has been measured for the 1 other bug.")
 	heldOut.Hunts = []HuntResult{{Found: true, CPU: time.Minute}, {CPU: findLimit}}
-	require.Contains(t, page(), "**0.5 of the 1 held-out bug**. The median find takes 60 CPU seconds.")
+	require.Contains(t, page(), "**0.5 of the 1 other bug**. The median find takes 60 CPU seconds.")
 }
 
 func TestHeldOutRowsAreHuntedOnlyByName(t *testing.T) {

@@ -33,9 +33,9 @@ func (b *markdown) huntTotals(bugs []*Row) {
 		return
 	}
 	b.block("## Found by the default hunt")
-	b.huntTotal(inView, "simulator bug",
-		"The scenarios were developed with these bugs in view, so expect less on an unknown server.")
-	b.huntTotal(heldOut, "held-out bug", "The search was not tuned on them, but their titles were in view.")
+	b.huntTotal(inView, "tuning bug",
+		"The search was tuned on these of the bugs that run in the simulator, so expect less on an unknown server.")
+	b.huntTotal(heldOut, "other bug", "The search was not tuned on them, but their titles were known.")
 	b.block("%s", huntMethod)
 }
 
@@ -57,7 +57,7 @@ func (b *markdown) huntTotal(rows []*Row, noun, note string) {
 			}
 		}
 	}
-	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
+	summary := fmt.Sprintf("Given no hints, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
 		expected, textfmt.Plural(len(rows), noun))
 	slices.Sort(times)
 	if times != nil {
@@ -70,8 +70,8 @@ func (b *markdown) huntTotal(rows []*Row, noun, note string) {
 // huntTables adds the outcome of every default hunt.
 func (b *markdown) huntTables(bugs []*Row) {
 	inView, heldOut := huntGroups(bugs)
-	b.huntTable("Default hunts of the bugs that were in view", inView)
-	b.huntTable("Default hunts of the held-out bugs", heldOut)
+	b.huntTable("Default hunts of the bugs that were used for tuning", inView)
+	b.huntTable("Default hunts of the other bugs", heldOut)
 }
 
 func (b *markdown) huntTable(heading string, rows []*Row) {

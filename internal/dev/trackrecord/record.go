@@ -17,7 +17,7 @@ import (
 
 // The files of the record, from the repository's root and within a row's directory.
 const (
-	toolDir = "examples/track-record"
+	toolDir = "bench/track-record"
 	rowsDir = toolDir + "/bugs"
 
 	overviewFile = "docs/track-record.md"

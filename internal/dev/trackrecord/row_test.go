@@ -79,8 +79,8 @@ func TestDigestCoversOnlyTheRecipe(t *testing.T) {
 }
 
 func TestCommandsOfARecipe(t *testing.T) {
-	module := Recipe{Dir: "examples/etcd", Args: []string{"--nemesis", "disk:bitflip:files=*.wal"}, Affected: "v1", Fixed: "v2"}
-	require.Equal(t, "go -C examples/etcd run . run --nemesis 'disk:bitflip:files=*.wal' --release v1 --runs 3", module.shellCommand(module.runArgs(false, 3)...))
+	module := Recipe{Dir: "bench/etcd", Args: []string{"--nemesis", "disk:bitflip:files=*.wal"}, Affected: "v1", Fixed: "v2"}
+	require.Equal(t, "go -C bench/etcd run . run --nemesis 'disk:bitflip:files=*.wal' --release v1 --runs 3", module.shellCommand(module.runArgs(false, 3)...))
 	require.Equal(t, []string{"run", "--nemesis", "disk:bitflip:files=*.wal", "--release", "v2", "--runs", "3"}, module.runArgs(true, 3))
 	file := Recipe{Dir: "examples/redis", File: "a.yaml", Affected: "7.0", FixedArgs: []string{"--setting", "always"}}
 	require.Equal(t, "go run ./cmd/assay run -f examples/redis/a.yaml --setting always --release 7.0 --runs 2", file.shellCommand(file.runArgs(true, 2)...))

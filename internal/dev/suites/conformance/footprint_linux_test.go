@@ -23,6 +23,7 @@ import (
 	"github.com/google/nftables"
 	"github.com/stretchr/testify/require"
 
+	//lint:ignore SA1019 The implementation is internal to harness.
 	"github.com/assay-chaos/assay/harness/docker/agent"
 )
 

@@ -34,6 +34,15 @@ var moved = map[string]string{
 	"results/nightly":     "internal/campaign/nightly",
 }
 
+// replacements deprecates the aliases of internal packages. Those of experiment and trial are supported, because no
+// other package executes a single run.
+var replacements = map[string]string{
+	"harness/internal/agent":    "the packages harness/docker and harness/local, which start their own agents",
+	"internal/campaign/hunt":    "[" + module + ".Hunt], or the command hunt",
+	"internal/campaign/matrix":  "the command matrix of [" + module + ".Main]",
+	"internal/campaign/nightly": "the command nightly of [" + module + ".Main]",
+}
+
 // An alias file repeats the signatures and documentation of the names that it declares. To export
 // another name, add any declaration of it to the file and run this test with -update.
 func TestAliasFilesAreCurrent(t *testing.T) {
@@ -120,9 +129,12 @@ func (w *aliasWriter) file() []byte {
 	}
 	require.Empty(w.t, slices.Sorted(maps.Keys(w.names)), "released names that %s lacks", w.target)
 
-	about := fmt.Sprintf("Package %s has moved to [%s/%s].", p.Name, module, w.target)
+	about := fmt.Sprintf("Package %s has moved.\n\nDeprecated: Use [%s/%s].", p.Name, module, w.target)
 	if internal {
 		about = fmt.Sprintf("%s\n\nThe implementation is in %s.", p.Synopsis(p.Doc), w.target)
+	}
+	if replacement := replacements[w.target]; replacement != "" {
+		about += "\n\nDeprecated: Use " + replacement + "."
 	}
 	standard, others := "", fmt.Sprintf("%q\n", module+"/"+w.target)
 	for _, name := range p.Imports {

@@ -132,7 +132,7 @@ func storeSurvival(t *testing.T, b breaks) (s survival) {
 
 // buntDBSurvival saves a published bug again, from its case in the track record, and edits the server.
 func buntDBSurvival(t *testing.T, name string) (s survival) {
-	files, err := filepath.Glob(filepath.Join(root, "examples/track-record/bugs", name, "recovers-*.json"))
+	files, err := filepath.Glob(filepath.Join(root, "bench/track-record/bugs", name, "recovers-*.json"))
 	require.NoError(t, err)
 	require.Len(t, files, 1)
 	test, err := results.ReadTest(files[0])
@@ -153,7 +153,7 @@ func buntDBSurvival(t *testing.T, name string) (s survival) {
 // buntDB returns a subject whose server starts with further statements, which use package os.
 func buntDB(t *testing.T, statements string) *subject.Subject {
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(root, "examples/engines"))))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(root, "bench/engines"))))
 	if statements != "" {
 		source := strings.Join([]string{"package main", `import "os"`, "func init() {", statements, "}"}, "\n")
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "buntdb/edit.go"), []byte(source), 0o644))

@@ -43,7 +43,7 @@ var located = []locatedBug{
 	{"node-nosync", "cmd/assay", "the log is not synced", nodePower, 1, 60, []string{"engine.(*Engine).syncLoop", "engine.(*Engine).syncLoop.func1"}},
 	{"node-durable", "cmd/assay", "written counts as durable", nodePower, 1, 60, []string{"engine.(*Engine).Apply"}},
 	{"node-nowait", "cmd/assay", "the node does not wait for its engine", nodePower, 1, 60, []string{"node.(*loop).tell"}},
-	{"etcd-3.5.4", "examples/etcd", "", "--subject alone --setting v3.5.4 " + onePower, 4, 60, []string{"etcdserver.(*raftNode).start.func1"}},
+	{"etcd-3.5.4", "bench/etcd", "", "--subject alone --setting v3.5.4 " + onePower, 4, 60, []string{"etcdserver.(*raftNode).start.func1"}},
 }
 
 // BenchmarkExplain finds a failing run for each bug and explains it. It reports whether the window

@@ -10,8 +10,8 @@ import (
 
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/subjectfile"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func TestSubjectAndScenarioFiles(t *testing.T) {

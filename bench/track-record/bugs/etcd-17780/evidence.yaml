@@ -1,0 +1,33 @@
+# Generated from bug.yaml and result.json by go run ./bench/track-record --page. Do not edit.
+# Run the commands from the repository's root.
+system: etcd
+title: A member that crashes before a compaction is recorded as finished restarts at an earlier revision, and reuses revisions
+link: https://github.com/etcd-io/etcd/issues/17780
+command: |-
+  go -C bench/etcd run . run --workload watch --nodes 1 --nemesis action:compact@500ms,kill:quick@1s --with compaction-batch-limit=1,backend-batch-interval=5s,heartbeat-interval=20,election-timeout=200 --duration 16s --rate 10 --keys 3 --claims monotonic-revisions --release v3.5.8 --runs 20 --keep-going
+claim: monotonic-revisions
+evidence:
+  - log: '5.423 n0 | {"level":"warn","ts":"2026-01-01T00:00:05.492402Z","caller":"mvcc/kvstore.go:397","msg":"compaction encountered error","error":"mvcc: required revision is a future revision"}'
+reason: |-
+  The restarted member logs the error of the report: its revision is below that of the compaction that it
+  resumes. The compaction had removed the latest revision, which was a delete. The fix is in v3.5.14.
+measured:
+  world: program
+  version: etcd 3.5.8
+  runs: 20
+  broken: 2
+  finds: 2
+  per-run: 0.73 s CPU
+  first-find: 2.4 s CPU
+  commit: 2474869d
+  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+fix:
+  command: |-
+    go -C bench/etcd run . run --workload watch --nodes 1 --nemesis action:compact@500ms,kill:quick@1s --with compaction-batch-limit=1,backend-batch-interval=5s,heartbeat-interval=20,election-timeout=200 --duration 16s --rate 10 --keys 3 --claims monotonic-revisions --release v3.5.16 --runs 20 --keep-going
+  held: 20
+regression-case:
+  command: |-
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-17780/monotonic-revisions-1-0c67c5.json
+  operations: 89
+  faults: 8
+  shrunk: true

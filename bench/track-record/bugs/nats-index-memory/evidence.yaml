@@ -1,0 +1,37 @@
+# Generated from bug.yaml and result.json by go run ./bench/track-record --page. Do not edit.
+# Run the commands from the repository's root.
+system: NATS
+title: One flipped bit in a message's sequence number makes the server allocate memory until it crashes
+command: |-
+  go -C bench/nats run . run --setting sync-always --workload log --nodes 1 --with cipher=aes --nemesis 'disk:bitflip:count=12:files=LOG/msgs/*.blk@4s-5s,kill:stop:same@after=disk' --rate 20 --duration 12s --recover-within 5s --start-timeout 15s --claims no-crash --release v2.15.3 --runs 16 --keep-going
+claim: no-crash
+evidence:
+  - log: '7.073 n0 | fatal error: out of memory'
+  - log: n0 | github.com/nats-io/nats-server/v2/server.(*msgBlock).indexCacheBuf(0xfd4000, {0x1040000, 0x9e5, 0x40000})
+reason: |-
+  `indexCacheBuf` reads each record's sequence number before any checksum is verified, and appends an index
+  entry for every number that it skips. It compares the result with the block's last sequence number only
+  afterwards. A flip in a high bit thus asks for billions of entries for a block of a few kilobytes. The row
+  encrypts the files only because assay flips bytes that are not zero, and the high bytes are zero otherwise. A
+  search of the project's issues found no report; pull request 5238 guards only a block's first and last
+  sequence numbers.
+confirmation: |-
+  a native build without encryption. Publish three messages, stop the server, set bit 40 of the second record's
+  sequence number in the 96-byte file `1.blk`, and start it under `ulimit -d 500000`. It runs out of memory in
+  the same function.
+measured:
+  world: program
+  version: nats-server 2.15.3
+  runs: 16
+  broken: 5
+  finds: 5
+  per-run: 2.5 s CPU
+  first-find: 16 s CPU
+  commit: cc670df4
+  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+regression-case:
+  command: |-
+    go -C bench/nats run . replay ../track-record/bugs/nats-index-memory/no-crash-7-373b8a.json
+  operations: 185
+  faults: 2
+  shrunk: true
