@@ -3,6 +3,8 @@
 // Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
 // The implementation is in internal/campaign/hunt.
+//
+// Deprecated: Use [github.com/assay-chaos/assay.Hunt], or the command hunt.
 package hunt
 
 import (

@@ -5,6 +5,8 @@
 // Package matrix runs every setting under every mix of faults with many seeds, and compares the verdicts with what is promised.
 //
 // The implementation is in internal/campaign/matrix.
+//
+// Deprecated: Use the command matrix of [github.com/assay-chaos/assay.Main].
 package matrix
 
 import (

@@ -5,6 +5,8 @@
 // Package nightly spends a time budget on looking for broken promises.
 //
 // The implementation is in internal/campaign/nightly.
+//
+// Deprecated: Use the command nightly of [github.com/assay-chaos/assay.Main].
 package nightly
 
 import (
@@ -129,7 +131,10 @@ type Config = nightly.Config
 //		Needs []string `json:"needs,omitempty"`
 //		// Accepted is the reason for which the failure does not affect the verdict, or "".
 //		Accepted string `json:"accepted,omitempty"`
+//		// Description replaces Reason in reports, if it is present.
+//		Description rundir.Description `json:"description,omitzero"`
 //	}
+//	func (f *Failure) Sentence() string
 type Failure = nightly.Failure
 
 // Known is an entry of failing.json: a run that once broke a promise. It is run again every night,
@@ -200,6 +205,10 @@ type Stage = nightly.Stage
 //		NotReproduced []string `json:"not_reproduced,omitempty"`
 //		// Ledger decides the verdict, and the other fields describe it. Summaries of earlier releases have none.
 //		Ledger *ledger.Ledger `json:"ledger,omitempty"`
+//		// Enough estimates the budget for the runs that lacked time: those that a verdict needs if it is unknown, or else all.
+//		Enough time.Duration `json:"enough_ns,omitempty"`
+//		// Commit is the git commit of the tested store, if it is known.
+//		Commit string `json:"commit,omitempty"`
 //		// Notes are remarks that do not affect the verdict, as sentences.
 //		Notes []string      `json:"notes,omitempty"`
 //		Assay results.Build `json:"assay"`

@@ -5,6 +5,8 @@
 // Package agent implements the helper programs of the docker and local worlds.
 //
 // The implementation is in harness/internal/agent.
+//
+// Deprecated: Use the packages harness/docker and harness/local, which start their own agents.
 package agent
 
 import (
