@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"strings"
 	"sync"
 	"testing"
 	"testing/fstest"
@@ -56,6 +57,7 @@ type server struct {
 	mu     sync.Mutex
 	data   map[string]string
 	writes int
+	stop   func()
 }
 
 func (s *server) handle(_ any, stream grpc.ServerStream) error {
@@ -87,6 +89,16 @@ func (s *server) handle(_ any, stream grpc.ServerStream) error {
 		out.Set(reply.ByName("problem"), protoreflect.ValueOf("no quorum"))
 	case "unavailable":
 		return status.Error(codes.Unavailable, "no quorum")
+	case "after-headers":
+		_ = stream.SendHeader(nil)
+		return status.Error(codes.Unavailable, "no quorum")
+	case "oversized":
+		out.Set(reply.ByName("value"), protoreflect.ValueOf(strings.Repeat("x", 5<<20)))
+	case "no-message":
+		return nil
+	case "crash":
+		go s.stop()
+		<-stream.Context().Done()
 	case "invalid":
 		return status.Error(codes.InvalidArgument, "bad key")
 	}
@@ -103,6 +115,7 @@ func serve(t *testing.T, reflects bool) (*server, driver.Cluster) {
 		}
 		return s.handle(nil, stream)
 	}))
+	s.stop = g.Stop
 	if reflects {
 		registry := new(protoregistry.Files)
 		require.NoError(t, registry.RegisterFile(files[0]))
@@ -158,6 +171,19 @@ func TestFailedWritesAreUnknownAndSentOnce(t *testing.T) {
 	err := open(t, d, c).Put(t.Context(), "invalid", "1")
 	require.ErrorContains(t, err, "INVALID_ARGUMENT: bad key")
 	require.True(t, harness.IsDefinite(err))
+}
+
+func TestOnlyTheServersStatusIsDefinite(t *testing.T) {
+	d := described(t)
+	d.Status.Unchanged = []string{"UNAVAILABLE", "INTERNAL", "RESOURCE_EXHAUSTED"}
+	for key, definite := range map[string]bool{
+		"unavailable": true, "after-headers": true, "crash": false, "oversized": false, "no-message": false,
+	} {
+		_, c := serve(t, false)
+		err := open(t, d, c).Put(t.Context(), key, "1")
+		require.Error(t, err, key)
+		require.Equal(t, definite, harness.IsDefinite(err), "%s: %v", key, err)
+	}
 }
 
 func TestAWriteWithoutAConnectionHasFailed(t *testing.T) {

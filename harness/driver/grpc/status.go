@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/assay-chaos/assay/harness/driver/http"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
@@ -59,13 +60,14 @@ func (s Status) asHTTP() (h http.Status, err error) {
 
 // diagnose makes the error of a readiness check permanent if waiting cannot resolve it.
 func (s Status) diagnose(err error) error {
-	status, ok := errors.AsType[*httpkv.StatusError](err)
+	code := httpStatus(status.Code(err)) // The library derives one from a response that is not gRPC.
+	if answer, ok := errors.AsType[*httpkv.StatusError](err); ok {
+		code = answer.Code
+	}
 	switch {
-	case !ok:
-		return err
-	case status.Code == httpStatus(codes.NotFound) && s.Absent == nil:
+	case code == httpStatus(codes.NotFound) && s.Absent == nil:
 		return kvdriver.Permanent(fmt.Errorf("%w: if that means an absent key, list NOT_FOUND in status.absent", err))
-	case status.Code == httpStatus(codes.Unimplemented), status.Code == httpStatus(codes.Unauthenticated):
+	case code == httpStatus(codes.Unimplemented), code == httpStatus(codes.Unauthenticated):
 		return kvdriver.Permanent(fmt.Errorf("%w: check the driver's requests and metadata", err))
 	}
 	return err

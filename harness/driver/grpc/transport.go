@@ -37,7 +37,7 @@ type transport struct {
 // backoff keeps a restarted node from appearing slow to recover.
 var dialOptions = []grpc.DialOption{
 	grpc.WithTransportCredentials(insecure.NewCredentials()),
-	grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithNoProxy(),
+	grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithNoProxy(), grpc.WithStatsHandler(trailerWatch{}),
 	grpc.WithConnectParams(grpc.ConnectParams{
 		Backoff:           backoff.Config{BaseDelay: 20 * time.Millisecond, Multiplier: 1, MaxDelay: 20 * time.Millisecond},
 		MinConnectTimeout: time.Second,
@@ -59,7 +59,8 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, kvdriver.Permanent(err)
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	var end trailers
+	ctx, cancel := context.WithCancel(context.WithValue(ctx, trailerWatch{}, &end))
 	defer cancel()
 	stream, err := t.conn.NewStream(ctx, &grpc.StreamDesc{}, r.URL.Path)
 	if err != nil {
@@ -74,6 +75,9 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if err != nil {
 		s := status.Convert(err)
+		if !end.carried(s) {
+			return nil, err
+		}
 		return response(s.Code(), []byte(s.Message())), nil
 	}
 	body, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(output)
