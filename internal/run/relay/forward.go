@@ -2,6 +2,7 @@ package relay
 
 import (
 	"context"
+	"io"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -77,6 +78,8 @@ func (r *Relay) forward(ctx context.Context, reset func(), d *direction, from, t
 			}
 			m, resets := r.send(d, slices.Clone(buffer[:n]))
 			if resets {
+				_ = from.SetReadDeadline(time.Now().Add(d.resetDelay)) // It fails only if the connection has ended.
+				_, _ = io.Copy(io.Discard, from)
 				reset()
 				return
 			}
@@ -94,7 +97,9 @@ func (r *Relay) forward(ctx context.Context, reset func(), d *direction, from, t
 	r.mu.Lock()
 	r.awaitOpen(d)
 	r.mu.Unlock()
-	_ = to.CloseWrite() // It fails only if the connection has ended.
+	if ctx.Err() == nil { // An orderly end must not overtake a reset.
+		_ = to.CloseWrite() // It fails only if the connection has ended.
+	}
 }
 
 // send counts a message, and draws its fate. The first message under a reset is always affected.

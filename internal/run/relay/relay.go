@@ -37,7 +37,13 @@ type direction struct {
 	link    harness.Link
 	traffic harness.Traffic
 	carried *harness.Carried
+	// resetDelay is how long a connection's messages are discarded before it is reset.
+	resetDelay time.Duration
 }
+
+// replyResetDelay lets a node finish a request whose reply is to be lost. Its first message need not be the reply:
+// a gRPC server sends a ping when a request arrives, and cancels the request if the connection breaks.
+const replyResetDelay = 500 * time.Millisecond
 
 // Start listens on the loopback interface, and forwards connections to a node until [Relay.Stop].
 func Start(w harness.World, node int, target func() string) (*Relay, error) {
@@ -48,6 +54,7 @@ func Start(w harness.World, node int, target func() string) (*Relay, error) {
 	r := &Relay{World: w, target: target, listener: listener, cuts: map[string][]harness.Link{}}
 	r.requests = direction{link: harness.Link{From: harness.Clients, To: node}, carried: new(harness.Carried)}
 	r.replies = direction{link: harness.Link{From: node, To: harness.Clients}, carried: new(harness.Carried)}
+	r.replies.resetDelay = replyResetDelay
 	r.restored = sync.NewCond(&r.mu)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.tasks.Go(r.accept)
