@@ -343,8 +343,11 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 	return d.noteUnsupported("fallocate", fs.ToErrno(err))
 }
 
+// fsyncDataOnly is FUSE_FSYNC_FDATASYNC, the flag of a sync that may omit extended attributes.
+const fsyncDataOnly = 1
+
 // Fsync makes durable what was written to the file before, through whichever descriptor.
-func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Errno {
+func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall.Errno {
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -363,6 +366,9 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	errno := n.admitLocked(harness.DiskSync, "", harness.NoOffset)
 	if errno == fs.OK && d.model.IgnoreSync(n.self()) {
 		return fs.OK
+	}
+	if errno == fs.OK && flags&fsyncDataOnly == 0 {
+		d.names.syncXattrs(n.inode(), onClock(began))
 	}
 	h, isFile := f.(*handle)
 	if !isFile {

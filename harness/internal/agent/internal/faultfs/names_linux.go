@@ -124,9 +124,11 @@ func (j *nameLog) commit(t int64) { j.CommitBefore(t+1, (*nameChange).release) }
 
 // syncFile records a sync of a file that began at t. Metadata reports that it has a new size or new blocks.
 func (j *nameLog) syncFile(ino uint64, t int64, metadata bool) {
-	saved := func(e journal.Entry[nameChange]) bool { return e.At <= t && (metadata || e.Change.ino == ino) }
+	saved := func(e journal.Entry[nameChange]) bool {
+		ownName := e.Change.ino == ino && e.Change.xattr == nil
+		return e.At <= t && (metadata || ownName)
+	}
 	j.SyncFile(j.LastOf(saved))
-	j.syncXattrs(ino, t)
 }
 
 // syncXattrs makes the attributes that a file or directory had at t durable under every kind of loss.
@@ -142,7 +144,6 @@ func (j *nameLog) syncXattrs(ino uint64, t int64) {
 func (j *nameLog) syncDir(ino uint64, t int64) {
 	last := j.Last(func(e journal.Entry[nameChange]) bool { return e.At <= t })
 	j.SyncDir(last.Seq, func(c nameChange) bool { return slices.Contains(c.dirs, ino) }, (*nameChange).release)
-	j.syncXattrs(ino, t)
 }
 
 // lastName returns the latest path that the journal has of a file; "": none.

@@ -96,7 +96,11 @@ func (n *node) Getxattr(_ context.Context, name string, into []byte) (uint32, sy
 	if !strings.HasPrefix(name, userSpace) { // the kernel asks for security.capability before a write
 		return 0, syscall.EOPNOTSUPP
 	}
-	return n.query(func(path string) (int, error) { return unix.Getxattr(path, name, into) })
+	size, errno := n.query(func(path string) (int, error) { return unix.Getxattr(path, name, into) })
+	if errno == fs.OK {
+		n.disk.Files.read(n.inode())
+	}
+	return size, errno
 }
 
 func (n *node) Listxattr(_ context.Context, into []byte) (uint32, syscall.Errno) {
@@ -117,6 +121,9 @@ func (n *node) Listxattr(_ context.Context, into []byte) (uint32, syscall.Errno)
 
 func (n *node) Setxattr(_ context.Context, name string, value []byte, flags uint32) syscall.Errno {
 	errno := n.changeXattr(name, func(path string) error { return unix.Setxattr(path, name, value, int(flags)) })
+	if errno == fs.OK {
+		n.disk.Files.wrote(n.inode(), len(name)+len(value), func() string { return n.Path(n.Root()) })
+	}
 	space, _, _ := strings.Cut(name, ".")
 	return n.disk.noteUnsupported(fmt.Sprintf("setxattr in the namespace %q", space), errno)
 }

@@ -46,12 +46,14 @@ func TestXattrsInAPowerLoss(t *testing.T) {
 	changed := map[string][]byte{"user.changed": []byte("new"), "user.added": []byte("new")}
 	for name, c := range map[string]struct {
 		sync, syncDir, unlink bool
+		flags                 uint32
 		loss                  harness.PowerLoss
 		want                  map[string][]byte
 	}{
 		"unsynced":             {loss: harness.LoseUnsynced, want: oldXattrs},
 		"synced":               {sync: true, loss: harness.LoseUnsynced, want: changed},
 		"synced and reordered": {sync: true, loss: harness.LoseReordered, want: changed},
+		"fdatasync":            {sync: true, flags: fsyncDataOnly, loss: harness.LoseUnsynced, want: oldXattrs},
 		"journal committed":    {syncDir: true, loss: harness.LoseUnsynced, want: changed},
 		"unsynced and removed": {unlink: true, loss: harness.LoseUnsynced, want: oldXattrs},
 		"synced and removed":   {sync: true, unlink: true, loss: harness.LoseUnsynced, want: changed},
@@ -67,7 +69,7 @@ func TestXattrsInAPowerLoss(t *testing.T) {
 			}
 			require.Zero(t, file.Removexattr(ctx, "user.removed"))
 			if c.sync {
-				require.Zero(t, file.Fsync(ctx, h, 0))
+				require.Zero(t, file.Fsync(ctx, h, c.flags))
 			}
 			if c.syncDir {
 				require.Zero(t, root.Fsync(ctx, nil, 0))
@@ -85,6 +87,19 @@ func TestXattrsInAPowerLoss(t *testing.T) {
 			require.Equal(t, c.want, storedXattrs(t, root), name)
 		})
 	}
+}
+
+func TestXattrsCountAsData(t *testing.T) {
+	root, file := attributedFile(t)
+	files := &root.disk.Files
+	files.Watch("/data")
+	require.Zero(t, file.Setxattr(t.Context(), "user.value", []byte("7"), 0))
+	require.EqualValues(t, 1, files.Use(nil).Writes)
+	files.Start("/data")
+	require.Equal(t, []string{"/data/f"}, files.Use(nil).Unread)
+	_, errno := file.Getxattr(t.Context(), "user.value", make([]byte, 1))
+	require.Zero(t, errno)
+	require.Equal(t, []string{"/data/f"}, files.Use(nil).Written)
 }
 
 func TestSnapshotsKeepXattrs(t *testing.T) {
