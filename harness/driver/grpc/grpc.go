@@ -100,9 +100,12 @@ func asHTTP(request string) (string, error) {
 func (d Driver) http() (h http.Driver, err error) {
 	h = http.Driver{
 		Delete: "none", Value: d.Value, LocalValue: d.LocalValue, Siblings: d.Siblings,
-		ContextField: d.ContextField, InitialContext: d.InitialContext, Swapped: d.Swapped, Seen: d.Seen,
+		InitialContext: d.InitialContext, Swapped: d.Swapped, Seen: d.Seen,
 		Succeeded: d.Succeeded, Error: d.Error, OmitsEmpty: true, Base64: d.Base64,
 		Headers: d.Metadata, RequestHeaders: d.RequestMetadata, SecretHeaders: d.SecretMetadata,
+	}
+	if d.ContextField != "" {
+		h.ContextHeader = contextHeader
 	}
 	listsSiblings := d.Siblings != "" && d.Siblings != "none"
 	if d.Read == "" || d.Write == "" || (d.Value == "" && !listsSiblings) {

@@ -27,13 +27,19 @@ import (
 
 const storeProto = `syntax = "proto3";
 package kv;
+import "google/protobuf/timestamp.proto";
+import "google/protobuf/wrappers.proto";
 service Store {
   rpc Get(Pair) returns (Reply);
   rpc Put(Pair) returns (Reply);
   rpc Watch(Pair) returns (stream Reply);
 }
-message Pair { string key = 1; string value = 2; bytes raw = 3; }
-message Reply { string value = 1; bool ok = 2; string problem = 3; repeated Pair all = 4; }`
+message Pair { string key = 1; string value = 2; bytes raw = 3; int64 version = 4; google.protobuf.Timestamp at = 5; }
+enum Result { UNSPECIFIED = 0; OK = 1; }
+message Reply {
+  string value = 1; bool ok = 2; string problem = 3; repeated Pair all = 4;
+  int64 version = 5; google.protobuf.Timestamp at = 6; Result result = 7; google.protobuf.StringValue wrapped = 8;
+}`
 
 func reflecting() Driver {
 	return Driver{
@@ -118,7 +124,9 @@ func serve(t *testing.T, reflects bool) (*server, driver.Cluster) {
 	s.stop = g.Stop
 	if reflects {
 		registry := new(protoregistry.Files)
-		require.NoError(t, registry.RegisterFile(files[0]))
+		for _, file := range files {
+			require.NoError(t, registry.RegisterFile(file))
+		}
 		options := reflection.ServerOptions{Services: g, DescriptorResolver: registry}
 		grpc_reflection_v1.RegisterServerReflectionServer(g, reflection.NewServerV1(options))
 	}
@@ -154,6 +162,30 @@ func TestReadsAndWrites(t *testing.T) {
 			require.Equal(t, `{"value":"7"}`, reply)
 		})
 	}
+}
+
+func TestTypesOfContexts(t *testing.T) {
+	_, c := serve(t, false)
+	versioned := func(field string) workloads.KV {
+		d := described(t)
+		d.ContextField = field
+		d.Write = `kv.Store/Put {"key": "{key}", "value": "{value}", "` + field + `": "{context}"}`
+		return open(t, d, c)
+	}
+	require.NoError(t, versioned("at").Put(t.Context(), "k", "7"))
+	value, err := versioned("version").Get(t.Context(), "k") // The version is 0.
+	require.NoError(t, err)
+	require.Equal(t, "7", value)
+}
+
+func TestAnAbsentKeyHasNoVersionZero(t *testing.T) {
+	d := described(t)
+	files, err := d.checkedSchema()
+	require.NoError(t, err)
+	read, err := files.method(d.Read)
+	require.NoError(t, err)
+	d.ContextField = "version"
+	require.Empty(t, d.contextOf(dynamicpb.NewMessage(read.Output()), []byte("{}")))
 }
 
 func TestFailedWritesAreUnknownAndSentOnce(t *testing.T) {
@@ -204,6 +236,10 @@ func TestMistakesInOptions(t *testing.T) {
 		"set base64":             func(d *Driver) { d.Read = `kv.Store/Get {"raw": "{key}"}` },
 		"has no all.0.values":    func(d *Driver) { d.Value = "all.0.values" },
 		"all.0.raw has the type": func(d *Driver) { d.Value = "all.0.raw" },
+		"has the type enum":      func(d *Driver) { d.Succeeded = "result" },
+		"is a single string":     func(d *Driver) { d.Value = "wrapped.value" },
+		"end the path there":     func(d *Driver) { d.ContextField = "at.seconds" },
+		"{context} in quotes":    func(d *Driver) { d.ContextField, d.Write = "at", `kv.Store/Put {"at": {context}}` },
 		"that error names":       func(d *Driver) { d.Error = "error" },
 		"name of an error code":  func(d *Driver) { d.Status.Absent = []string{"404"} },
 		"NOT_FOUND is listed tw": func(d *Driver) { d.Status.Mismatch = []string{"NOT_FOUND"} },

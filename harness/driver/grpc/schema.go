@@ -52,9 +52,15 @@ func (s schema) method(request string) (protoreflect.MethodDescriptor, error) {
 	return nil, textfmt.Unknown("method", fmt.Sprintf("%s/%s", service, name), slices.Compact(known))
 }
 
+var emptyString = regexp.MustCompile(`:\s*""`)
+
 func parseInput(m protoreflect.MethodDescriptor, text string) (proto.Message, error) {
 	input := dynamicpb.NewMessage(m.Input())
-	if err := protojson.Unmarshal([]byte(cmp.Or(strings.TrimSpace(text), "{}")), input); err != nil {
+	err := protojson.Unmarshal([]byte(cmp.Or(strings.TrimSpace(text), "{}")), input)
+	if err != nil { // An absent context in quotes is not a valid number or time.
+		err = protojson.Unmarshal([]byte(emptyString.ReplaceAllString(text, ": null")), input)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s is not a valid %s: %w", strings.TrimSpace(text), m.Input().FullName(), err)
 	}
 	return input, nil
@@ -95,24 +101,32 @@ func (d Driver) checkedSchema() (schema, error) {
 // so a misspelt field would otherwise read as an absent key.
 func (d Driver) check(s schema) error {
 	errorFits := d.Error == ""
+	var contextType string // known after the first operation, which is the read
 	for _, o := range d.operations() {
 		m, err := s.method(o.request)
 		if err == nil {
-			err = d.checkInput(m, o.request)
+			err = d.checkInput(m, o.request, contextType)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", o.name, err)
 		}
 		for _, path := range o.fields {
-			kind, err := fieldKind(m.Output(), path)
+			typ, err := fieldType(m.Output(), path)
 			if err != nil {
 				return fmt.Errorf("the response to %s has no %s: %w", o.name, path, err)
 			}
-			if kind == protoreflect.BytesKind && path != d.ContextField && !d.Base64 {
+			isFlag := path == d.Succeeded || path == d.Swapped
+			switch {
+			case isFlag && !slices.Contains([]string{"", "bool", "string"}, typ):
+				return fmt.Errorf("the field %s has the type %s, and is never true: name a bool, or use the driver exec",
+					path, typ)
+			case path == d.ContextField:
+				contextType = typ
+			case typ == "bytes" && !d.Base64:
 				return fmt.Errorf("the field %s has the type bytes: set base64 to true", path)
 			}
 		}
-		_, err = fieldKind(m.Output(), d.Error)
+		_, err = fieldType(m.Output(), d.Error)
 		errorFits = errorFits || err == nil
 	}
 	if !errorFits {
@@ -121,11 +135,21 @@ func (d Driver) check(s schema) error {
 	return nil
 }
 
+// quotedSamples has a value of each type whose JSON form is valid only in quotes.
+var quotedSamples = map[string]string{
+	"bytes": `"1234"`, "google.protobuf.Timestamp": `"2000-01-01T00:00:00Z"`, "google.protobuf.Duration": `"1s"`,
+}
+
 // checkInput parses a request with sample operands. The plain operand is not valid base64, because a field of the
 // type bytes would silently decode some keys to the same bytes.
-func (d Driver) checkInput(m protoreflect.MethodDescriptor, request string) error {
+func (d Driver) checkInput(m protoreflect.MethodDescriptor, request, contextType string) error {
+	context, needsQuotes := quotedSamples[contextType]
+	if needsQuotes && strings.Count(request, "{context}") > strings.Count(request, `"{context}"`) {
+		return fmt.Errorf("the context has the type %s: put {context} in quotes", contextType)
+	}
+	context = cmp.Or(context, `"1234"`)
 	parse := func(operand string) error {
-		sample := strings.NewReplacer(`"{context}"`, `"1234"`, "{context}", "null", "{key64}", "MQ==",
+		sample := strings.NewReplacer(`"{context}"`, context, "{context}", "null", "{key64}", "MQ==",
 			"{key64url}", "MQ==", "{keyuuid}", "1", "{key}", operand, "{value}", operand, "{old}", operand)
 		_, err := parseInput(m, sample.Replace(requestPattern.FindStringSubmatch(request)[2]))
 		return err
@@ -142,8 +166,8 @@ func (d Driver) checkInput(m protoreflect.MethodDescriptor, request string) erro
 
 var pathElement = regexp.MustCompile(`[^$.\[\]]+`)
 
-// fieldKind returns the type of the field at a path. It does not look into types such as google.protobuf.Struct.
-func fieldKind(message protoreflect.MessageDescriptor, path string) (kind protoreflect.Kind, _ error) {
+// fieldType returns the name of the type at a path, or "" if it can be any, as in a google.protobuf.Struct.
+func fieldType(message protoreflect.MessageDescriptor, path string) (typ string, _ error) {
 	indexed := false // the next element selects from a list or a map
 	for _, name := range pathElement.FindAllString(path, -1) {
 		if indexed {
@@ -151,10 +175,10 @@ func fieldKind(message protoreflect.MessageDescriptor, path string) (kind protor
 			continue
 		}
 		if message == nil {
-			return 0, fmt.Errorf("the field before %s is not a message", name)
+			return "", fmt.Errorf("the field before %s is a single %s in JSON: end the path there", name, typ)
 		}
 		if message.FullName().Parent() == "google.protobuf" {
-			break
+			return "", nil
 		}
 		field := message.Fields().ByName(protoreflect.Name(name))
 		if field == nil {
@@ -162,13 +186,31 @@ func fieldKind(message protoreflect.MessageDescriptor, path string) (kind protor
 			for i := range message.Fields().Len() {
 				known = append(known, string(message.Fields().Get(i).Name()))
 			}
-			return 0, textfmt.Unknown("field", name, known)
+			return "", textfmt.Unknown("field", name, known)
 		}
 		indexed = field.IsList() || field.IsMap()
 		if field.IsMap() {
 			field = field.MapValue()
 		}
-		message, kind = field.Message(), field.Kind()
+		message, typ = jsonForm(field)
 	}
-	return kind, nil
+	return typ, nil
+}
+
+// jsonForm returns the type of a field, and its message unless JSON represents that as a single value.
+func jsonForm(field protoreflect.FieldDescriptor) (_ protoreflect.MessageDescriptor, typ string) {
+	message := field.Message()
+	if message == nil {
+		return nil, field.Kind().String()
+	}
+	switch name := string(message.FullName()); {
+	case message.ParentFile().Path() == "google/protobuf/wrappers.proto":
+		return jsonForm(message.Fields().Get(0))
+	case name == "google.protobuf.Value":
+		return message, ""
+	case quotedSamples[name] != "":
+		return nil, name
+	default:
+		return message, name
+	}
 }

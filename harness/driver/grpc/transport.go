@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"time"
 
 	"github.com/jhump/protoreflect/v2/grpcreflect"
@@ -23,6 +24,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/internal/base/jsonfield"
 )
 
 // transport performs the requests of one client as unary calls. It is not safe for concurrent use.
@@ -81,7 +83,29 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return response(s.Code(), []byte(s.Message())), nil
 	}
 	body, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(output)
-	return response(codes.OK, body), err
+	reply := response(codes.OK, body)
+	if t.driver.ContextField != "" {
+		reply.Header = http.Header{contextHeader: {t.driver.contextOf(output, body)}}
+	}
+	return reply, err
+}
+
+// contextHeader passes the context of a read to the HTTP driver.
+const contextHeader = "Context"
+
+// contextOf returns the context in a response, given also as JSON. That form omits a version of 0, which is a
+// context only if the key has a value.
+func (d Driver) contextOf(output *dynamicpb.Message, body []byte) string {
+	has := func(path string) bool {
+		text, _ := jsonfield.Text(body, path, true)
+		return path != "" && text != ""
+	}
+	hasValue := has(d.Value) || has(strings.Replace(d.Siblings, "*", "0", 1))
+	if hasValue && !has(d.ContextField) {
+		body, _ = protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(output)
+	}
+	text, _ := jsonfield.Text(body, d.ContextField, true) // The HTTP driver reports a missing context.
+	return text
 }
 
 func response(c codes.Code, body []byte) *http.Response {
