@@ -14,7 +14,10 @@ import (
 // originFile is beside the copy of a subject file in a run directory. It names the directory of the
 // original, as the user named it and as an absolute path. What is too large to copy, such as an
 // archive or the sources of a server, is looked for there.
-const originFile = ".origin"
+const originFile = "assay-origin.txt"
+
+// hiddenOriginFile is the name that earlier releases used. The artifacts of CI jobs omit hidden files.
+const hiddenOriginFile = ".origin"
 
 // maxCopy is the size of the largest file that a run directory keeps a copy of.
 const maxCopy = 1 << 20
@@ -34,7 +37,11 @@ func newFolder(path string, text []byte) (*folder, error) {
 		return nil, err
 	}
 	f := &folder{dirs: []string{dir}, files: map[string][]byte{filepath.Base(path): text}}
-	if f.origin, err = os.ReadFile(filepath.Join(dir, originFile)); errors.Is(err, fs.ErrNotExist) {
+	f.origin, err = os.ReadFile(filepath.Join(dir, originFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		f.origin, err = os.ReadFile(filepath.Join(dir, hiddenOriginFile))
+	}
+	if errors.Is(err, fs.ErrNotExist) {
 		f.origin = []byte(dir + "\n" + filepath.Dir(path) + "\n")
 		return f, nil
 	}
