@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -165,7 +167,14 @@ func (n *night) accept() {
 				f.Accepted += " (until " + a.Until + ")"
 			}
 		}
-		if !used {
+		unlisted := a.Failure != "" && !n.names[a.Failure]
+		switch {
+		case used:
+		case unlisted && len(n.summary.Failures) > 0:
+			n.note("%s accepts %s, but the list of known failures (%s) is missing or lacks that name, "+
+				"so the failure may have a new one: commit the list together with the acceptances",
+				n.cfg.Accepted, a.Failure, filepath.Join(n.cfg.Dir, campaign.ListFile))
+		default:
 			n.note("%s accepts %s, which did not occur", n.cfg.Accepted,
 				cmp.Or(a.Failure, "failures that need "+textfmt.List(a.Needs)))
 		}
