@@ -81,13 +81,14 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 }
 
 // checkStatic returns an error unless containers have static addresses on some networks. Podman does not assign the
-// lowest free address, so an [addressKeeper] cannot keep any other.
+// lowest free address, so an [addressKeeper] cannot keep any other. Its inspection omits IPAMConfig even for a static
+// address, so the error does not advise one.
 func checkStatic(containers []container.InspectResponse, networks []string) error {
 	for _, c := range containers {
 		for _, name := range networks {
 			if endpoint := c.NetworkSettings.Networks[name]; endpoint != nil && !isStatic(endpoint) {
-				return fmt.Errorf("on Podman, a restart would change the address of container %s: give it a static one",
-					nameOf(c))
+				return fmt.Errorf("on Podman, a restart may change the address of container %s: "+
+					"let assay start the nodes, for example from a subject file, or use Docker", nameOf(c))
 			}
 		}
 	}
