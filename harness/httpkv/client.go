@@ -288,7 +288,8 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
 	if c.api.Error != "" && meaning == Done {
-		if message, _ := jsonfield.Text(body, c.api.Error, true); message != "" { // a success need not be JSON
+		message, _ := jsonfield.Text(body, c.api.Error, true) // a success need not be JSON
+		if !slices.Contains([]string{"", "false", "0", "[]"}, message) {
 			meaning, declared = Unknown, true
 		}
 	}
@@ -389,10 +390,13 @@ func (c *client) Fetch(ctx context.Context, key string) (read versioned.Read, _ 
 func (c *client) values(a *answer) ([]string, error) {
 	several := slices.Contains(c.api.SiblingStatus, a.code) || (a.code == http.StatusMultipleChoices && !a.declared)
 	switch {
+	case several && strings.HasPrefix(strings.ToLower(a.header.Get("Content-Type")), "multipart/"):
+		return nil, a.mistake("a read returned siblings in a multipart body, which no path can select: use the driver exec")
 	case several:
 		values, err := c.siblings(a)
 		if err != nil || c.api.Siblings == "" || strings.Join(values, "") == "" {
-			return nil, a.mistake("a read returned several values: set the driver's option siblings to their path")
+			return nil, a.mistake("a read returned several values: set the driver's option siblings to their path, " +
+				"or use the driver exec if they are not JSON")
 		}
 		return values, nil
 	case a.meaning == Absent:

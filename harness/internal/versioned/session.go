@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
@@ -71,7 +72,11 @@ func (s *Session) SwapByVersion(
 		return false, seen, harness.Definite(err)
 	}
 	done, err = send(s.tokens[key])
-	if err == nil && !done {
+	switch {
+	case err != nil, done:
+	case strings.HasPrefix(s.tokens[key], `W/"`): // Some servers accept one, contrary to RFC 9110.
+		err = fmt.Errorf("%w: the ETag is weak (W/), and a standard If-Match needs a strong one", kv.ErrConflict)
+	default:
 		err = fmt.Errorf("%w: the key's version has changed", kv.ErrConflict)
 	}
 	return done, "", err
