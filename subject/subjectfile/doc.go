@@ -91,6 +91,7 @@
 // # Limits
 //
 //   - The file has at most 4 MiB, and 100,000 values with its aliases expanded.
+//   - A .proto file has at most 4 MiB, and 100 levels of nesting.
 //   - There are at most 200 nodes, and 1,000 named entries of each kind, such as settings.
 //   - An entry of files has at most 1 GiB, and a copied bind mount 64 MiB.
 //   - A template takes at most 100,000 steps (a call, an iteration or 128 bytes), and all together 1 million. A

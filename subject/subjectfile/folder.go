@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
 // originFile is beside the copy of a subject file in a run directory. It names the directory of the
@@ -71,23 +73,34 @@ func (f *folder) locate(name string) (string, error) {
 		filepath.Join(dirs[0], name))
 }
 
-// read returns the content of a file. The run directory keeps a copy of a small file in the folder.
+// read returns the content of a file, and records it.
 func (f *folder) read(path string) ([]byte, error) {
 	data, err := os.ReadFile(path)
-	name, relErr := filepath.Rel(f.dirs[0], path)
-	if err == nil && relErr == nil && filepath.IsLocal(name) && len(data) <= maxCopy {
-		f.files[filepath.ToSlash(name)] = data
+	if err == nil {
+		f.record(path, data)
 	}
 	return data, err
 }
 
-// readNamed locates and reads a file.
+// record makes the run directory keep a copy of a file, if it is small and in the folder.
+func (f *folder) record(path string, data []byte) {
+	name, err := filepath.Rel(f.dirs[0], path)
+	if err == nil && filepath.IsLocal(name) && len(data) <= maxCopy {
+		f.files[filepath.ToSlash(name)] = data
+	}
+}
+
+// readNamed locates, reads and records a file of at most maxSize.
 func (f *folder) readNamed(name string) ([]byte, error) {
 	path, err := f.locate(name)
 	if err != nil {
 		return nil, missingFile{err}
 	}
-	return f.read(path)
+	data, err := rangecheck.ReadFile(path, maxSize)
+	if err == nil {
+		f.record(path, data)
+	}
+	return data, err
 }
 
 // missingFile is an error that matches [fs.ErrNotExist], so that a search continues in the next directory.

@@ -29,3 +29,22 @@ func TestACopyFindsTheOriginalFiles(t *testing.T) {
 		require.Equal(t, filepath.Join(filepath.Dir(path), "server"), server)
 	}
 }
+
+const kvProto = `syntax = "proto3"; service S { rpc Do(M) returns (M); } message M { string k = 1; string v = 2; }`
+
+// loadProto loads a subject with some options of the driver grpc, beside the file proto/kv.proto.
+func loadProto(t *testing.T, options, text string) error {
+	_, err := Load(write(t, "assay.yaml", `
+driver: {grpc: {read: 'S/Do {"k": "{key}"}', write: 'S/Do {"k": "{key}", "v": "{value}"}', value: v, `+options+`}}
+roles: {node: {image: "store:1", ports: [7000]}}`, "proto/kv.proto", text))
+	return err
+}
+
+func TestLimitsOfProtoFiles(t *testing.T) {
+	load := func(more string) error { return loadProto(t, "protos: [proto/kv.proto]", kvProto+more) }
+	require.ErrorContains(t, load(strings.Repeat(" ", maxSize)), "more than 4 MiB")
+	require.ErrorContains(t, load(strings.Repeat("message A { // }\n", 101)), "levels deep")
+	require.ErrorContains(t, load("option (x) = {"+strings.Repeat(`b: ">" a <`, 101)), "levels deep")
+	braces := strings.Repeat("{", 101)
+	require.NoError(t, load("/*\n"+braces+`*/ option go_package = "\"`+braces+`"; //`+braces))
+}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -29,7 +29,10 @@ func Load(path string) (*subject.Subject, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, DefaultName)
 	}
-	raw, err := readLimited(path)
+	raw, err := rangecheck.ReadFile(path, maxSize)
+	if errors.Is(err, rangecheck.ErrTooLarge) {
+		err = fmt.Errorf("%w: include large files with {from: FILE}", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("reading the subject file: %w", err)
 	}
@@ -55,21 +58,8 @@ func Load(path string) (*subject.Subject, error) {
 	return s, nil
 }
 
-// maxSize bounds a subject file, which may be a pipe.
+// maxSize bounds a subject file, which may be a pipe, and each of its .proto files.
 const maxSize = 4 << 20
-
-func readLimited(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxSize+1))
-	if len(text) > maxSize {
-		return nil, fmt.Errorf("%s has more than %d MiB: include large files with {from: FILE}", path, maxSize>>20)
-	}
-	return text, err
-}
 
 // loader makes the subject of one document.
 type loader struct {

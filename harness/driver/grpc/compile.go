@@ -5,14 +5,17 @@ package grpc
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
-	"os"
+	"regexp"
 
 	"github.com/bufbuild/protocompile"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
+
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
 // Compile returns the driver with Descriptors in place of Protos, using read for the files. Otherwise each client
@@ -22,6 +25,9 @@ func (d Driver) Compile(read func(path string) ([]byte, error)) (Driver, error) 
 		ImportPaths: d.ImportPaths,
 		Accessor: func(path string) (io.ReadCloser, error) {
 			text, err := read(path)
+			if nesting(text) > maxNesting {
+				return nil, fmt.Errorf("%s is nested more than %d levels deep", path, maxNesting)
+			}
 			return io.NopCloser(bytes.NewReader(text)), err
 		},
 	}
@@ -55,5 +61,28 @@ func (d Driver) compiled() (Driver, error) {
 	if len(d.Protos) == 0 {
 		return d, nil
 	}
-	return d.Compile(os.ReadFile)
+	return d.Compile(func(path string) ([]byte, error) { return rangecheck.ReadFile(path, maxSize) })
+}
+
+// The limits of a .proto file. The compiler's memory grows with the square of the nesting.
+const (
+	maxSize    = 4 << 20
+	maxNesting = 100
+)
+
+var commentOrString = regexp.MustCompile(`//.*|/\*(?s:.*?)(?:\*/|$)|"(?:\\.|[^"\\\n])*"?|'(?:\\.|[^'\\\n])*'?`)
+
+// nesting returns the greatest depth of brackets in a .proto file.
+func nesting(text []byte) (deepest int) {
+	depth := 0
+	for _, c := range commentOrString.ReplaceAll(text, nil) {
+		switch c {
+		case '{', '[', '<':
+			depth++
+			deepest = max(deepest, depth)
+		case '}', ']', '>':
+			depth = max(depth-1, 0)
+		}
+	}
+	return deepest
 }

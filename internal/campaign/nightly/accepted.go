@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -37,9 +37,15 @@ type acceptance struct {
 	Until string `yaml:"until"`
 }
 
+// The limits of an [AcceptedFile]. The decoder compares, and may report, every pair of keys in a mapping.
+const (
+	maxAcceptedSize = 1 << 20
+	maxAcceptedKeys = 10
+)
+
 // readAccepted returns the acceptances in a file, or none if it does not exist.
 func readAccepted(path string) ([]acceptance, error) {
-	text, err := os.ReadFile(path)
+	text, err := rangecheck.ReadFile(path, maxAcceptedSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -53,17 +59,27 @@ func readAccepted(path string) ([]acceptance, error) {
 	return all, nil
 }
 
+func hasTooManyKeys(n *yaml.Node) bool {
+	tooMany := n.Kind == yaml.MappingNode && len(n.Content) > 2*maxAcceptedKeys
+	return tooMany || slices.ContainsFunc(n.Content, hasTooManyKeys)
+}
+
 func parseAccepted(text []byte) (all []acceptance, err error) {
+	trees := yaml.NewDecoder(bytes.NewReader(text))
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
 	for {
+		var tree yaml.Node
+		if trees.Decode(&tree) == nil && hasTooManyKeys(&tree) {
+			return nil, errors.New("an entry has too many keys: begin each entry with a dash")
+		}
 		var document []acceptance
 		switch err := decoder.Decode(&document); {
 		case errors.Is(err, io.EOF):
 			return all, nil
 		case err != nil:
 			return nil, fmt.Errorf("expected a list of entries such as "+
-				"{failure: NAME, claims: [linearizable], reason: TEXT, until: 2027-03-31}: %w", err)
+				"{failure: NAME, claims: [linearizable], reason: TEXT, until: 2027-03-31}: %.500w", err)
 		}
 		for _, a := range document {
 			if err := a.check(); err != nil {

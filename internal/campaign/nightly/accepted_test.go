@@ -1,6 +1,9 @@
 package nightly
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,5 +23,19 @@ func TestAnAcceptanceNeedsTheListOfFailures(t *testing.T) {
 		n.accept()
 		require.Len(t, n.summary.Notes, 1)
 		require.Contains(t, n.summary.Notes[0], want)
+	}
+}
+
+func TestLimitsOfAcceptedFailures(t *testing.T) {
+	for want, text := range map[string]string{
+		"more than 1 MiB": strings.Repeat("\n", maxAcceptedSize+1),
+		"too many keys":   "[]\n---\n- reason: {" + strings.Repeat("a,", 1000) + "}",
+		"expected a list": strings.Repeat("- oops\n", 1000),
+	} {
+		path := filepath.Join(t.TempDir(), AcceptedFile)
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		_, err := readAccepted(path)
+		require.ErrorContains(t, err, want)
+		require.Less(t, len(err.Error()), 1000)
 	}
 }
