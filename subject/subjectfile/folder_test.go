@@ -48,3 +48,11 @@ func TestLimitsOfProtoFiles(t *testing.T) {
 	braces := strings.Repeat("{", 101)
 	require.NoError(t, load("/*\n"+braces+`*/ option go_package = "\"`+braces+`"; //`+braces))
 }
+
+func TestProtoPathsAsForProtoc(t *testing.T) {
+	for _, path := range []string{"kv.proto", "proto/kv.proto", "./proto/kv.proto"} {
+		require.NoError(t, loadProto(t, "import-paths: [other, proto/], protos: ["+path+"]", kvProto), path)
+	}
+	err := loadProto(t, "import-paths: [other], protos: [proto/kv.proto]", kvProto)
+	require.ErrorContains(t, err, "none of the import-paths")
+}

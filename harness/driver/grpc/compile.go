@@ -5,8 +5,11 @@ package grpc
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"path/filepath"
 	"regexp"
 
 	"github.com/bufbuild/protocompile"
@@ -32,7 +35,15 @@ func (d Driver) Compile(read func(path string) ([]byte, error)) (Driver, error) 
 		},
 	}
 	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(sources), MaxParallelism: 1}
-	files, err := compiler.Compile(context.Background(), d.Protos...)
+	var names []string
+	for _, path := range d.Protos {
+		name, err := d.importName(path, compiler.Resolver)
+		if err != nil {
+			return d, err
+		}
+		names = append(names, name)
+	}
+	files, err := compiler.Compile(context.Background(), names...)
 	if err != nil {
 		return d, err
 	}
@@ -55,6 +66,20 @@ func (d Driver) Compile(read func(path string) ([]byte, error)) (Driver, error) 
 	d.Protos, d.ImportPaths = nil, nil
 	d.Descriptors, err = proto.MarshalOptions{Deterministic: true}.Marshal(&set)
 	return d, err
+}
+
+// importName returns the name of a file relative to its import path. As for protoc, path may include that directory.
+func (d Driver) importName(path string, files protocompile.Resolver) (string, error) {
+	_, err := files.FindFileByPath(path)
+	if len(d.ImportPaths) == 0 || !errors.Is(err, fs.ErrNotExist) {
+		return path, err
+	}
+	for _, dir := range d.ImportPaths {
+		if name, err := filepath.Rel(dir, path); err == nil && filepath.IsLocal(name) {
+			return filepath.ToSlash(name), nil
+		}
+	}
+	return "", fmt.Errorf("%s is in none of the import-paths %q: add its directory", path, d.ImportPaths)
 }
 
 func (d Driver) compiled() (Driver, error) {
