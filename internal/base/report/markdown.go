@@ -1,6 +1,7 @@
 package report
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,12 +10,27 @@ import (
 
 var (
 	textEscapes = strings.NewReplacer("|", `\|`, "\n", " ", "\r", " ", "<", "&lt;", ">", "&gt;", "&", "&amp;",
-		"*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`, "]", `\]`, `\`, `\\`)
+		"~", `\~`, "*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`, "]", `\]`, `\`, `\\`)
 	linkEscapes = strings.NewReplacer("|", "%7C", "\n", "%0A", "\r", "%0D", "<", "%3C", ">", "%3E")
+
+	// plainWord matches text that a code span can hold anywhere, even in a table.
+	plainWord = regexp.MustCompile(`[^\s|<>\[\]"\\\x60]+`)
+	// autoMarkup matches what GitHub turns into a link, a mention, an emoji or a formula. Escapes do not prevent all.
+	autoMarkup = regexp.MustCompile(`(?i)://|www\.|@[\w.-]*\.[\w-]*[a-z]|\B@[a-z]|\B:[\w+-]+:|\$`)
 )
 
-// MarkdownText escapes text for Markdown.
-func MarkdownText(s string) string { return textEscapes.Replace(s) }
+// MarkdownText escapes text for Markdown. A word such as a URL becomes a code span.
+func MarkdownText(s string) string {
+	var out strings.Builder
+	written := 0
+	for _, at := range plainWord.FindAllStringIndex(s, -1) {
+		if word := s[at[0]:at[1]]; autoMarkup.MatchString(word) {
+			out.WriteString(textEscapes.Replace(s[written:at[0]]) + code(word))
+			written = at[1]
+		}
+	}
+	return out.String() + textEscapes.Replace(s[written:])
+}
 
 // Markdown returns the report in GitHub's dialect. It is also safe to print to the log of a CI job.
 func (r *Report) Markdown() string {

@@ -29,3 +29,15 @@ func TestCommandsCanBeCopied(t *testing.T) {
 	require.Equal(t, "Run: echo '`a_b`' c\n", r.Text(5))
 	require.Equal(t, "Run: `` echo '`a_b`' c ``\n", r.Markdown())
 }
+
+func TestTextDoesNotBecomeGitHubMarkup(t *testing.T) {
+	for text, want := range map[string]string{
+		"~~a~~":                       `\~\~a\~\~`,
+		"at http://a.invalid/b_c|d":   "at `http://a.invalid/b_c`\\|d",
+		"`www.a.invalid`":             "\\``www.a.invalid`\\`",
+		"a@b.invalid @a :smile: $x$":  "`a@b.invalid` `@a` `:smile:` `$x$`",
+		"link:reset:100% at 12:30:00": "link:reset:100% at 12:30:00",
+	} {
+		require.Equal(t, want, MarkdownText(text))
+	}
+}
