@@ -35,6 +35,7 @@ func (r *Relay) serve(client *net.TCPConn) {
 	ctx, reset := context.WithCancel(r.ctx)
 	defer reset()
 	defer closeWith(ctx, client)()
+	defer r.track(client, reset)()
 	opening, _ := r.send(&r.requests, nil)
 	if !r.deliver(ctx, &r.requests, opening) {
 		return
@@ -52,6 +53,18 @@ func (r *Relay) serve(client *net.TCPConn) {
 	both.Wait()
 }
 
+// track lists a connection as open until the returned function is called.
+func (r *Relay) track(client net.Conn, reset func()) func() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.open[client] = reset
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.open, client)
+	}
+}
+
 // closeWith resets a connection when ctx is done. The returned function closes it normally, unless that has happened.
 func closeWith(ctx context.Context, conn *net.TCPConn) func() {
 	stop := context.AfterFunc(ctx, func() {
@@ -59,7 +72,7 @@ func closeWith(ctx context.Context, conn *net.TCPConn) func() {
 		_ = conn.Close()
 	})
 	return func() {
-		if stop() {
+		if ctx.Err() == nil && stop() {
 			_ = conn.Close()
 		}
 	}

@@ -30,6 +30,7 @@ type Relay struct {
 	restored          *sync.Cond
 	cuts              map[string][]harness.Link
 	requests, replies direction
+	open              map[net.Conn]func() // the function that resets each connection of the client
 }
 
 // direction is one of the relay's two links. A message is a new connection, or the result of one read.
@@ -55,6 +56,7 @@ func Start(w harness.World, node int, target func() string) (*Relay, error) {
 	r.requests = direction{link: harness.Link{From: harness.Clients, To: node}, carried: new(harness.Carried)}
 	r.replies = direction{link: harness.Link{From: node, To: harness.Clients}, carried: new(harness.Carried)}
 	r.replies.resetDelay = replyResetDelay
+	r.open = map[net.Conn]func(){}
 	r.restored = sync.NewCond(&r.mu)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.tasks.Go(r.accept)
@@ -126,7 +128,7 @@ func (r *Relay) Traffic(_ context.Context, links []harness.Link) ([]harness.Traf
 	return counts, nil
 }
 
-// SetLink implements [harness.World].
+// SetLink implements [harness.World]. A reset of all requests also resets the open connections, which may be idle.
 func (r *Relay) SetLink(_ context.Context, l harness.Link, i harness.Impairment, _ time.Duration) error {
 	d := r.directionOf(l)
 	if d == nil || !slices.Contains([]harness.LinkEffect{"", harness.LinkDelay, harness.LinkReset}, i.Effect) {
@@ -135,6 +137,13 @@ func (r *Relay) SetLink(_ context.Context, l harness.Link, i harness.Impairment,
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	d.carried = &harness.Carried{Impairment: i, Since: r.Now()}
+	if d == &r.requests && i.Effect == harness.LinkReset && i.Share == 1 {
+		for _, reset := range r.open {
+			reset()
+			d.carried.Sent++
+			d.carried.Resets++
+		}
+	}
 	return nil
 }
 

@@ -80,3 +80,16 @@ func TestALostReplyResetsBothEnds(t *testing.T) {
 	requireReset(t, client)
 	requireReset(t, server)
 }
+
+func TestAResetReachesIdleConnections(t *testing.T) {
+	r, node := start(t)
+	client, server := connect(t, r, node)
+	require.NoError(t, r.SetLink(t.Context(), r.requests.link, resetAll, 0))
+	carried, err := r.Carried(t.Context(), r.requests.link)
+	require.NoError(t, err)
+	require.EqualValues(t, 1, carried.Resets)
+	requireReset(t, client)
+	requireReset(t, server)
+	require.NoError(t, r.SetLink(t.Context(), r.requests.link, harness.Impairment{}, 0))
+	connect(t, r, node)
+}
