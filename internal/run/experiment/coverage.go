@@ -41,6 +41,13 @@ func (c *coverage) note(step *harness.Step, requests uint64) {
 	}
 }
 
+// changesFaults reports whether a pending call injects or heals a fault.
+func (c *coverage) changesFaults(call int) bool {
+	return slices.ContainsFunc(c.pending, func(s harness.Step) bool {
+		return s.Call == call && (s.Kind == harness.StepInject || s.Kind == harness.StepHeal)
+	})
+}
+
 func (c *coverage) ended(call int) {
 	c.pending = slices.DeleteFunc(c.pending, func(s harness.Step) bool { return s.Call == call })
 }

@@ -38,7 +38,22 @@ func (o *ownClients) connect(w harness.World, step *harness.Step) (string, error
 		return "", err
 	}
 	o.relays = append(o.relays, r)
-	return r.Address(), nil
+	_, err = r.FollowNode()
+	return r.Address(), err
+}
+
+// followNodes updates the relays after a fault has begun or ended.
+func (p *player) followNodes() error {
+	for _, r := range p.own.relays {
+		down, err := r.FollowNode()
+		if err != nil {
+			return err
+		}
+		if down { // The client may use the fault, but its refused dials cannot be counted.
+			p.coverage.unused = nil
+		}
+	}
+	return nil
 }
 
 // watch counts the requests on the clients' links until the returned function is called.

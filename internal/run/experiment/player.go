@@ -52,6 +52,11 @@ func (p *player) direct(test *harness.Test, o *trial.Options) {
 
 // Next implements [harness.Script].
 func (p *player) Next(ctx context.Context, previous harness.StepResult) (harness.Step, error) {
+	if p.coverage.changesFaults(previous.Call) {
+		if err := p.followNodes(); err != nil {
+			return harness.Step{}, err
+		}
+	}
 	if previous.Call > 0 { // A replay needs only the waits that returned a result.
 		p.steps = append(p.steps, p.wait)
 		p.coverage.ended(previous.Call)

@@ -20,16 +20,6 @@ type message struct {
 	under *harness.Carried // the impairment with which it was sent
 }
 
-func (r *Relay) accept() {
-	for {
-		client, err := r.listener.Accept()
-		if err != nil {
-			return
-		}
-		r.tasks.Go(func() { r.serve(client.(*net.TCPConn)) })
-	}
-}
-
 // serve forwards one connection. It resets both ends if either fails, or if the node refuses the connection.
 func (r *Relay) serve(client *net.TCPConn) {
 	ctx, reset := context.WithCancel(r.ctx)

@@ -12,6 +12,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -20,13 +21,18 @@ import (
 // A Relay is safe for concurrent use. Its faults have no leases, because they end with this process.
 type Relay struct {
 	harness.World
-	target   func() string // the node's current host:port
-	listener net.Listener
-	ctx      context.Context // done when the relay stops
-	cancel   context.CancelFunc
-	tasks    sync.WaitGroup
+	target func() string // the node's current host:port
+	addr   *net.TCPAddr
+	ctx    context.Context // done when the relay stops
+	cancel context.CancelFunc
+	tasks  sync.WaitGroup
+
+	following sync.Mutex // keeps an earlier status of the node from replacing a later one
+	down      atomic.Bool
 
 	mu                sync.Mutex
+	listener          *net.TCPListener // nil while connections are refused
+	dropped           uint32           // the dials of this listener that countDials has counted
 	restored          *sync.Cond
 	cuts              map[string][]harness.Link
 	requests, replies direction
@@ -48,28 +54,29 @@ const replyResetDelay = 500 * time.Millisecond
 
 // Start listens on the loopback interface, and forwards connections to a node until [Relay.Stop].
 func Start(w harness.World, node int, target func() string) (*Relay, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, err
-	}
-	r := &Relay{World: w, target: target, listener: listener, cuts: map[string][]harness.Link{}}
+	r := &Relay{World: w, target: target, cuts: map[string][]harness.Link{}}
 	r.requests = direction{link: harness.Link{From: harness.Clients, To: node}, carried: new(harness.Carried)}
 	r.replies = direction{link: harness.Link{From: node, To: harness.Clients}, carried: new(harness.Carried)}
 	r.replies.resetDelay = replyResetDelay
 	r.open = map[net.Conn]func(){}
 	r.restored = sync.NewCond(&r.mu)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
-	r.tasks.Go(r.accept)
+	if err := r.listen(); err != nil {
+		r.Stop()
+		return nil, err
+	}
+	r.tasks.Go(r.pollWhileDown)
 	return r, nil
 }
 
 // Address returns the host:port to which the client connects.
-func (r *Relay) Address() string { return r.listener.Addr().String() }
+func (r *Relay) Address() string { return r.addr.String() }
 
 // Requests returns how many messages the client has sent.
 func (r *Relay) Requests() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.countDials()
 	return r.requests.traffic.Sent
 }
 
@@ -78,8 +85,8 @@ func (r *Relay) Stop() {
 	r.mu.Lock()
 	r.cancel()
 	r.restored.Broadcast()
+	_ = r.updateListener() // Closing cannot fail.
 	r.mu.Unlock()
-	_ = r.listener.Close() // it has nothing to flush
 	r.tasks.Wait()
 }
 
@@ -103,7 +110,7 @@ func (r *Relay) Cut(_ context.Context, id string, links []harness.Link, _ time.D
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.cuts[id] = links
-	return nil
+	return r.updateListener()
 }
 
 // Restore implements [harness.World].
@@ -112,13 +119,14 @@ func (r *Relay) Restore(_ context.Context, id string) error {
 	defer r.mu.Unlock()
 	delete(r.cuts, id)
 	r.restored.Broadcast()
-	return nil
+	return r.updateListener()
 }
 
 // Traffic implements [harness.World].
 func (r *Relay) Traffic(_ context.Context, links []harness.Link) ([]harness.Traffic, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.countDials()
 	counts := make([]harness.Traffic, len(links))
 	for i, l := range links {
 		if d := r.directionOf(l); d != nil {

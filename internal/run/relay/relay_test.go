@@ -1,8 +1,10 @@
 package relay
 
 import (
+	"context"
 	"io"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,6 +17,11 @@ import (
 type fakeNode struct {
 	harness.World
 	listener net.Listener
+	down     atomic.Bool
+}
+
+func (n *fakeNode) Status(context.Context, int) (harness.Status, error) {
+	return harness.Status{Up: !n.down.Load()}, nil
 }
 
 func (*fakeNode) Now() int64 { return 0 }
@@ -91,5 +98,21 @@ func TestAResetReachesIdleConnections(t *testing.T) {
 	requireReset(t, client)
 	requireReset(t, server)
 	require.NoError(t, r.SetLink(t.Context(), r.requests.link, harness.Impairment{}, 0))
+	connect(t, r, node)
+}
+
+func setDown(t *testing.T, r *Relay, node *fakeNode, down bool) {
+	node.down.Store(down)
+	_, err := r.FollowNode()
+	require.NoError(t, err)
+}
+
+func TestADialIsRefusedWhileTheNodeIsDown(t *testing.T) {
+	r, node := start(t)
+	connect(t, r, node)
+	setDown(t, r, node, true)
+	_, err := net.Dial("tcp", r.Address())
+	require.ErrorContains(t, err, "refused")
+	setDown(t, r, node, false)
 	connect(t, r, node)
 }
