@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -53,6 +54,10 @@ func (s *Spec) scriptFault(step *harness.Step) (nemesis.Spec, error) {
 	alone, entry := *s, step.Fault
 	alone.Nemesis = entry
 	faults, err := alone.FaultList()
+	suitsClient := strings.HasPrefix(entry, "link:delay") || strings.HasPrefix(entry, "link:reset")
+	if err != nil && step.Client > 0 && !suitsClient { // The parser would list the faults of a cluster.
+		err = notForOneClient(entry)
+	}
 	if err != nil {
 		return nemesis.Spec{}, err
 	}
@@ -70,9 +75,13 @@ func (s *Spec) scriptFault(step *harness.Step) (nemesis.Spec, error) {
 	}
 	f, targeted := f.With(fmt.Sprintf("n%d", step.Node))
 	if !targeted || !f.StrikesClients() {
-		return f, fmt.Errorf("one client cannot have %s: use partition or link, without a target", entry)
+		return f, notForOneClient(entry)
 	}
 	return f, nil
+}
+
+func notForOneClient(fault string) error {
+	return fmt.Errorf("one client cannot have %s: use partition, link:delay or link:reset, without a target", fault)
 }
 
 // newSequence returns the source of a script's faults.
