@@ -117,7 +117,7 @@ func (d *deployment) drawableFaults() (list []nemesis.Spec) {
 func (d *deployment) checkFaults() error {
 	cluster := d.world.clusterFor(d.deployed.System, &d.given, d.faults...)
 	for _, f := range d.faults {
-		if err := d.world.checkFault(d.deployed.System, f); err != nil {
+		if err := d.world.checkFault(d.deployed.System, f); err != nil && !d.given.onlyRelayed(f) {
 			return err
 		}
 		if err := f.CheckNodes(d.given.Nodes); err != nil && !slices.ContainsFunc(d.faults, nemesis.Spec.Reconfigures) {

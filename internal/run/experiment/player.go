@@ -21,7 +21,8 @@ type player struct {
 	world    harness.World // nil until it has started
 	sequence *nemesis.Sequence
 	steps    []harness.Step
-	faults   []nemesis.Spec // distinct
+	faults   []nemesis.Spec    // distinct
+	inWorld  []harness.Episode // those that the world injects, rather than a relay
 	own      *ownClients
 	coverage coverage
 	wait     harness.Step // the latest StepWait
@@ -138,7 +139,10 @@ func (p *player) acceptFault(step *harness.Step) error {
 		*p = extended
 		return ErrUnprepared
 	}
-	if err := nemesis.Check(p.world, run.schedule); err != nil {
+	if step.Client == 0 {
+		extended.inWorld = append(extended.inWorld, run.schedule[len(run.schedule)-1])
+	}
+	if err := nemesis.Check(p.world, extended.inWorld); err != nil {
 		return err
 	}
 	*p = extended

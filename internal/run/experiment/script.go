@@ -84,6 +84,23 @@ func notForOneClient(fault string) error {
 	return fmt.Errorf("one client cannot have %s: use partition, link:delay or link:reset, without a target", fault)
 }
 
+// onlyRelayed reports whether a script has a fault only for single clients. Their relays need nothing of the world.
+func (s *Spec) onlyRelayed(f nemesis.Spec) (relayed bool) {
+	for _, step := range s.Script {
+		if step.Kind != harness.StepInject {
+			continue
+		}
+		if injected, _ := s.scriptFault(&step); injected != f { // scriptSchedule reports the error
+			continue
+		}
+		if step.Client == 0 {
+			return false
+		}
+		relayed = true
+	}
+	return relayed
+}
+
 // newSequence returns the source of a script's faults.
 func (d *deployment) newSequence() *nemesis.Sequence {
 	cluster := d.world.clusterFor(d.deployed.System, &d.given, d.faults...)
