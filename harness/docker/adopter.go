@@ -164,7 +164,9 @@ func (a *adopter) Pause(ctx context.Context, id string) error {
 func (a *adopter) Inspect(ctx context.Context, id string) (backend.State, error) {
 	state, err := a.engine.Inspect(ctx, id)
 	if number := a.numberOf(id); err == nil && number >= 0 && a.of.Containers[number].HostNetwork {
-		state.Published[a.of.Port] = net.JoinHostPort(a.publishedRoute().host, strconv.Itoa(a.of.Port))
+		for _, port := range a.of.Containers[number].Ports {
+			state.Published[port] = net.JoinHostPort(a.publishedRoute().host, strconv.Itoa(port))
+		}
 	}
 	return state, err
 }

@@ -29,7 +29,7 @@ import (
 // on their state, which another run may be changing.
 func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.Adopted, error) {
 	var found obstacles
-	adopted := &linked.Adopted{Port: port, Supports: found.supports}
+	adopted := &linked.Adopted{Supports: found.supports}
 	members := map[string]int{} // by network
 	var inspected []container.InspectResponse
 	for i, id := range ids {
@@ -37,8 +37,9 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 		if err != nil {
 			return nil, fmt.Errorf("container %d: %w", i, err)
 		}
-		if err := checkAdoptable(c, port); err != nil {
-			return nil, fmt.Errorf("container %d (%s) %w", i, nameOf(c), err)
+		if c.Config.Tty || c.HostConfig.LogConfig.Type == "none" {
+			return nil, fmt.Errorf("container %d (%s) has a log that assay cannot read: "+
+				"start it without a TTY, and with a log driver", i, nameOf(c))
 		}
 		found.addContainer(c)
 		inspected = append(inspected, c)
@@ -49,6 +50,7 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 		}
 		adopted.Containers = append(adopted.Containers, linked.AdoptedContainer{
 			ID: c.ID, Name: nameOf(c), Aliases: aliases, HostNetwork: c.HostConfig.NetworkMode.IsHost(),
+			Ports: publishedPorts(c, port),
 		})
 	}
 
@@ -76,7 +78,6 @@ func (e *engine) examine(ctx context.Context, ids []string, port int) (*linked.A
 	if e.podman {
 		found.restarts = cmp.Or(found.restarts, checkStatic(inspected, adopted.Shared))
 	}
-	adopted.Others = otherPorts(inspected, port)
 	return adopted, nil
 }
 
@@ -99,33 +100,26 @@ func isStatic(e *network.EndpointSettings) bool {
 	return e != nil && e.IPAMConfig != nil && e.IPAMConfig.IPv4Address != ""
 }
 
-// otherPorts returns the TCP ports besides one that all containers publish, ascending.
-func otherPorts(containers []container.InspectResponse, except int) (ports []int) {
-	for exposed := range containers[0].Config.ExposedPorts {
-		lacks := func(c container.InspectResponse) bool { return checkAdoptable(c, exposed.Int()) != nil }
-		if exposed.Proto() == "tcp" && exposed.Int() != except && !slices.ContainsFunc(containers, lacks) {
+// publishedPorts returns the TCP ports at which clients can reach a container: first, if it is one of them, and then
+// the others in ascending order.
+func publishedPorts(c container.InspectResponse, first int) (ports []int) {
+	for exposed := range c.Config.ExposedPorts {
+		if exposed.Proto() == "tcp" && exposed.Int() != first {
 			ports = append(ports, exposed.Int())
 		}
 	}
 	slices.Sort(ports)
-	return ports
+	ports = slices.Insert(ports, 0, first)
+	return slices.DeleteFunc(ports, func(port int) bool { return !publishes(c, port) })
 }
 
 func nameOf(c container.InspectResponse) string { return strings.TrimPrefix(c.Name, "/") }
 
-// checkAdoptable returns an error if a container cannot be tested at all.
-func checkAdoptable(c container.InspectResponse, port int) error {
+func publishes(c container.InspectResponse, port int) bool {
 	h, tcp := c.HostConfig, nat.Port(strconv.Itoa(port)+"/tcp")
 	_, bound := h.PortBindings[tcp]
 	_, exposed := c.Config.ExposedPorts[tcp]
-	reachable := bound || (exposed && h.PublishAllPorts) || h.NetworkMode.IsHost()
-	switch {
-	case !reachable:
-		return fmt.Errorf("does not publish port %d: add it to its exposed ports, or set Port", port)
-	case c.Config.Tty || h.LogConfig.Type == "none":
-		return errors.New("has a log that assay cannot read: start it without a TTY, and with a log driver")
-	}
-	return nil
+	return bound || (exposed && h.PublishAllPorts) || h.NetworkMode.IsHost()
 }
 
 // checkNetwork returns an error unless the agents can filter all traffic of a network.

@@ -29,6 +29,7 @@ type Config struct {
 	// Name is one word for reports. The default is "containers".
 	Name string
 	// Port is the TCP port inside the containers that clients use. It must be exposed. The default is the driver's.
+	// Without Driver and Connect, some containers may be other servers, for which their lowest exposed port is used.
 	Port int
 
 	// Driver is one of the drivers in harness/driver, or your own.
@@ -89,6 +90,9 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 	}
 
 	_, adopted.NoClients = d.(noDriver)
+	if err := checkPorts(adopted, port); err != nil {
+		return nil, err
+	}
 
 	name := cmp.Or(cfg.Name, "containers")
 	plain := &system{name: name, driver: d, info: info, adopted: adopted}
@@ -104,6 +108,20 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 		}},
 	}
 	return s, s.Validate()
+}
+
+// checkPorts returns an error unless clients can reach every container. The test's own clients choose their ports.
+func checkPorts(adopted *linked.Adopted, port int) error {
+	publishes := func(c linked.AdoptedContainer) bool { return slices.Contains(c.Ports, port) }
+	mayDiffer := adopted.NoClients && slices.ContainsFunc(adopted.Containers, publishes)
+	for i, c := range adopted.Containers {
+		otherServer := mayDiffer && len(c.Ports) > 0
+		if !publishes(c) && !otherServer {
+			return fmt.Errorf("container %d (%s) does not publish port %d: add it to its exposed ports, or set Port",
+				i, c.Name, port)
+		}
+	}
+	return nil
 }
 
 func (c Config) driver() (driver.Driver, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/redis"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -138,4 +139,15 @@ func TestConnectKeepsOptionalMethods(t *testing.T) {
 	now, err := c.(workloads.Clock).Now(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, time.Unix(7, 0), now)
+}
+
+func TestOnlyOwnClientsCanUseDifferentServers(t *testing.T) {
+	adopted := &linked.Adopted{Containers: []linked.AdoptedContainer{{Ports: []int{5432}}, {Ports: []int{6379}}}}
+	require.ErrorContains(t, checkPorts(adopted, 5432), "container 1")
+	adopted.NoClients = true
+	require.NoError(t, checkPorts(adopted, 5432))
+	require.Equal(t, []int{6379}, (&system{adopted: adopted}).Container(1, nil).Ports)
+	require.ErrorContains(t, checkPorts(adopted, 80), "does not publish port 80")
+	adopted.Containers[1].Ports = nil
+	require.ErrorContains(t, checkPorts(adopted, 5432), "container 1")
 }

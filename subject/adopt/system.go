@@ -67,8 +67,8 @@ func (s *system) Image(context.Context, string) (node.Image, error) {
 	return node.Image{}, errors.New("adopted containers run only in the docker world")
 }
 
-func (s *system) Container(int, []node.Peer) node.Container {
-	return node.Container{Ports: append([]int{s.adopted.Port}, s.adopted.Others...)}
+func (s *system) Container(number int, _ []node.Peer) node.Container {
+	return node.Container{Ports: s.adopted.Containers[number].Ports}
 }
 
 func (s *system) Ready(ctx context.Context, addr string) error {

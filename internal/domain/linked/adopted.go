@@ -14,10 +14,6 @@ type AdoptedSystem interface {
 // Adopted is the result of [ContainerWorld.Examine].
 type Adopted struct {
 	Containers []AdoptedContainer // by node
-	// Port is the containers' port for clients.
-	Port int
-	// Others are the further TCP ports that every container publishes.
-	Others []int
 	// NoClients means that only the test has clients.
 	NoClients bool
 	// Network is the network on which links are cut, or "" if that is not possible.
@@ -32,6 +28,7 @@ type Adopted struct {
 type AdoptedContainer struct {
 	ID, Name    string
 	Aliases     []string // further names by which its peers may know it
+	Ports       []int    // the published TCP ports, the one for clients first
 	HostNetwork bool
 }
 
