@@ -181,7 +181,7 @@ type Result struct {
 	RanOut Limit `json:"ran_out,omitempty"`
 
 	// By is the weaker claim that was found broken, if its checker decided it.
-	By Claim `json:"-"`
+	By Claim `json:"by,omitempty"`
 	// Work is the number of configurations that searches expanded.
 	Work int `json:"-"`
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -405,9 +406,25 @@ func (c *client) values(a *answer) ([]string, error) {
 		return nil, a.err()
 	case c.api.Siblings != "" && len(c.api.SiblingStatus) == 0:
 		return c.siblings(a)
+	case c.overlooksSibling(a):
+		return nil, a.mistake("a read returned several values, and the path of the value selects only the first: " +
+			"set the driver's option siblings to the path of all")
 	}
 	value, err := c.value(a, c.api.Value)
 	return []string{value}, err
+}
+
+var firstIndex = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
+
+// overlooksSibling reports whether a client with contexts reads the first of several values. Its next write would
+// replace values that the history does not show.
+func (c *client) overlooksSibling(a *answer) bool {
+	if c.api.ContextField == "" && c.api.ContextHeader == "" {
+		return false
+	}
+	path := firstIndex.ReplaceAllString(c.api.Value, "${1}1${2}")
+	second, _ := jsonfield.Text(a.body, path, true)
+	return path != c.api.Value && path != c.api.ContextField && second != ""
 }
 
 func (c *client) siblings(a *answer) ([]string, error) {

@@ -147,7 +147,7 @@ func TestReportsAreDescribedAndFiltered(t *testing.T) {
 	r.Blocks[0].Failures = []hunt.Failure{{Claim: checkers.Linearizable, Runs: 12, Expected: true, Test: testOn(1)}}
 	require.NoError(t, r.Save(dir))
 	requirePage(t, dir, "/", "12 of 60 runs broke", "</span> expected<", "0 new", "expected breaks in 12 runs",
-		"nothing ran", "0 of 0 cells", "<option>7/4/4", "<option>9/5/5", "<option>local")
+		"nothing ran", "0 of 0 verdicts", "<option>7/4/4", "<option>9/5/5", "<option>local")
 	filters := map[string][]string{
 		"1 nightly run unknown": {"setting=abd", "quorums=3/2/2", "world=local"},
 		`id="matrices"`:         {"setting=m", "quorums=7/4/4", "world=docker"},

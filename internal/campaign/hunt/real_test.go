@@ -71,7 +71,7 @@ func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
 	r.Blocks[0].Leaders = Leaders{Runs: 2, Targeted: 4}
 	require.Contains(t, r.Text(1000), "the leader never changed under 4 faults")
 	delete(r.Blocks[0].Scenarios, "total-outage")
-	require.Equal(t, []string{"1 scenario had no run (total-outage): " + huntLonger}, r.Doubts())
+	require.Equal(t, []string{"1 scenario had no run (total-outage): use at least 9 runs"}, r.Doubts())
 	r.Blocks[0].Episodes = fewestEpisodes - 1
 	require.Contains(t, r.Doubts()[0], "4 verified faults")
 }

@@ -154,7 +154,7 @@ func TestGrid(t *testing.T) {
 	l.Add(ending("kill", true, checkers.Held).run(0))
 	require.Equal(t, Legend+`:
   fault  linearizable  converges
-  clock             -          ?
+  clock             -       none
   kill              1          -
 `, l.GridText(80))
 	require.Equal(t, []string{"abd in sim: no run decided converges under clock"}, l.Doubts())

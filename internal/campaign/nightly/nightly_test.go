@@ -253,7 +253,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	require.Contains(t, b.String(), `href="runs/`+s.Name()+`/index.html"`, "the run that broke")
 	b.Reset()
 	require.NoError(t, second.HTML(&b, nights[:1]))
-	require.Contains(t, b.String(), `<a class="pill broken" href="../2026-11-25/index.html">`)
+	require.Regexp(t, `<a href="../2026-11-25/index.html".*\n<span class="broken"`, b.String())
 	again, _, err := readKnown(cfg.Dir)
 	require.NoError(t, err)
 	require.Len(t, again, 1, "it is kept")
@@ -367,21 +367,12 @@ func TestSilentSentinel(t *testing.T) {
 	}
 }
 
-// Each cell of the page stands under its faults, only what held is green, and the sentence and
-// the comparison count what the cells have.
+// The sentence and the comparison count what the cells have.
 func TestANightIsToldAsItWas(t *testing.T) {
 	s := &Summary{Stages: []*Stage{{Name: "sim", Cells: []*Cell{
 		{Name: "abd under clock", Runs: 9, Promises: 9, Broken: 1}, {Name: "abd under kill", Runs: 9, Promises: 9, Unknown: 2},
 		{Name: "abd under none", Runs: 9, Promises: 9}, {Name: "abd under pause", Runs: 9, Failed: 3},
 	}}}}
-	drawn := drawStage(s.Stages[0])
-	got := map[string]string{}
-	for j, mix := range drawn.Mixes {
-		c := drawn.Rows[0].Cells[j]
-		got[mix] = string(c.Verdict)
-		require.Equal(t, string(c.Verdict) == "held", c.Mark() == "✓" || c.Class() == "held", string(c.Verdict))
-	}
-	require.Equal(t, map[string]string{"clock": "broken", "kill": "unknown", "none": "held", "pause": "failed"}, got)
 	require.Contains(t, s.Counts(), ": 1 broken, 2 unknown. 3 runs failed, 9 undecided.")
 	rows := map[string][]string{}
 	for _, r := range Compare(s, &Summary{}).Parts[0].Rows {

@@ -73,7 +73,7 @@ func TestReportsLeadWithNewFailures(t *testing.T) {
 		require.NotContains(t, report, "\x1b")
 	}
 	for _, report := range []string{markdown.String(), page.String()} {
-		require.Contains(t, report, "Legend")
+		require.Contains(t, report, "Evidence in")
 		require.NotContains(t, report, "<script>")
 	}
 }

@@ -156,7 +156,7 @@ func (s *Summary) testedLine() report.Paragraph {
 	var stages, settings, claims, faults []string
 	for _, st := range s.Stages {
 		if runs := st.total().Runs; runs > 0 {
-			stages = append(stages, st.Name+" "+textfmt.Count(runs))
+			stages = append(stages, textfmt.Plural(runs, st.Name+" run"))
 		}
 	}
 	if stages == nil {
@@ -173,13 +173,13 @@ func (s *Summary) testedLine() report.Paragraph {
 			faults = appendNew(faults, o.Fault)
 		}
 	}
-	text := "runs: " + strings.Join(stages, ", ") + "."
+	text := textfmt.List(stages) + "."
 	if claims != nil {
-		text = fmt.Sprintf("%s, %s and %s of fault; %s", textfmt.Plural(len(settings), "setting"),
+		text = fmt.Sprintf("%s, %s and %s of fault, in %s", textfmt.Plural(len(settings), "setting"),
 			textfmt.Plural(len(claims), "claim"), textfmt.Plural(len(faults), "kind"), text)
 	}
 	if s.Commit != "" {
-		text = "commit " + s.Commit + " with " + text
+		text = "commit " + s.Commit + "; " + text
 	}
 	return report.Paragraph{Label: "Tested", Text: text}
 }

@@ -34,7 +34,7 @@ func TestTheFirstScreen(t *testing.T) {
 	require.Equal(t, `BROKEN: 1 new failure and 1 accepted in 11 runs with 0 operations (10 s).
 Failures since 2027-01-02 (broken): 1 new, 1 now accepted and 1 retired.
 Trend: ✓ ✗ ✗ (1 of 3 held; the latest is last)
-Tested: runs by stage: sim 11.
+Tested: 11 sim runs.
 Not tested: a and b: disk cannot be applied.
 
 New failures
@@ -42,6 +42,10 @@ New failures
     stale read
     Seen in 2 runs; needs power; recurs in 3 of 20 runs with other seeds.
     assay replay b
+    To accept it for now, add to assay-accepted.yaml:
+      - failure: b
+        claims: [linearizable]
+        reason: Not fixed yet.
 
 Accepted failures
   a in abd. Accepted: reported upstream

@@ -33,8 +33,8 @@ func TestASettingThatWasNotSimulatedIsUnknown(t *testing.T) {
 		s := n.report()
 		require.Equal(t, want, s.Word())
 		require.Equal(t, want == "unknown", strings.Contains(fmt.Sprint(s.Doubts), "one-one in sim: all runs"), s.Doubts)
-		forTime, _ := s.omissions()
-		require.Regexp(t, "the aimed runs .*power-outages", forTime)
+		require.Regexp(t, "the aimed runs .*power-outages.*for lack of time", s.Skipped)
+		require.Regexp(t, `raise --for to about \d+m`, s.nextLine().Text)
 	}
 }
 

@@ -51,12 +51,11 @@ func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	var text, md strings.Builder
 	require.NoError(t, m.Grid(&text, TableOptions{}).End("results/runs/matrix"))
 	lines := strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
-	table, _, _ := strings.Cut(text.String(), "Results that depend on the faults")
-	require.LessOrEqual(t, strings.Count(table, "\n"), 50, text.String())
-	require.LessOrEqual(t, len(lines), 70, text.String())
+	require.LessOrEqual(t, len(lines), 40, text.String())
 	for _, line := range lines {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 100, line)
 	}
+	require.NoError(t, m.Table(&text, TableOptions{Verbose: true}))
 	require.Contains(t, text.String(), "converges: ✗ under partition, power, pause (read-repair-only, caspaxos)")
 	require.NoError(t, m.Markdown(&md))
 	require.Less(t, len(strings.Fields(md.String())), 1200)

@@ -104,7 +104,7 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 		if cells == 0 {
 			continue
 		}
-		heading := textfmt.Wrap(o.Width, "", "  ", fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "verdict")))
+		heading := textfmt.Wrap(o.Width, "", "  ", headings[s]+": "+textfmt.Count(cells))
 		b.WriteString("\n" + o.paint(marks[s].color, strings.TrimSuffix(heading, "\n")) + "\n")
 		told := len(all)
 		if !o.Verbose {

@@ -197,10 +197,10 @@ func TestTheAnswerCountsRightly(t *testing.T) {
 	silent := Cell{Expected: Breaks, Runs: 9, Enough: 9}
 	surprise := Cell{Expected: Holds, Runs: 9, Broken: 1, Path: "runs/surprise"}
 	for want, m := range map[string]Matrix{
-		"HELD: all 2 promises; 1 of 3 cells without a promise were broken.": {Rows: []Row{{Cells: []Cell{held, held, broken, once, once}}}},
-		"UNKNOWN: 2 of 3 cells; no promise was broken.":                     {Rows: []Row{{Cells: []Cell{held, silent, silent}}}},
-		"INTERRUPTED: no promise was broken in the 3 cells that had":        {Rows: []Row{{Cells: []Cell{held, broken, once, {}}}}, Interrupted: true},
-		"BROKEN: 1 of 2 promises.":                                          {Rows: []Row{{Cells: []Cell{broken, held, surprise}}}},
+		"HELD: all 2 promises; broken, but not promised: 1 of 3.":       {Rows: []Row{{Cells: []Cell{held, held, broken, once, once}}}},
+		"UNKNOWN: 2 of 3 verdicts; no promise was broken.":              {Rows: []Row{{Cells: []Cell{held, silent, silent}}}},
+		"INTERRUPTED: no promise was broken in the 3 verdicts that had": {Rows: []Row{{Cells: []Cell{held, broken, once, {}}}}, Interrupted: true},
+		"BROKEN: 1 of 2 promises.":                                      {Rows: []Row{{Cells: []Cell{broken, held, surprise}}}},
 	} {
 		m.Columns, m.Simulated = []string{"a", "b", "c", "d", "e"}, true
 		var b strings.Builder
