@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
-
-	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // # The file format
@@ -62,7 +60,8 @@ import (
 //
 // Every change that an old reader would misread needs a new version. Version 1 had
 // no numbers of chunks, so that a chunk could be missing without a trace; it is still
-// read.
+// read. Version 3 added the event untimed, and only files with that event have it, so
+// that earlier releases read all others. Release 6 wrote the event in version 2.
 const (
 	// Magic begins every file.
 	Magic = "\x89assay\r\n"
@@ -98,9 +97,12 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
+// The versions that are written.
+const timedVersion, untimedVersion = 2, 3
+
 // appendHeader appends the file's header.
-func appendHeader(b []byte) []byte {
-	return binary.LittleEndian.AppendUint32(append(b, Magic...), uint32(formats.History.Current))
+func appendHeader(b []byte, version uint32) []byte {
+	return binary.LittleEndian.AppendUint32(append(b, Magic...), version)
 }
 
 // chunk is a sealed run of events.

@@ -112,6 +112,23 @@ func TestFormatStaysTheSame(t *testing.T) {
 	require.Equal(t, h, got)
 }
 
+func TestOnlyUntimedFilesHaveVersion3(t *testing.T) {
+	h := everything(new(bytes.Buffer))
+	require.EqualValues(t, 2, encode(t, h)[len(Magic)])
+	stored := h.Hash() // the hashes of release 6 do not cover Untimed
+
+	h.Untimed = true
+	file := encode(t, h)
+	require.EqualValues(t, 3, file[len(Magic)])
+	for _, version := range []byte{3, 2} { // release 6 wrote the same events as version 2
+		file[len(Magic)] = version
+		got, err := Decode(bytes.NewReader(file))
+		require.NoError(t, err)
+		require.Equal(t, h, got)
+		require.True(t, got.HasHash(stored))
+	}
+}
+
 // A file of version 1 is read as ever.
 func TestFormatOfBefore(t *testing.T) {
 	dump, err := os.ReadFile("testdata/format-1.hex")
@@ -150,7 +167,7 @@ func TestDecodeMissingChunks(t *testing.T) {
 		missing := slices.Delete(slices.Clone(chunks), i, i+1)
 		twice := slices.Insert(slices.Clone(chunks), i, chunks[i])
 		for n, of := range [][][]byte{missing, twice} {
-			h, err := Decode(bytes.NewReader(append(appendHeader(nil), bytes.Join(of, nil)...)))
+			h, err := Decode(bytes.NewReader(append(appendHeader(nil, timedVersion), bytes.Join(of, nil)...)))
 			require.NoError(t, err)
 			var cut *CutError
 			require.ErrorAs(t, h.Cut, &cut, "chunk %d is missing or there twice", i)
@@ -235,7 +252,7 @@ func file(ops uint32, events func(e *encoder)) []byte {
 	events(&e)
 	c := chunk{payload: e.buf, ops: ops}
 	head := c.header()
-	return append(append(appendHeader(nil), head[:]...), c.payload...)
+	return append(append(appendHeader(nil, timedVersion), head[:]...), c.payload...)
 }
 
 // A checksum that is right does not make what is wrong right.
@@ -288,7 +305,7 @@ func TestDecodeHostile(t *testing.T) {
 // A length or a count is a claim: what is not there is not allocated.
 func TestDecodeAllocatesWhatIsThere(t *testing.T) {
 	claim := func(size, ops uint32) []byte {
-		b := appendHeader(nil)
+		b := appendHeader(nil, timedVersion)
 		b = binary.LittleEndian.AppendUint32(b, size)
 		b = binary.LittleEndian.AppendUint32(b, ops)
 		b = binary.LittleEndian.AppendUint32(b, 0)

@@ -79,7 +79,7 @@ func NewRecorder(w io.Writer, opts ...Option) *Recorder {
 		o(r)
 	}
 	if w != nil {
-		_, r.werr = w.Write(appendHeader(nil))
+		_, r.werr = w.Write(appendHeader(nil, timedVersion))
 	}
 	return r
 }

@@ -160,8 +160,12 @@ func Encode(w io.Writer, h *History) error {
 		return fmt.Errorf("write history: %w", err)
 	}
 	b := bufio.NewWriterSize(w, 2*defaultChunkSize)
+	version := uint32(timedVersion)
+	if h.Untimed {
+		version = untimedVersion
+	}
 	// A bufio.Writer keeps its first error, and the final Flush returns it.
-	b.Write(appendHeader(nil))
+	b.Write(appendHeader(nil, version))
 	var e encoder
 	spill := func() {
 		if len(e.buf) >= defaultChunkSize {

@@ -11,13 +11,13 @@ type Format struct {
 	Name string
 	// Field is what the format calls its version.
 	Field string
-	// Oldest is the first version that a release wrote, and Current the one that is written now.
+	// Oldest is the first version that a release wrote, and Current the latest one.
 	Oldest, Current int
 }
 
 // The formats.
 var (
-	History      = Format{"binary history", "version", 1, 2}
+	History      = Format{"binary history", "version", 1, 3}
 	HistoryHash  = Format{"history hash", "history_hash_version", 1, 2}
 	HistoryLines = Format{"JSON-lines history", "version", 1, 1}
 
