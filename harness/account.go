@@ -168,7 +168,8 @@ type Crash struct {
 	Status int `json:"status,omitempty"`
 	// Signal is the Linux number of the signal that ended the process, or 0.
 	Signal int `json:"signal,omitempty"`
-	// Panicked reports that the world recovered a panic of the node. A program's panic is in Log; see [LastWords].
+	// Panicked reports that the world recovered a panic or a trap of the node.
+	// A program's panic is in Log; see [LastWords].
 	Panicked bool `json:"panicked,omitempty"`
 	// Log is the end of the node's log at that time.
 	Log string `json:"log,omitempty"`
@@ -189,6 +190,9 @@ type Crash struct {
 	// Reconfigured reports that the process exited without a panic because of a membership change:
 	// the node was removed, it could not join yet and was started again, or its join timed out.
 	Reconfigured bool `json:"reconfigured,omitempty"`
+	// Fenced is the condition under which the process stopped itself, without a panic or a fatal signal. The run
+	// restarts it when a fault is healed. See also [Test.ForbiddenFences].
+	Fenced Fence `json:"fenced,omitempty"`
 }
 
 // LastWords returns the offset and text of the log line with which the Go runtime ended a program:

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -11,12 +12,13 @@ import (
 type crashLog struct {
 	*env
 	roster *roster
+	fences fenceLog
 
 	mu      sync.Mutex
 	excused []Crash // by a total outage
 }
 
-// all returns the world's crashes, with [Crash.Outage] and [Crash.Reconfigured] set.
+// all returns the world's crashes, with [Crash.Outage], [Crash.Reconfigured] and [Crash.Fenced] set.
 func (cl *crashLog) all(ctx context.Context) ([]Crash, error) {
 	all, err := cl.world.Crashes(ctx)
 	all = slices.Clone(all)
@@ -27,6 +29,11 @@ func (cl *crashLog) all(ctx context.Context) ([]Crash, error) {
 	}
 	for i, c := range all {
 		all[i].Reconfigured = !c.Excused() && !panicked(c) && !bySignal(c) && cl.roster.changing(c.Node, c.At-cl.start)
+	}
+	for i, c := range all {
+		if !c.Excused() && orderly(c) {
+			all[i].Fenced = cl.fences.of(c.Node, c.At-cl.start, cl.test.ForbiddenFences)
+		}
 	}
 	return all, err
 }
@@ -49,7 +56,7 @@ func (cl *crashLog) excuseExits(ctx context.Context, since int64, until map[int]
 func (cl *crashLog) crashedForGood(ctx context.Context, node int, since int64) bool {
 	crashes, _ := cl.all(ctx) // the run manifest reports the error
 	return slices.ContainsFunc(crashes, func(c Crash) bool {
-		final := c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured
+		final := c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured && c.Fenced == ""
 		return final && c.Node == node && c.At-cl.start >= since
 	})
 }
@@ -67,6 +74,16 @@ func (cl *crashLog) lostForGood(ctx context.Context) (nodes []int) {
 		}
 	}
 	return nodes
+}
+
+// uncaught matches a panic or an uncaught exception in Rust, Python, Java, .NET or Node.js, which ends the process
+// with an ordinary exit status.
+var uncaught = regexp.MustCompile(
+	`panicked at |Traceback \(most recent call last\)|Exception in thread "|Unhandled exception|\nNode\.js v\d`)
+
+// orderly reports whether a process chose to exit.
+func orderly(c Crash) bool {
+	return !panicked(c) && !bySignal(c) && !Unintended([]byte(c.Log)) && !uncaught.MatchString(c.Log)
 }
 
 func panicked(c Crash) bool {

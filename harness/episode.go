@@ -45,16 +45,18 @@ type episode struct {
 	healErr  error // why it was not healed, or that was not verified
 
 	// Only the executing task uses these.
-	via         World         // see Step.Via; nil: the run's world
-	injected    Fault         // Fault, or what an aim, a replacement or a trigger has selected
-	started     int64         // when it began
-	end         int64         // when it is to be healed, unless it is extended
-	longest     time.Duration // see [leaders.longestHold]
-	appliedAt   int64         // when Apply returned
-	applied     bool          // Apply succeeded
-	verified    bool          // ProveApplied succeeded
-	healed      int64         // when Heal succeeded, or history.Never
-	endedOutage bool          // its healing has ended a total outage
+	via         World          // see Step.Via; nil: the run's world
+	injected    Fault          // Fault, or what an aim, a replacement or a trigger has selected
+	started     int64          // when it began
+	end         int64          // when it is to be healed, unless it is extended
+	longest     time.Duration  // see [leaders.longestHold]
+	appliedAt   int64          // when Apply returned
+	applied     bool           // Apply succeeded
+	verified    bool           // ProveApplied succeeded
+	healed      int64          // when Heal succeeded, or history.Never
+	endedOutage bool           // its healing has ended a total outage
+	endFence    func(at int64) // see [fenceLog.begin]
+	revived     []int          // the fenced nodes that its healing has restarted
 }
 
 // plannedEnd returns the offset into the fault phase at which the episode is planned to end.

@@ -185,6 +185,8 @@ type Test struct {
 	ScriptClients int
 	// NoClients means that the System's clients cannot perform operations, because a Script has its own.
 	NoClients bool
+	// ForbiddenFences lists the conditions that do not excuse an exit; see [Crash.Fenced].
+	ForbiddenFences []Fence
 }
 
 // Episode is a scheduled fault.

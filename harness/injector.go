@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,9 +25,12 @@ type injector struct {
 	inspected *inspectionLog
 	outage    *outage
 	targets   *targeter
+	crashes   *crashLog
 
-	running atomic.Int32       // tasks of spawn
-	cancel  context.CancelFunc // makes every episode heal now
+	grace    atomic.Pointer[gracePeriod] // nil: reviveLate has nothing to do
+	faultCtx context.Context             // of the episodes
+	running  atomic.Int32                // tasks of spawn
+	cancel   context.CancelFunc          // makes every episode heal now
 }
 
 // faultActivity summarizes the faults for the waits whose time limits run only while there are none.
@@ -49,8 +53,8 @@ func (a *faultActivity) stuckFor(now int64) time.Duration {
 // cancels.
 func (in *injector) open(ctx context.Context, begin int64) context.Context {
 	in.outage.watch(ctx, begin)
-	ctx, in.cancel = context.WithCancel(ctx)
-	return ctx
+	in.faultCtx, in.cancel = context.WithCancel(ctx)
+	return in.faultCtx
 }
 
 // spawn starts a task that stop waits for.
@@ -70,6 +74,7 @@ func (in *injector) stop(ctx context.Context, aborted bool) {
 	if in.cancel == nil {
 		return // the run ended before the fault phase
 	}
+	in.reviveLate(ctx, history.Never)
 	in.cancel()
 	if in.over() {
 		return
@@ -133,6 +138,7 @@ func (in *injector) begin(ctx context.Context, e *episode, origin int64) bool {
 	if l, ok := f.(Impairing); ok {
 		record.Impaired = l.Impaired()
 	}
+	e.endFence = in.crashes.fences.begin(record, e.Traits, in.roster.members())
 	id := in.rec.FaultStart(record)
 	e.id.Store(&id)
 	return true
@@ -154,7 +160,7 @@ func (in *injector) apply(ctx context.Context, e *episode) {
 	if !reconfigures { // a membership change has no planned duration, and is permanent
 		e.end += e.appliedAt - e.started // its length counts from now
 	}
-	evidence, err := in.verify(ctx, e, Fault.ProveApplied)
+	evidence, err := in.verifyEffect(ctx, e, Fault.ProveApplied)
 	e.verified, e.applyErr = err == nil, err
 	in.rec.FaultEffect(e.faultID(), in.proof(evidence, err))
 	if reconfigures {
@@ -185,7 +191,7 @@ func (in *injector) verifyInForce(ctx context.Context, e *episode) {
 	if !e.applied {
 		return
 	}
-	evidence, err := in.verify(context.WithoutCancel(ctx), e, Fault.ProveInForce)
+	evidence, err := in.verifyEffect(context.WithoutCancel(ctx), e, Fault.ProveInForce)
 	unusedByScript := in.test.Script != nil && errors.Is(err, ErrIdle)
 	e.idle.Store(unusedByScript || in.episodes.wasIdle(e, err))
 	in.rec.FaultInForce(e.faultID(), in.proof(evidence, err))
@@ -201,6 +207,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 	if e.endedOutage && err != nil { // its nodes may have refused to start
 		err = in.undo(ctx, e)
 	}
+	in.reviveAfter(ctx, e)
 	e.undone.Store(true)
 	var evidence string
 	if err == nil {
@@ -253,6 +260,9 @@ func (in *injector) rejoin(ctx context.Context, e *episode) {
 		down = e.started
 	}
 	nodes := in.restartedBy(e.injected, e.endedOutage)
+	if e.revived != nil {
+		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, e.revived))))
+	}
 	if in.ready.awaitRejoin(ctx, nodes, e.faultID(), down, e.healed, in.outage.lastEnded) {
 		e.readyAt.Store(in.now())
 	}

@@ -105,5 +105,5 @@ const OOMKilled = "was killed for want of memory"
 
 // Excused reports whether the crash was a legitimate response to a fault.
 func (c Crash) Excused() bool {
-	return c.DiskError != "" || c.Damaged || c.OutOf != "" || c.Outage || c.Reconfigured
+	return c.DiskError != "" || c.Damaged || c.OutOf != "" || c.Outage || c.Reconfigured || c.Fenced != ""
 }

@@ -72,6 +72,7 @@ func (l *load) stagger() {
 func (l *load) run(ctx context.Context, end int64, over func() bool) error {
 	for !l.stopping.due(ctx) {
 		now := l.now()
+		l.timetable.faults.reviveLate(ctx, now)
 		wake := min(end, now+tick)
 		if l.bursts.enabled() || l.traffic.enabled {
 			wake = min(wake, now+burstPoll)

@@ -70,7 +70,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	targets := &targeter{env: env, roster: roster, episodes: episodes, leaders: leaders}
 	faults := &injector{
 		env: env, roster: roster, episodes: episodes, activity: activity, epochs: epochs, replicas: replicas,
-		ready: ready, leaders: leaders, inspected: inspected, outage: outage, targets: targets,
+		ready: ready, leaders: leaders, inspected: inspected, outage: outage, targets: targets, crashes: crashes,
 	}
 	quiet := &quiet{env: env, roster: roster, delay: delay, bursts: bursts, replicas: replicas}
 	timetable := &timetable{

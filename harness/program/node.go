@@ -122,7 +122,7 @@ func (n *node) provide(f nodespec.File) error {
 // exited is called when the server exits without being killed.
 func (n *node) exited(e machine.Exit) {
 	crash := harness.Crash{
-		How: e.How, Status: max(e.Status, 0), Signal: e.Signal, Log: string(e.Log),
+		How: e.How, Status: max(e.Status, 0), Signal: e.Signal, Panicked: e.Status < 0, Log: string(e.Log),
 		DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf,
 	}
 	n.life.Exited(crash, harness.Panicked(e.Status, crash.Log))

@@ -23,7 +23,7 @@ import (
 // lets the disk fail or has damaged the files, which is the safe thing to do:
 // that is told, and the claim holds. So it is with a process that ends over the limit of a
 // fault, of memory or of descriptors, for lack of a cluster after a total outage, or because of
-// a membership change.
+// a membership change, and with one that stops itself under a [harness.Fence].
 // The claim is unknown if damage is only a [doubtful] excuse.
 //
 // A history does not show it: the run's account does.
@@ -98,6 +98,12 @@ func excuses(all []harness.Crash) string {
 		if c.Reconfigured {
 			g.excuse = "because of a membership change"
 		}
+		switch c.Fenced {
+		case harness.FenceClock:
+			g.excuse = "under a clock fault"
+		case harness.FenceIsolation:
+			g.excuse = "while isolated from the majority"
+		}
 		if of[g] == nil {
 			order = append(order, g)
 		}
@@ -106,6 +112,9 @@ func excuses(all []harness.Crash) string {
 	told := make([]string, len(order))
 	for i, g := range order {
 		told[i] = g.excuse + " " + crashes(of[g])
+		if of[g][0].Fenced != "" {
+			told[i] += " (assay restarts such a node after the fault; promise no-crash to forbid the exit)"
+		}
 	}
 	return strings.Join(told, "; ")
 }

@@ -207,7 +207,7 @@ func (d *diskEvidence) absences(use *harness.DiskUse) (all []absence) {
 		}
 	}
 	for _, c := range a.Crashes {
-		if c.Node == use.Node && c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured { // Nobody restarts it.
+		if c.Node == use.Node && c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured && c.Fenced == "" { // Nobody restarts it.
 			all = append(all, absence{c.At, history.Never})
 		}
 	}

@@ -70,6 +70,11 @@ func Classify(e Ending) Run {
 		r.ClientWarning = e.Recorded.Account.ClientWarning
 		r.MissedStep = e.Recorded.Account.MissedStep
 		r.SitesUnreached = sitesUnreached(e.Recorded.Account.Planned)
+		for _, c := range e.Recorded.Account.Crashes {
+			if c.Fenced != "" {
+				r.Fences = append(r.Fences, string(c.Fenced))
+			}
+		}
 	}
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
 	return r

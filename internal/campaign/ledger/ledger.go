@@ -82,6 +82,8 @@ type Ledger struct {
 	Cases    Table[Case, Recheck]        `json:"cases,omitempty"`
 	// Gaps are the parts of the campaign that should have happened and did not, as sentences.
 	Gaps []string `json:"gaps,omitempty"`
+	// Fences are the conditions under which nodes stopped themselves; see harness.Fence.
+	Fences []string `json:"fences,omitempty"`
 	// Omitted has the omissions that an earlier release stored as sentences.
 	Omitted     []string `json:"omitted,omitempty"`
 	Interrupted bool     `json:"interrupted,omitempty"`
@@ -100,6 +102,7 @@ func (l *Ledger) Add(r Run) {
 		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason}
 		l.Failures.add(KeyOf(r.Series.Setting, f.Kind), Failure{Runs: 1, First: first})
 	}
+	l.Fences = union(l.Fences, r.Fences...)
 	if r.ClientWarning != "" { // A campaign does not print the reports of the runs that held.
 		l.Plan(Part(Scope{}, Feature, "a blind spot of the client"), Plan{Obstacle: textfmt.Printable(r.ClientWarning)})
 	}
@@ -145,6 +148,7 @@ func (l *Ledger) Merge(other *Ledger) {
 	l.Cases.addAll(other.Cases)
 	l.Cells.addAll(other.Cells)
 	l.Gaps = union(l.Gaps, other.Gaps...)
+	l.Fences = union(l.Fences, other.Fences...)
 	l.Omitted = union(l.Omitted, other.Omitted...)
 	l.Interrupted = l.Interrupted || other.Interrupted
 }

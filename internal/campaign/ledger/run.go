@@ -31,6 +31,8 @@ type Run struct {
 	MissedStep string
 	// Untested is why the run tested too little, or "".
 	Untested string
+	// Fences has the harness.Crash.Fenced of each node that stopped itself.
+	Fences []string
 	// ClientWarning is harness.Account.ClientWarning.
 	ClientWarning string
 	// Stopped means that a deadline or an interrupt ended the run. Only its findings count then.

@@ -62,7 +62,7 @@ func (l *Ledger) AlwaysBroken() (sentences []string, anyHeld bool) {
 	return l.describe(broken, "held"), len(held) > 0
 }
 
-// Remarks returns the doubts and the omissions as the lines that are shown beside the verdict. There are
+// Remarks returns the doubts, accepted exits and omissions as the lines that are shown beside the verdict. There are
 // none after a failure or an interrupt, which explain why evidence is missing.
 func (l *Ledger) Remarks() (lines []string) {
 	if len(l.Failures) > 0 || l.Interrupted {
@@ -70,6 +70,10 @@ func (l *Ledger) Remarks() (lines []string) {
 	}
 	for _, doubt := range l.Doubts() {
 		lines = append(lines, "Undecided: "+doubt+".")
+	}
+	if len(l.Fences) > 0 {
+		lines = append(lines, "Accepted: a node stopped itself under a fault ("+textfmt.List(l.Fences)+
+			"), and assay restarted it. Promise no-crash to forbid that.")
 	}
 	for _, omission := range l.Omissions() {
 		lines = append(lines, "Not tested: "+omission+".")
