@@ -2,10 +2,12 @@ package subject
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
@@ -108,4 +110,56 @@ func expect(promises []appliedPromise, c checkers.Claim) Expectation {
 		return promises[i].Expectation
 	}
 	return Expectation{Reason: "the setting does not mention it", Unsaid: true}
+}
+
+// The traits of the faults under which a node may stop itself.
+const (
+	skewing   = harness.SkewsClock | harness.SkewsTimers
+	isolating = harness.Partitions
+	// No promise forbids a deliberate stop under these.
+	depriving = harness.FailsDisk | harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates |
+		harness.RollsBack | harness.LimitsMemory | harness.LimitsDescriptors
+)
+
+// checkExcept returns an error if the exceptions of a promise are invalid, or would have no effect.
+func (set *Setting) checkExcept(p Promise) error {
+	if err := set.checkFaults(p.Except); err != nil {
+		return err
+	}
+	except, _ := set.parseFaults(p.Except) // it is valid
+	claim, _ := checkers.Define(p.Claim)
+	for _, f := range except {
+		switch {
+		case claim.Always == "":
+		case p.Claim != checkers.NoCrash:
+			return errors.New("every run checks that claim, so it can have no exceptions: remove them")
+		case !f.Traits().Any(skewing | isolating | depriving):
+			return fmt.Errorf("a node may stop itself only under clock faults, partitions, disk errors and resource "+
+				"limits: remove %s, or list it as not-applicable (in Go, Unfelt)", f)
+		}
+	}
+	return nil
+}
+
+// forbiddenFences returns [Deployed.ForbiddenFences] for the faults of a run.
+func (set *Setting) forbiddenFences(faults []nemesis.Spec) (forbidden []harness.Fence) {
+	i := slices.IndexFunc(set.Promises, func(p Promise) bool { return p.Claim == checkers.NoCrash })
+	if i < 0 {
+		return nil
+	}
+	except, _ := set.parseFaults(set.Promises[i].Except) // promisesUnder reports the error
+	var excepted harness.Traits
+	for _, f := range faults {
+		if overlapsAny(except)(f) {
+			excepted |= f.Traits()
+		}
+	}
+	if !excepted.Any(skewing) {
+		forbidden = append(forbidden, harness.FenceClock)
+	}
+	// Stopped peers isolate a node too, in a run that need have no partition.
+	if !excepted.Any(isolating) && !slices.Contains(except, nemesis.Spec{Kind: "partition"}) {
+		forbidden = append(forbidden, harness.FenceIsolation)
+	}
+	return forbidden
 }

@@ -81,7 +81,8 @@ type Setting struct {
 	// Nodes is the default size of the setting's cluster. Zero means the default of each command.
 	// A matrix, a hunt and a nightly run do not vary a size that is set here, unless MinNodes is set too.
 	Nodes int
-	// MinNodes, if not 0, lets a simulated hunt vary Nodes, down to this size, and aimed runs add nodes beyond N.
+	// MinNodes, if not 0, lets a simulated hunt vary Nodes, down to this size, and aimed runs add nodes beyond N,
+	// unless the store then copies a key to every node.
 	MinNodes int
 
 	// System starts nodes and connects clients. It must implement sim.System, program.System or
@@ -106,7 +107,7 @@ type Setting struct {
 	Native []string
 	// Unfelt lists the faults that do not apply, such as "clock" for a store that never reads the
 	// time. A run with such a fault would test nothing, so the fault is rejected when requested by
-	// name, and omitted from default lists.
+	// name, and omitted from default lists. A variant, such as "power:reorder", leaves the rest of its kind in use.
 	Unfelt string
 	// Survives returns how many faulty nodes a cluster of the given size tolerates while still
 	// serving. It may be nil. See nemesis.Limit.
@@ -160,7 +161,8 @@ type Setting struct {
 // Promise is a claim that a setting guarantees.
 type Promise struct {
 	Claim checkers.Claim
-	// Except lists the faults under which the claim is not promised, such as "clock,kill".
+	// Except lists the faults under which the claim is not promised, such as "clock,kill". For no-crash, it lists
+	// those under which a node may stop itself; a panic is never accepted.
 	Except string
 	// Because says in one sentence why the claim holds, or why it does not under those faults.
 	Because string
@@ -221,6 +223,8 @@ type Deployed struct {
 	// Partial means that operations wait for R or W of N replicas and do nothing more for consistency,
 	// so staleness can be predicted from the delays.
 	Partial bool
+	// ForbiddenFences lists the conditions under which a node must not stop itself. A promise of no-crash sets it.
+	ForbiddenFences []harness.Fence
 	// Wrong reports an invalid configuration, such as inconsistent numbers.
 	Wrong error
 	// Unfit reports that the workload is unsupported, or that a fault does not apply. A matrix omits
@@ -325,7 +329,7 @@ func (s *Subject) Validate() error {
 					"add one that can to the subject's Workloads", set.Name, s.Name, p.Claim,
 					strings.Join(s.workloads(), ", "))
 			}
-			if err := set.checkFaults(p.Except); err != nil {
+			if err := set.checkExcept(p); err != nil {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w",
 					set.Name, s.Name, p.Claim, p.Except, err)
 			}
@@ -462,7 +466,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	}
 	out := Deployed{
 		System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native,
-		Survives: set.survives(d), Wrong: wrong,
+		Survives: set.survives(d), Wrong: wrong, ForbiddenFences: set.forbiddenFences(d.Faults),
 		N: layout.N, R: layout.R, W: layout.W, Nodes: layout.nodes,
 	}
 	out.Expect = func(c checkers.Claim) Expectation {
@@ -542,9 +546,17 @@ func (set *Setting) Felt(list string) string {
 	return cmp.Or(nemesis.List(felt), list)
 }
 
-// overlapsAny returns a predicate for the faults that may be among those of a list.
+// overlapsAny returns a predicate for the faults that may be among those of a list. A variant of the list may be
+// an option of the fault: kill:all covers kill:quick:all.
 func overlapsAny(list []nemesis.Spec) func(nemesis.Spec) bool {
-	return func(f nemesis.Spec) bool { return slices.ContainsFunc(list, f.Overlaps) }
+	return func(f nemesis.Spec) bool {
+		return slices.ContainsFunc(list, func(listed nemesis.Spec) bool {
+			if slices.Contains(strings.Split(f.Options, ":"), listed.Variant) {
+				listed.Variant = ""
+			}
+			return f.Overlaps(listed)
+		})
+	}
 }
 
 // implies reports whether a claim holds wherever a stronger one does.
