@@ -153,10 +153,13 @@ func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
 		setting.Configure = func(subject.Configuration) (harness.System, error) {
 			return sut.New(profile.For(replicas)), nil
 		}
-		var l ledger.Ledger
-		r := Request{Spec: s}
-		require.Equal(t, want, probe(t, r, &l).ExtraNodes, l.Omissions())
-		require.Equal(t, !want, strings.Contains(strings.Join(l.Omissions(), " "), "more nodes than N"))
+		for _, size := range []int{0, 3} {
+			setting.Nodes, setting.MinNodes = size, size
+			var l ledger.Ledger
+			r := Request{Spec: s}
+			require.Equal(t, want, probe(t, r, &l).ExtraNodes, l.Omissions())
+			require.Equal(t, !want, strings.Contains(strings.Join(l.Omissions(), " "), "more nodes than N"))
+		}
 	}
 }
 

@@ -148,19 +148,45 @@ func (p *prober) probeSize(calm experiment.Spec) {
 	unsized.N = 0
 	byDefault, err := unsized.Deployed()
 	deploysN := setting.Deploy != nil && err == nil && byDefault.N != s.N
-	if setting.MinNodes > 0 || deploysN {
+	if deploysN || (setting.Deploy != nil && setting.MinNodes > 0) {
 		p.can.ExtraNodes = true
 		return
 	}
-	elsewhere := func(replica harness.Replica) bool { return replica.Elsewhere }
+	// A subject file rejects another N if no template passes N to the store.
+	otherN := s
+	otherN.N = s.Nodes
+	declared := setting.MinNodes > 0 && otherN.Validate() == nil
 	p.add(sizeProbe, s, func(r *Result) {
+		var rows [][]harness.Replica
+		if r.Err == nil {
+			rows = r.Outcome.Run.Replicas
+		}
+		partial := slices.ContainsFunc(slices.Concat(rows...), func(x harness.Replica) bool { return x.Elsewhere })
 		switch run := fmt.Sprintf("a run on %d nodes", s.Nodes); {
+		case !partial && mostCopies(rows) >= s.Nodes:
+			p.lacks(feature, run+" left a key on every node")
+		case declared, partial && setting.MinNodes > 0: // The aimed runs report any failure on this size.
+			p.can.ExtraNodes = true
 		case r.Err != nil || r.Outcome.Verdict == checkers.Broken:
 			p.lacks(feature, run+" failed without faults ("+r.Reason()+")")
-		case !slices.ContainsFunc(slices.Concat(r.Outcome.Run.Replicas...), elsewhere):
-			p.lacks(feature, run+" did not show that only N nodes hold a key (set MinNodes if they do)")
+		case !partial:
+			p.lacks(feature, run+" did not show that only N nodes hold a key (if they do, use {{n}} or set MinNodes)")
 		default:
 			p.can.ExtraNodes = true
 		}
 	})
+}
+
+// mostCopies returns the largest number of nodes that hold one key.
+func mostCopies(rows [][]harness.Replica) (most int) {
+	copies := map[int]int{}
+	for _, row := range rows {
+		for key, replica := range row {
+			if replica.Present {
+				copies[key]++
+				most = max(most, copies[key])
+			}
+		}
+	}
+	return most
 }
