@@ -78,15 +78,31 @@ func (a *aimer) originsOf(f nemesis.Spec) (origins []nemesis.Spec, permitted boo
 			return []nemesis.Spec{listed}, true
 		}
 	}
+	if origins := a.wholeKind(f.Kind); origins != nil {
+		return origins, true
+	}
 	kinds, added := related[f.Kind]
 	for _, kind := range kinds {
-		origin := nemesis.Spec{Kind: kind}
-		if !slices.Contains(a.listed, origin) {
+		whole := a.wholeKind(kind)
+		if whole == nil {
 			return nil, false
 		}
-		origins = append(origins, origin)
+		origins = append(origins, whole...)
 	}
 	return origins, added && a.AnyFault && experiment.CheckDefault(a.Spec, f) == nil
+}
+
+// wholeKind returns the faults of the request that stand for a whole kind: the kind itself, or all its variants that
+// apply to the setting. It returns nil if the request lacks any.
+func (a *aimer) wholeKind(kind string) []nemesis.Spec {
+	setting, _ := a.Spec.Subject.Setting(a.Spec.Setting) // the request is valid
+	applicable, _ := nemesis.Parse(setting.Felt(kind))
+	for _, f := range applicable {
+		if f.Options != "" || !slices.Contains(a.listed, f) {
+			return nil
+		}
+	}
+	return applicable
 }
 
 // resolve completes a mix from its faults and their origins, and reports whether the subject accepts them.

@@ -27,6 +27,7 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 		if step.Await == string(harness.Elected) && !reportsLeader(run.Spec) {
 			steps[i].Await = ""
 		}
+		step.Faults = a.withVariants(step.Faults)
 		for j := range step.Faults {
 			f := a.limited(step.Faults[(j+a.round)%len(step.Faults)])
 			if run.step != "" {
@@ -53,6 +54,18 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 	}
 	// Faults that are possible alone may together exceed the limit on faulty nodes.
 	return a.compile(run, &m.spec, slices.DeleteFunc(steps, func(s catalogue.Step) bool { return s.Optional }))
+}
+
+// withVariants replaces each kind of which the setting leaves out a variant by the variants of that kind.
+func (a *aimer) withVariants(faults []nemesis.Spec) (all []nemesis.Spec) {
+	for _, f := range faults {
+		if f.Variant == "" && len(a.wholeKind(f.Kind)) > 1 {
+			all = append(all, f.Variants()...)
+		} else {
+			all = append(all, f)
+		}
+	}
+	return all
 }
 
 // compile gives a spec some steps as its faults, and a duration that fits them. If the user has chosen the duration,

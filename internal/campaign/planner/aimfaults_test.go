@@ -1,0 +1,22 @@
+package planner
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestLeavingOutAVariantKeepsTheOtherScenarios(t *testing.T) {
+	scenarios := func(unfelt string) map[string]bool {
+		s := exceptClock(t, "abd", "")
+		s.Subject.Settings[0].Unfelt = unfelt
+		s.Nemesis = s.Usual("partition,kill,power,pause")
+		names := map[string]bool{}
+		for _, run := range aimed(t, Request{Spec: s, AnyFault: true}) {
+			require.NotContains(t, run.Spec.Nemesis, unfelt)
+			names[run.Entry.Name] = true
+		}
+		return names
+	}
+	require.Equal(t, scenarios("resource"), scenarios("partition:ring"))
+}
