@@ -39,3 +39,31 @@ func TestFileSystemNotes(t *testing.T) {
 		require.Subset(t, Facts(run), c.want)
 	}
 }
+
+func TestFailedSyncNoteNeedsALaterPowerLossOnThatNode(t *testing.T) {
+	for _, c := range []struct {
+		effect    harness.DiskEffect
+		kind      string
+		id, node  int
+		mentioned bool
+	}{
+		{harness.SyncFailed, "power", 2, 0, true},
+		{harness.SyncFailed, "power", 0, 0, false},
+		{harness.SyncFailed, "power", 2, 1, false},
+		{harness.SyncFailed, "kill", 2, 0, false},
+		{harness.WriteFailed, "power", 2, 0, false},
+	} {
+		hits := &harness.DiskHits{Hits: []harness.DiskHit{{Effect: c.effect, File: "/data/wal"}}}
+		fault := history.Fault{ID: c.id, Kind: c.kind, Nodes: []int{c.node}, Effect: history.Proof{OK: true}}
+		notes := fileSystemNotes(&rundir.Run{
+			History:  &history.History{Faults: []history.Fault{fault}},
+			Account:  &harness.Account{Planned: []harness.PlannedFault{{ID: new(1), Kind: "disk", Hits: hits}}},
+			Verdicts: &rundir.Verdicts{Results: []checkers.Result{{Verdict: checkers.Broken}}},
+		})
+		if c.mentioned {
+			require.Regexp(t, "/data/wal failed on node 0.*new file", notes)
+		} else {
+			require.Empty(t, notes, "%+v", c)
+		}
+	}
+}
