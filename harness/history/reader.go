@@ -28,7 +28,11 @@ func Decode(r io.Reader) (*History, error) {
 		c, err := cr.next()
 		switch {
 		case err == io.EOF || err == nil && c == nil:
-			return assemble(chunks, cr.cut, cr.offset), nil
+			h := assemble(chunks, cr.cut, cr.offset)
+			if cr.untimed && !h.Untimed && h.Cut == nil { // the header has no checksum
+				return nil, errors.New("read history: the header is damaged: it has version 3, but the history has times")
+			}
+			return h, nil
 		case err != nil:
 			return nil, fmt.Errorf("read history: %w", err)
 		}
@@ -53,7 +57,7 @@ func newChunkReader(r io.Reader) (*chunkReader, error) {
 	if err := formats.History.Check("the file", int(v)); err != nil {
 		return nil, fmt.Errorf("read history: %w", err)
 	}
-	return &chunkReader{r: r, offset: int64(headerSize), numbered: v > 1}, nil
+	return &chunkReader{r: r, offset: int64(headerSize), numbered: v > 1, untimed: v == untimedVersion}, nil
 }
 
 // ReadFile reads a history from a file, as [Decode] does.
@@ -78,6 +82,7 @@ type chunkReader struct {
 	cut     *CutError // why it has ended there
 	// numbered is false for files of version 1.
 	numbered bool
+	untimed  bool   // the header has untimedVersion
 	number   uint32 // of the next chunk
 }
 
