@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 func TestLeavingOutAVariantKeepsTheOtherScenarios(t *testing.T) {
@@ -19,4 +22,13 @@ func TestLeavingOutAVariantKeepsTheOtherScenarios(t *testing.T) {
 		return names
 	}
 	require.Equal(t, scenarios("resource"), scenarios("partition:ring"))
+}
+
+func TestLeavingOutAVariantKeepsTheProbes(t *testing.T) {
+	s := exceptClock(t, "abd", "")
+	s.Subject.Settings[0].Unfelt = "partition:ring,kill:all"
+	p := prober{Request: &Request{Spec: s}, ledger: new(ledger.Ledger)}
+	p.probeProcedure(catalogue.Failover, s)
+	p.probeProcedure(catalogue.Recovery, s)
+	require.Len(t, p.runs, 2, p.ledger.Omissions())
 }

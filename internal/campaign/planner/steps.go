@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
@@ -44,6 +45,9 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 	case catalogue.Failover:
 		s.Nemesis = "partition:part=lead@0s-2ms@until=230-writes@then=30-writes"
 	}
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	// If the setting leaves out a variant, the probe uses the first of the others.
+	s.Nemesis, _, _ = strings.Cut(setting.Felt(s.Nemesis), ",")
 	name := string(of)
 	p.add(probeEntry(name+"-probe", "The run records the file operations of a "+name+"."), s, func(r *Result) {
 		if r.Err != nil || r.Status() == tally.Broken {
