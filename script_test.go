@@ -170,7 +170,7 @@ var scriptCases = map[string]scriptCase{
 		c.CutPower(0, 1, 2)
 	}},
 	"unread stale replica": {overpromised: "read-repair-only", option: assay.Breaks("no-stale-read"), passes: true,
-		want: "is broken with seed 1", script: func(t *testing.T, c *assay.Cluster) {
+		want: "as expected, no-stale-read is broken", script: func(t *testing.T, c *assay.Cluster) {
 			c.Isolate(2)
 			put(t, c)
 			time.Sleep(10 * time.Second)
@@ -200,7 +200,7 @@ var scriptCases = map[string]scriptCase{
 			c.Pause(1)
 		}},
 	"own client": {script: func(_ *testing.T, c *assay.Cluster) { c.Client(0, 0) }, want: "use the docker or local world"},
-	"recorded calls": {option: assay.Breaks("linearizable"), passes: true, want: "broken by the recorded calls", script: func(t *testing.T, c *assay.Cluster) {
+	"recorded calls": {option: assay.Breaks("linearizable"), passes: true, want: "as expected, linearizable is broken", script: func(t *testing.T, c *assay.Cluster) {
 		put(t, c)
 		for range 2 {
 			require.NoError(t, c.Record("mutex", "acquire", "lock", nil, func() (any, error) { return nil, nil }))

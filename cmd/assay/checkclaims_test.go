@@ -28,7 +28,7 @@ func TestCheckClaims(t *testing.T) {
 	stdout, stderr, code := assay(t, dir, "check", "--claims", "no-lost-element,no-duplicate", "-v", "set.jsonl")
 	require.Equal(t, results.ExitBroken, code, stderr)
 	require.Equal(t, `set.jsonl: broken
-  no-lost-element     broken   Lost write: process 1 read [], but 1 had been added 3 ns earlier. 1 of 1 element broken (21–100 %).
+  no-lost-element     broken   Lost write: process 1 read [], but 1 had been added 3 ns earlier.
                                lost after: p50 1e-06, p95 1e-06, p99 1e-06, max 1e-06 ms, of 1
   no-duplicate        held     1 element, none listed twice in one read
   Why no-lost-element is broken, on key s

@@ -408,7 +408,7 @@ func (c *client) values(a *answer) ([]string, error) {
 		return c.siblings(a)
 	case c.overlooksSibling(a):
 		return nil, a.mistake("a read returned several values, and the path of the value selects only the first: " +
-			"set the driver's option siblings to the path of all")
+			"set the driver's option siblings to the path of all, or to none")
 	}
 	value, err := c.value(a, c.api.Value)
 	return []string{value}, err
@@ -419,7 +419,7 @@ var firstIndex = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
 // overlooksSibling reports whether a client with contexts reads the first of several values. Its next write would
 // replace values that the history does not show.
 func (c *client) overlooksSibling(a *answer) bool {
-	if c.api.ContextField == "" && c.api.ContextHeader == "" {
+	if c.api.NoSiblings || (c.api.ContextField == "" && c.api.ContextHeader == "") {
 		return false
 	}
 	path := firstIndex.ReplaceAllString(c.api.Value, "${1}1${2}")

@@ -64,6 +64,8 @@ type API struct {
 	Siblings string
 	// SiblingStatus, if set, lists the only statuses that come with Siblings. Other answers have one Value.
 	SiblingStatus []int
+	// NoSiblings declares that an array from which Value selects the first element has no siblings.
+	NoSiblings bool
 
 	// Value is where the answer to a read has the value: the name of a field of a
 	// JSON object, or a path such as "node.value" or "kvs.0.value". ""

@@ -122,14 +122,14 @@ func (k *test) caseDir() string {
 
 // knownCases runs the regression cases. They can only fail the test: the evidence for its claims comes from
 // its own runs.
-func (k *test) knownCases() {
+func (k *test) knownCases() (ran int) {
 	k.Helper()
 	corpus, err := campaign.ReadCorpus(k.caseDir())
 	const stale = "assay: a regression case cannot be run: %v (delete the file if it no longer applies)"
 	if err != nil {
 		k.Fatalf(stale, err)
 	}
-	ran := 0
+	fixed := 0
 	for _, c := range corpus {
 		if c.Test.Subject != "" && c.Test.Subject != k.subject.Name {
 			k.other(c.File, c.Test.Subject)
@@ -149,16 +149,20 @@ func (k *test) knownCases() {
 			continue
 		}
 		s.Checker = k.base.Checker
-		k.recheck(&c, s)
+		if k.recheck(&c, s) {
+			fixed++
+		}
 		ran++
 	}
 	if ran > 0 {
-		k.Logf("%s in %s: none fails again", textfmt.Plural(ran, "regression case"), k.caseDir())
+		k.Logf("%s in %s: none fails again; %d shown to be fixed",
+			textfmt.Plural(ran, "regression case"), k.caseDir(), fixed)
 	}
+	return ran
 }
 
 // recheck runs a regression case and its variations, and ends the test if one of them fails.
-func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
+func (k *test) recheck(c *campaign.Known, stored experiment.Spec) (fixed bool) {
 	k.Helper()
 	var last struct {
 		spec experiment.Spec
@@ -189,7 +193,7 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 	}
 	evidence := c.RecheckParallel(k.Context(), stored, k.flags.jobs, execute)
 	// Messages come after the search, where they get the line of the user's test.
-	if change != "" {
+	if change != "" && (k.flags.details || len(last.run.Findings) > 0) {
 		k.Logf("%s: %s", c.File, change)
 	}
 	if errors.Is(last.err, errNoTime) {
@@ -206,13 +210,11 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) {
 		}
 		k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, last.spec.Seed, report)
 	}
-	held := textfmt.Plural(evidence.Held, "variation")
-	if evidence.Sufficient() {
-		k.Logf("%s: %s (%s held)", c.File, ledger.Fixed, held)
-	} else {
-		k.Logf("%s: %s in %s (%s held, which does not show that it is fixed)",
-			c.File, ledger.NotReproduced, textfmt.Plural(runs, "run"), held)
+	if k.flags.details {
+		k.Logf("%s: %d of %s held, and %d are needed to show a fix",
+			c.File, evidence.Held, textfmt.Plural(runs, "run"), evidence.Needed)
 	}
+	return evidence.Sufficient()
 }
 
 // caseCommand returns the command that runs the test, which starts with its regression cases.

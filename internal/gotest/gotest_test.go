@@ -49,7 +49,7 @@ func TestPlanted(t *testing.T) {
 func TestOmissionsArePrintedWithoutVerbose(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-test.v=false", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Regexp(t, "assay: TestPlanted: Not tested: the aimed runs .* because of -assay.runs=1", out)
+	require.Regexp(t, "assay: TestPlanted: held\n(.*\n)?Not tested: the aimed runs .* because of -assay.runs=1", out)
 }
 
 // planted runs TestPlanted in dir.
@@ -90,7 +90,7 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 	dir := t.TempDir()
 	first, passed := planted(t, dir, "majority-lww")
 	require.False(t, passed, first)
-	require.Contains(t, first, "linearizable is broken with seed 1; below is the smallest failing run")
+	require.Contains(t, first, "linearizable is broken with seed 1\n        Below is the smallest failing run")
 	require.Contains(t, first, "Why linearizable is broken")
 	require.Empty(t, again(t, first), "the case comes first")
 	cases, err := filepath.Glob(filepath.Join(dir, "testdata", "assay", "TestPlanted", "*.json"))
@@ -104,12 +104,12 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 
 	third, passed := planted(t, dir, "majority-lww", "-assay.seed=1", "-assay.runs=1")
 	require.False(t, passed, third)
-	require.Contains(t, third, "linearizable is broken with seed 1;")
+	require.Contains(t, third, "linearizable is broken with seed 1\n")
 
 	mended, passed := planted(t, dir, "abd")
 	require.True(t, passed, mended)
 	require.Contains(t, mended, "1 regression case in")
-	require.Contains(t, mended, ".json: fixed (")
+	require.Contains(t, mended, "1 shown to be fixed")
 	require.Contains(t, mended, "20 runs in the sim world, seeds 1 to 20")
 
 	for text, says := range map[string]string{"{": "is damaged", `{"schema": 99}`: "read it with the version that wrote it"} {
@@ -232,7 +232,7 @@ func TestCommandRepeatsTheRun(t *testing.T) {
 		"-assay.setting=only", "-assay.claims=linearizable", "-assay.duration=2s"}, flags)
 	repeated, passed := planted(t, t.TempDir(), "majority-query-tag", flags...)
 	require.False(t, passed, repeated)
-	require.Contains(t, repeated, said[0]+";")
+	require.Contains(t, repeated, said[0]+"\n")
 
 	out, passed = planted(t, t.TempDir(), "one-one", flags...) // an ordinary run fails, and is repeated alone
 	require.False(t, passed, out)
@@ -302,7 +302,7 @@ func TestFlagsTogether(t *testing.T) {
 	require.Contains(t, out, "a regression case fails again")
 	out, passed = planted(t, dir, "abd", "-assay.runs=21", "-assay.claims=recovers")
 	require.True(t, passed, out)
-	require.Regexp(t, "21 runs in the sim world, seeds 1 to 21, .*: held recovers, no-crash\n", out)
+	require.Regexp(t, "(?s)held: 21 runs in the sim world, seeds 1 to 21, .*fault +recovers +no-crash\n", out)
 	began := time.Now()
 	out, passed = planted(t, dir, "abd", "-assay.runs=1", "-assay.for=2s")
 	require.True(t, passed, out)

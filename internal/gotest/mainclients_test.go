@@ -37,8 +37,8 @@ func TestCommandServesOnlyItsOwnSubjects(t *testing.T) {
 
 // The tests of these examples import their servers or the whole harness.
 func TestExamplesAreServedByTheirCommands(t *testing.T) {
-	for _, example := range []string{"etcd", "hraft", "nats", "primarybackup", "raft"} {
-		p, err := parseMainPackage(filepath.Join("..", "..", "examples", example), []string{"chaos"})
+	for _, example := range []string{"bench/etcd", "bench/hraft", "bench/nats", "examples/primarybackup", "examples/raft"} {
+		p, err := parseMainPackage(filepath.Join("..", "..", example), []string{"chaos"})
 		require.NoError(t, err)
 		calls := 0
 		for name, file := range p.tests {

@@ -133,6 +133,7 @@ func (k *scriptTest) runSeeds() {
 			ledger.Plan{Obstacle: "only the test's own clients were used"})
 	}
 	if l.Status() != tally.Held && all.undecided != nil && all.undecided.Untested != "" && !k.flags.details {
+		k.undecidedReport(all.undecided) // It saves the run.
 		k.Fatalf("the test could not be decided (for the whole report, add -assay.details)\n%s\nScript\n%s",
 			wrapEach([]string{all.undecided.Untested}), last.calls)
 	}
@@ -141,9 +142,11 @@ func (k *scriptTest) runSeeds() {
 		k.summarize(&l, &all)
 		return
 	}
-	line := fmt.Sprintf("held: %s, %s", textfmt.Plural(len(heldClaims(&l)), "claim"), k.describeRuns(&l, &all))
+	runs := fmt.Sprintf("%s in the %s world", textfmt.Plural(l.Total().Runs, "run"), k.base.World)
+	line := fmt.Sprintf("held: %s, %s (%s)", runs, textfmt.Plural(all.faults, "fault"),
+		textfmt.Clip(cmp.Or(last.Spec.Nemesis, "none"), 24))
 	if last.records != nil {
-		line = "held, and the recorded calls are linearizable: " + k.describeRuns(&l, &all)
+		line = "held: " + runs + "; the recorded calls are linearizable"
 	}
 	if names := l.Untested(); names != nil {
 		line += "; not tested: " + ledger.Largest(names, 30)

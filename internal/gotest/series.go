@@ -26,6 +26,7 @@ import (
 type series struct {
 	ops, faults int
 	aimed       int // runs
+	cases       int // regression cases
 	crossCheck  checkers.CrossCheck
 	leader      *harness.Leadership
 	failing     []planner.Result
@@ -53,10 +54,10 @@ func (all *series) add(r planner.Result) {
 func (k *test) runAll() {
 	k.Helper()
 	k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
-	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
-		k.knownCases()
-	}
 	var all series
+	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
+		all.cases = k.knownCases()
+	}
 	request, l := k.request(), new(ledger.Ledger)
 	request.Each = func(r planner.Result) bool {
 		all.add(r)
@@ -167,15 +168,6 @@ func (k *test) undecidedReport(r *planner.Result) string {
 		return "\n\n" + k.report(r.Spec, k.command(&r.Spec))
 	}
 	return "\n\n" + r.Outcome.Story()
-}
-
-func heldClaims(l *ledger.Ledger) (held []checkers.Claim) {
-	for o, e := range l.Evidence {
-		if e.Held > 0 {
-			held = append(held, o.Claim)
-		}
-	}
-	return checkers.SortClaims(held)
 }
 
 // runPlanned does one run of the series, on a worker.

@@ -3,6 +3,7 @@ package gotest_test
 import (
 	"context"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,10 +18,10 @@ import (
 
 func TestSuspendedPromiseIsTested(t *testing.T) {
 	t.Setenv(exceptIs, "clock")
-	flags := []string{"-assay.nemesis=partition,clock,kill", "-assay.runs=1"}
+	flags := []string{"-assay.nemesis=partition,clock,kill", "-assay.runs=1", "-assay.details"}
 	out, passed := planted(t, t.TempDir(), "abd", flags...)
 	require.True(t, passed, out)
-	require.Regexp(t, "2 runs in the sim world, .*: held linearizable", out)
+	require.Regexp(t, "(?s)held: 2 runs in the sim world, .*fault +linearizable", out)
 	require.Contains(t, out, "Not tested under clock: linearizable")
 	require.NotContains(t, out, "Not tested under kill")
 
@@ -107,7 +108,7 @@ func TestShortOmitsAimedRuns(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short")
 	require.True(t, passed, out)
 	require.Regexp(t, `Not tested: the aimed runs .*, because of -short`, out)
-	require.Contains(t, out, "and 1 aimed run, with")
+	require.Contains(t, out, "and 1 aimed run\n")
 }
 
 // observed is a store that reports when a client is opened.
@@ -136,4 +137,21 @@ func TestCutTestFailsIfItCanNoLongerHold(t *testing.T) {
 		require.Contains(t, out, want)
 		require.Equal(t, runs == "20", passed, out)
 	}
+}
+
+func TestAPassIsBrief(t *testing.T) {
+	t.Setenv(exceptIs, "clock")
+	out, passed := planted(t, t.TempDir(), "abd", "-assay.nemesis=partition,clock,kill", "-assay.runs=1")
+	require.True(t, passed, out)
+	require.Regexp(t, `held: .*\n.*\n +Runs in which.*\n( {10}.*\n){4} +Not tested: .*aimed runs.*\n.*-assay.details.*\n--- PASS`, out)
+	require.NotRegexp(t, `.{121}`, out)
+}
+
+// Last-writer-wins is not linearizable under a partition, and clock skew also makes it lose writes.
+func TestFurtherFailuresAreListed(t *testing.T) {
+	testsize.Long(t)
+	out, passed := planted(t, t.TempDir(), "majority-lww", "-assay.nemesis=partition,clock")
+	require.False(t, passed, out)
+	require.Contains(t, out, "is also broken (")
+	require.Equal(t, 1, strings.Count(out, "shrinking the run. To repeat"), out)
 }

@@ -75,8 +75,12 @@ func (k *test) summarize(l *ledger.Ledger, all *series) {
 		untested = wrapEach([]string{"Not tested: " + ledger.Largest(names, 180) + "."})
 		next = "For the reasons, add -assay.details. " + next
 	}
-	k.Logf("held: %s\n%s.\n%s%s%s", k.describeRuns(l, all), strings.Join(facts, "; "), l.GridText(lineWidth), untested, next)
-	if !testing.Verbose() && len(l.Omissions()) > 0 { // The log of a passing test is not shown.
+	verdict := "held: " + k.describeRuns(l, all) + "\n"
+	if all.cases == 0 || k.flags.details { // Otherwise the regression cases have taken this line.
+		verdict += wrapEach([]string{strings.Join(facts, "; ") + "."})
+	}
+	k.Log(verdict + l.GridText(lineWidth) + untested + next)
+	if !testing.Verbose() && len(l.Remarks()) > 0 { // The log of a passing test is not shown.
 		k.print("held\n" + untested + next)
 	}
 }

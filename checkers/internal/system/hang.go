@@ -60,7 +60,7 @@ func (r recovery) hangs(got map[service]*seen, node int) bool {
 	return chance <= byChance
 }
 
-// judgeRelapses breaks a result that holds if a service worked after healing, and then failed all calls for the length
+// judgeRelapses breaks a result if a service worked after healing, and then failed all calls for the length
 // of the bound, until the end of the run.
 func (r recovery) judgeRelapses(res verdict.Result, all []service, got map[service]*seen) verdict.Result {
 	within := r.bound - max(r.start, r.calm)

@@ -236,7 +236,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		}
 	}
 	res = r.judgeKinds(res, all, got)
-	if res.Verdict == verdict.Held {
+	if res.Verdict == verdict.Held || res.Code == code.NoEvidence {
 		res = r.judgeRelapses(res, all, got)
 	}
 	return res

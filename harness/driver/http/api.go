@@ -43,7 +43,8 @@ func (d Driver) api() (httpkv.API, error) {
 	if d.Protocol != nil {
 		a.Transport = d.Protocol.Transport
 	}
-	if d.Siblings != "none" {
+	a.NoSiblings = d.Siblings == "none"
+	if !a.NoSiblings {
 		a.Siblings = d.Siblings
 	}
 	if d.CAS == "" && d.Create+d.Swapped+d.Seen != "" {

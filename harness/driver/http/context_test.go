@@ -66,6 +66,12 @@ func TestSiblingsAreNotOverlooked(t *testing.T) {
 	err := open(t, Driver{}, cluster).Invoke(t.Context(), "k", &history.Op{F: history.Read})
 	require.ErrorIs(t, err, replylog.ErrClient)
 
+	cluster, _ = serve(t, 200, `{"all": [1, 2], "clock": 1}`)
+	for siblings, want := range map[string]error{"": replylog.ErrClient, "none": nil} {
+		first := Driver{Value: "all.0", Write: withClocks.Write, ContextField: "clock", Siblings: siblings}
+		require.ErrorIs(t, open(t, first, cluster).Invoke(t.Context(), "k", &history.Op{F: history.Read}), want)
+	}
+
 	for path, warns := range map[string]bool{"all.0.v": true, "[0]": true, "v0": false, "row.10": false} {
 		for _, siblings := range []string{"", "none"} {
 			info, err := Driver{Value: path, Siblings: siblings}.Describe()

@@ -15,6 +15,7 @@ type gapKind int
 const (
 	faultGap gapKind = iota
 	settingGap
+	claimGap
 	featureGap
 	promiseGap
 	aimedGap
@@ -45,6 +46,8 @@ func (l *Ledger) Untested() (phrases []string) {
 			add(settingGap, s.World, s.Setting)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
 			add(faultGap, s.World, s.Name)
+		case s.Topic == Claim:
+			add(claimGap, s.World, s.Name)
 		case s.Topic == Runs && s.Extra:
 			add(aimedGap, s.World, s.Name)
 		case s.Topic == Runs:
@@ -52,6 +55,9 @@ func (l *Ledger) Untested() (phrases []string) {
 		default:
 			add(featureGap, s.World, s.Name)
 		}
+	}
+	if len(l.Fences) > 0 {
+		phrases = append(phrases, "no-crash where a node stopped itself and was restarted")
 	}
 	for kind, byWorld := range names {
 		for _, world := range slices.Sorted(maps.Keys(byWorld)) {
@@ -70,7 +76,7 @@ func (k gapKind) phrase(names []string) string {
 	switch {
 	case k == faultGap:
 		return list + " faults"
-	case k == featureGap:
+	case k == claimGap, k == featureGap:
 		return list
 	case k == promiseGap:
 		return "some promises under " + list

@@ -185,7 +185,7 @@ func (t *Telling) summaryOfAll(h *history.History, ops []int) string {
 		return did + ", but a final read returned an older value"
 	case r.Rule != "" && r.Lost == 0 && r.Claim != checkers.Converges && checkers.SeveralValues(h):
 		return did + ", but " + textfmt.Printable(r.Rule)
-	case len(t.Because) > 0 && r.Claim == checkers.Linearizable && r.Lost == 0:
+	case len(t.Because) > 0 && r.Claim == checkers.Linearizable && r.Lost == 0 && t.HasKey:
 		return fmt.Sprintf("%s, which contradicts %s", did, textfmt.Plural(len(ops)+t.More-1, "other operation"))
 	}
 	return ""

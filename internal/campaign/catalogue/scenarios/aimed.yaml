@@ -646,3 +646,19 @@
     - await read-back
   repeat: 3
   load: {rate: 100, keys: 50, clients: 24, reads: 0.2, backlog: 16}
+
+- name: failed-syncs
+  doc: A sync fails, and clients then read what only the page cache has. Power fails before another write saves that page.
+  exposes: [linearizable]
+  worlds: [program, docker, local]
+  optional: true
+  steps:
+    - inject disk:eio:sync:all
+    - await hit
+    - sleep 100ms
+    - heal
+    - await read-back
+    - briefly power:unsynced:all or power:all
+    - await read-back
+  repeat: 3
+  load: {rate: 40, keys: 2, reads: 0.7}
