@@ -144,7 +144,7 @@ func (k *test) reportFailures(runs []planner.Result) {
 		}
 	}
 	if unexpected != nil && unexpected.Entry != nil {
-		k.logWrapped(fmt.Sprintf("the aimed run %s failed; its seed derives from -assay.seed. %s",
+		k.logWrapped(fmt.Sprintf("the aimed run %s failed. %s",
 			unexpected.Entry.Name, unexpected.Entry.Doc))
 	}
 	switch {

@@ -1,0 +1,89 @@
+package weak
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// staysRemoved is the rule that a sibling does not return once a read has confirmed its removal.
+func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wrongListing) {
+	removedBefore := func(w int) bool {
+		o := c.At(w)
+		return (o.F == history.Delete) == rule.deletes && o.End() < c.At(read).Call && len(c.seenBy(c.context[w])) > 0
+	}
+	for i, value := range c.listOf(read) {
+		source := c.seenBy(read)[i]
+		for _, w := range c.replacers[value] {
+			if source < 0 || !removedBefore(w) || !c.allPrecede(source, w) {
+				continue
+			}
+			if observer := c.confirmation(value, w, read); observer >= 0 && !c.mayBeStoredTwice(source, read) {
+				text := c.h.ValueText(value)
+				return true, &wrongListing{
+					code: rule.anomaly, ops: []int{c.Index(source), c.Index(c.context[w]), c.Index(w), c.Index(observer)},
+					rule: text + " is back, although it was removed and a read had confirmed that",
+					why: fmt.Sprintf("%s saw %s, although %s had removed it and %s had observed that",
+						c.describe(read), text, c.describe(w), c.describe(observer)),
+				}
+			}
+		}
+	}
+	for w := range read {
+		if removedBefore(w) && len(c.readsBetween(w, read, 1)) > 0 {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// mayBeStoredTwice reports whether a store may have retried a write at another replica. That makes a second sibling with
+// the same value, which can first appear after the other was removed. A retry needs a fault or a timeout, so this
+// compares the write with the fastest one before a read.
+func (c *causes) mayBeStoredTwice(write, read int) bool {
+	const shortestTimeout = int64(15 * time.Millisecond)
+	latency := func(o *history.Op) int64 { return c.h.RecordedTime(o.Return) - c.h.RecordedTime(o.Call) }
+	w := c.At(write)
+	overlaps := func(f history.Fault) bool {
+		return f.Start <= c.h.RecordedTime(w.Return) && c.h.RecordedTime(w.Call) <= f.End
+	}
+	muchFaster := func(o history.Op) bool {
+		stored := o.F == history.Write || o.F == history.Add
+		return stored && o.Outcome == history.OK && o.Return < c.At(read).Call && 2*latency(&o) < latency(w)
+	}
+	timedOut := latency(w) > shortestTimeout && slices.ContainsFunc(c.h.Ops, muchFaster)
+	return timedOut || slices.ContainsFunc(c.h.Faults, overlaps)
+}
+
+// allPrecede reports whether a write and the earlier ones of its value precede an operation.
+func (c *causes) allPrecede(write, op int) bool {
+	for write >= 0 && c.At(write).End() < c.At(op).Call {
+		write = c.previous[write]
+	}
+	return write < 0
+}
+
+// readsBetween returns the first n reads that follow one operation and precede another.
+func (c *causes) readsBetween(first, last, n int) (reads []int) {
+	for i := first; i < last && len(reads) < n; i++ {
+		if o := c.At(i); o.F == history.ReadAll && o.Outcome == history.OK &&
+			c.At(first).Return < o.Call && o.Return < c.At(last).Call {
+			reads = append(reads, i)
+		}
+	}
+	return reads
+}
+
+// confirmation returns a read between a removal and a later read that lacks a value, or -1. A client may replace less
+// than it has read, so a read confirms nothing if it may have observed another removal that is still in progress.
+func (c *causes) confirmation(value history.Value, removal, later int) int {
+	for _, read := range c.readsBetween(removal, later, c.Len()) {
+		inProgress := func(w int) bool { return c.At(w).Call <= c.At(read).Return && c.At(w).End() >= c.At(later).Call }
+		if !slices.Contains(c.listOf(read), value) && !slices.ContainsFunc(c.replacers[value], inProgress) {
+			return read
+		}
+	}
+	return -1
+}
