@@ -44,7 +44,7 @@ type comebackRule struct {
 func (c comebackRule) checker(opts verdict.Options) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if view.SeveralValues(in.History) {
-			return checkListings(in.History, c.claim, opts, c.held, c.staysRemoved)
+			return checkListings(in, c.claim, opts, c.held, c.staysRemoved)
 		}
 		if why := unfitForRegisters(in.History); why != "" {
 			return view.Unsuitable(c.claim, why)

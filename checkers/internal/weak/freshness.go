@@ -22,7 +22,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 func FreshReadsAmong(opts verdict.Options, selected func(*history.Op) bool) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if hasListings(in.History) {
-			return checkListings(in.History, verdict.FreshReads, opts,
+			return checkListings(in, verdict.FreshReads, opts,
 				"each with every completed write, or one that replaced it", freshListing(selected))
 		}
 		if why := unfitForRegisters(in.History); why != "" {

@@ -27,17 +27,20 @@ type wrongListing struct {
 
 // checkListings applies a rule to each successful read.
 func checkListings(
-	h *history.History, claim verdict.Claim, opts verdict.Options, held string, rule listingRule,
+	in verdict.Input, claim verdict.Claim, opts verdict.Options, held string, rule listingRule,
 ) verdict.Result {
-	if res, fit := view.Answer(claim, h); !fit {
+	if res, fit := view.Answer(claim, in.History); !fit {
 		return res
 	}
-	h = withoutUnrecordedReads(h, opts)
+	h := withoutUnrecordedReads(in.History, opts)
 	var t tally
 	first := &wrongListing{}
 	for _, k := range view.ByKey(h.Ops) {
 		c := causesOf(h, k)
 		c.isList = opts.Model == verdict.ModelList
+		if in.Account != nil {
+			c.opTimeout = int64(in.Account.OpTimeout)
+		}
 		for _, read := range c.reads {
 			checked, v := rule(c, read)
 			if checked {

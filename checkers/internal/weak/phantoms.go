@@ -26,7 +26,7 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 		}
 		kind, why := kindOf(h)
 		if view.SeveralValues(h) {
-			return checkListings(h, verdict.NoPhantoms, opts, "each of written values", onlyWritten)
+			return checkListings(in, verdict.NoPhantoms, opts, "each of written values", onlyWritten)
 		}
 		var found []tally
 		switch kind {

@@ -41,9 +41,9 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 
 // mayBeStoredTwice reports whether a store may have retried a write at another replica. That makes a second sibling with
 // the same value, which can first appear after the other was removed. A retry needs a fault or a timeout, so this
-// compares the write with the fastest one before a read.
+// compares the write with the clients' timeout, and with the fastest write before a read.
 func (c *causes) mayBeStoredTwice(write, read int) bool {
-	const shortestTimeout = int64(15 * time.Millisecond)
+	const shortestTimeout = int64(time.Millisecond)
 	latency := func(o *history.Op) int64 { return c.h.RecordedTime(o.Return) - c.h.RecordedTime(o.Call) }
 	w := c.At(write)
 	overlaps := func(f history.Fault) bool {
@@ -53,8 +53,9 @@ func (c *causes) mayBeStoredTwice(write, read int) bool {
 		stored := o.F == history.Write || o.F == history.Add
 		return stored && o.Outcome == history.OK && o.Return < c.At(read).Call && 2*latency(&o) < latency(w)
 	}
-	timedOut := latency(w) > shortestTimeout && slices.ContainsFunc(c.h.Ops, muchFaster)
-	return timedOut || slices.ContainsFunc(c.h.Faults, overlaps)
+	slow := c.opTimeout > 0 && latency(w) >= c.opTimeout/20
+	unusual := latency(w) > shortestTimeout && slices.ContainsFunc(c.h.Ops, muchFaster)
+	return slow || unusual || slices.ContainsFunc(c.h.Faults, overlaps)
 }
 
 // allPrecede reports whether a write and the earlier ones of its value precede an operation.

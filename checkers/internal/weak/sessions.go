@@ -84,7 +84,7 @@ func sessionChecker(
 ) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		if view.SeveralValues(in.History) && sessionsOverlap(in.History) == "" {
-			return checkListings(in.History, c, opts.Options, "none missing what its session knew", siblingSessionRules[c])
+			return checkListings(in, c, opts.Options, "none missing what its session knew", siblingSessionRules[c])
 		}
 		if growing(in.History) {
 			return sessionsOfCollections(in.History, c, opts.Options)

@@ -24,6 +24,7 @@ type causes struct {
 	deletes   []int
 	reads     []int                   // the successful ones
 	replacers map[history.Value][]int // the writes and deletes whose context has a value
+	opTimeout int64                   // 0 if it is unknown
 	isList    bool                    // each addition needs its own copy
 
 	// Buffers of accounted.

@@ -138,7 +138,7 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			overdue := func(write, read *history.Op) bool {
 				return h.RecordedTime(read.Call)-h.RecordedTime(write.Return) > int64(opts.Age)
 			}
-			return checkListings(h, verdict.BoundedStaleness, opts.Options, held, includesWrites(code.StaleRead, overdue))
+			return checkListings(in, verdict.BoundedStaleness, opts.Options, held, includesWrites(code.StaleRead, overdue))
 		}
 		index := registersOf(in, opts.Options)
 		lags := allLags(index)

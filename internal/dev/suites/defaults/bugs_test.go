@@ -3,6 +3,7 @@ package defaults
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -78,7 +79,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
-		require.Regexp(t, want, notice.FindString(output), variant)
+		require.Regexp(t, want, notice.FindString(strings.ReplaceAll(output, "\n          ", " ")), variant)
 	}
 }
 

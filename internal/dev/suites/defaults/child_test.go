@@ -21,6 +21,7 @@ var violation = regexp.MustCompile(`seed \d+ breaks (\S+); shrinking`)
 func goTest(t *testing.T, name string, env ...string) (broken, output string) {
 	// A flag that changes the test keeps it from saving a regression case. This one has its default value.
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+name+"$", "-assay.start-timeout=5m")
+	child.Args = append(child.Args, "-assay.details")
 	child.Env = append(os.Environ(), env...)
 	child.Stderr = os.Stderr
 	pipe, err := child.StdoutPipe()
