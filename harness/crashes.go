@@ -76,10 +76,10 @@ func (cl *crashLog) lostForGood(ctx context.Context) (nodes []int) {
 	return nodes
 }
 
-// uncaught matches a panic or an uncaught exception in Rust, Python, Java, .NET or Node.js, which ends the process
+// uncaught matches a recovered runtime error of Go, and a panic or an exception in other languages. These end a process
 // with an ordinary exit status.
 var uncaught = regexp.MustCompile(
-	`panicked at |Traceback \(most recent call last\)|Exception in thread "|Unhandled exception|\nNode\.js v\d`)
+	`runtime error: |panicked at |Traceback \(most recent call last\)|Exception in thread "|Unhandled exception|\nNode\.js v\d`)
 
 // orderly reports whether a process chose to exit.
 func orderly(c Crash) bool {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -47,10 +48,11 @@ type probe struct {
 	served      bool
 }
 
-// hang is the calls of one function that have failed at a node since one of them timed out.
+// hang is the calls of one function that have failed at a node since it last served one.
 type hang struct {
 	firstCall, lastCall, lastReturn int64
 	calls                           int
+	sinceTimeout                    int // the calls from the first that timed out
 }
 
 // A brief run cuts its recovery phase to briefRecovery, and extends it as usual until the system serves. A phase
@@ -158,23 +160,31 @@ func (v *recovery) noteCommit(node int, op *history.Op, planned time.Duration) {
 // noteHang follows a function that a node has served after healing, and may then have stopped serving for good.
 func (v *recovery) noteHang(op *history.Op) {
 	k := probeKey{int(op.Node), op.F}
-	h, timedOut := v.hangs[k], op.Return-op.Call >= int64(v.test.OpTimeout)
-	switch {
-	case op.Served():
+	if op.Served() || op.F.MayBlock() || v.probes[k] == nil || !v.probes[k].served {
 		delete(v.hangs, k)
-	case h != nil:
-		h.lastCall, h.lastReturn = op.Call, op.Return
-		h.calls++
-	case timedOut && !op.F.MayBlock() && v.probes[k] != nil && v.probes[k].served:
-		v.hangs[k] = &hang{op.Call, op.Call, op.Return, 1}
+		return
+	}
+	h := cmp.Or(v.hangs[k], &hang{firstCall: op.Call})
+	v.hangs[k] = h
+	h.lastCall, h.lastReturn = op.Call, op.Return
+	h.calls++
+	if h.sinceTimeout > 0 || op.Return-op.Call >= int64(v.test.OpTimeout) {
+		h.sinceTimeout++
 	}
 }
 
 // awaitsHang reports whether a function may hang at a node, and its calls do not yet show that for the whole bound.
-// Simulated runs are many, and stored ones must replay, so they wait only for a repeated timeout of reads.
+// Simulated runs are many, and stored ones must replay, so they wait only after several timeouts.
 func (v *recovery) awaitsHang(k probeKey) bool {
 	h := v.hangs[k]
-	if h == nil || (v.world.Cooperative() && (h.calls < 2 || !k.f.ReadOnly())) {
+	const refusals = 10 // more than conflicts usually cause
+	timeouts := 1
+	if v.world.Cooperative() && k.f.ReadOnly() {
+		timeouts = 2
+	} else if v.world.Cooperative() {
+		timeouts = 3
+	}
+	if h == nil || (h.calls < refusals && h.sinceTimeout < timeouts) {
 		return false
 	}
 	stillCalled := v.now()-h.lastReturn < int64(v.patience+4*v.test.OpTimeout)

@@ -107,7 +107,9 @@ func (w *Workload) Judgeable() []checkers.Claim {
 // CanJudge reports whether a claim is one of Judgeable, or one by which every run is judged.
 func (w *Workload) CanJudge(c checkers.Claim) bool {
 	d, _ := checkers.Define(c)
-	return d.Always != "" || slices.Contains(w.Judgeable(), c)
+	fresh, _ := checkers.Define(checkers.FreshReads)
+	implied := w.Name == "siblings" && slices.Contains(fresh.Implies, c) // Only a request by name checks these apart.
+	return d.Always != "" || implied || slices.Contains(w.Judgeable(), c)
 }
 
 // defined are the workloads that were added to the built-in ones, by name.

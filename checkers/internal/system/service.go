@@ -73,6 +73,9 @@ func (r recovery) services() (all []service) {
 
 func (r recovery) firstFault() int64 {
 	first := r.start
+	if len(r.h.Faults) == 0 && len(r.h.Phases) > 0 { // An imported history may have only phases.
+		first = min(first, r.h.Phases[0].End)
+	}
 	for i := range r.h.Faults {
 		first = min(first, r.h.Faults[i].Start)
 	}

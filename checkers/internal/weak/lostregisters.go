@@ -165,6 +165,13 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 			}
 		}
 	}
+	writers := 0 // of the final value
+	writes(func(_ int, m history.Mop) {
+		if m.Value == final.value {
+			writers++
+		}
+	})
+	unique := writers == 1 && !l.end.differ && final.value != d.opts.Begins()
 	copies, inState := make(map[history.Value]int), make(map[history.Value]int)
 	for _, state := range l.end.states {
 		clear(inState)
@@ -182,10 +189,17 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 			l.miss(op, func() string {
 				return fmt.Sprintf("it appended %s, and %s", d.h.ValueText(m.Value), l.end.absent())
 			})
-		case m.F == history.Write && final.last < o.Call:
+		case m.F == history.Write && (final.last < o.Call || (unique && replaces(d.h.TxnOf(o), k.Key, final.value))):
 			l.miss(op, func() string { return fmt.Sprintf("it wrote %s, and %s", d.h.ValueText(m.Value), l.older(final.value)) })
 		}
 	})
+}
+
+// replaces reports whether a transaction's first access to a key reads a value that the transaction does not write.
+func replaces(txn history.Txn, key int32, value history.Value) bool {
+	first := txn[slices.IndexFunc(txn, func(m history.Mop) bool { return m.Key == key })]
+	restores := func(m history.Mop) bool { return m.Key == key && m.F == history.Write && m.Value == value }
+	return first.F == history.Read && first.Value == value && !slices.ContainsFunc(txn, restores)
 }
 
 // recoveryReads returns the reads of the recovery phase.

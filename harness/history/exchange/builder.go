@@ -219,6 +219,11 @@ func (b *builder) number(e *foreign.Event) error {
 // returned a single value.
 func (b *builder) history() (*history.History, error) {
 	b.h.UnitGuessed = !b.own.ours && b.first.UnitGuessed(b.typicalLatency())
+	if phases := b.h.Phases; len(phases) > 1 && len(b.h.Ops) > 0 && b.first.Scaled() {
+		if phases[len(phases)-1].Start < b.h.Ops[len(b.h.Ops)-1].Call/500 {
+			return nil, errors.New("all phases begin far before the operations end: give their times in nanoseconds")
+		}
+	}
 	h := b.h
 	if b.clock.Still() && !b.own.ours {
 		b.how.Still = true

@@ -19,11 +19,12 @@ const (
 	featureGap
 	promiseGap
 	aimedGap
+	variantGap // of a kind of fault
 )
 
 // Untested names the [Ledger.Omissions] without their reasons, the largest first. It names worlds if there are several.
 func (l *Ledger) Untested() (phrases []string) {
-	var names [aimedGap + 1]map[string][]string // by world
+	var names [variantGap + 1]map[string][]string // by world
 	for kind := range names {
 		names[kind] = map[string][]string{}
 	}
@@ -44,6 +45,8 @@ func (l *Ledger) Untested() (phrases []string) {
 		case !l.isMissing(s, c):
 		case unstarted[s.Scope]:
 			add(settingGap, s.World, s.Setting)
+		case s.Topic == Fault && strings.Contains(s.Name, ":"):
+			add(variantGap, s.World, s.Name)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
 			add(faultGap, s.World, s.Name)
 		case s.Topic == Claim:
@@ -81,10 +84,7 @@ func (k gapKind) phrase(names []string) string {
 	case k == promiseGap:
 		return "some promises under " + list
 	}
-	noun := "aimed run"
-	if k == settingGap {
-		noun = "setting"
-	}
+	noun := map[gapKind]string{settingGap: "setting", aimedGap: "aimed run", variantGap: "fault variant"}[k]
 	if len(names) > 2 {
 		return textfmt.Plural(len(names), noun)
 	}

@@ -2,6 +2,7 @@ package nightly
 
 import (
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
@@ -46,5 +47,8 @@ func (n *night) roundBudget(estimate time.Duration) time.Duration {
 func (n *night) raiseFor(estimate time.Duration) string { return raiseTo(n.roundBudget(estimate)) }
 
 func raiseTo(budget time.Duration) string {
+	if budget > 3*time.Hour {
+		return fmt.Sprintf("raise --for to about %.0fh", math.Ceil(budget.Hours()))
+	}
 	return fmt.Sprintf("raise --for to about %.0fm", budget.Minutes())
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -175,4 +176,17 @@ func TestScenariosBeyondTheLimitOnFaultyNodesAreNamed(t *testing.T) {
 	r := Request{Spec: s}
 	require.NotEmpty(t, r.Aim(&l, 0, Abilities{}))
 	require.Regexp(t, "power-outages.*limits how many nodes may be faulty", ledger.Sentences(l.Missing()))
+}
+
+func TestDeletesOfSiblingsMustRemoveOnlyWhatWasRead(t *testing.T) {
+	for remaining, want := range []bool{false, true} {
+		h := &history.History{Keys: []string{"k"}, Lists: []history.List{{}, {2}, {1}}, Ops: []history.Op{
+			{F: history.Write, Arg: 1}, {F: history.ReadAll, Out: 2}, {F: history.Add, Arg: 2},
+			{F: history.Delete}, {F: history.ReadAll, Out: history.Value(remaining)},
+		}}
+		for i := range h.Ops {
+			h.Ops[i].Outcome, h.Ops[i].Call, h.Ops[i].Return = history.OK, int64(2*i), int64(2*i+1)
+		}
+		require.Equal(t, want, deletesWork(h))
+	}
 }

@@ -110,6 +110,11 @@ func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcom
 // deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
 // without a DELETE route may acknowledge the request and ignore it, or store an empty value.
 func deletesWork(h *history.History) bool {
+	if checkers.SeveralValues(h) { // A delete may remove fewer siblings than its client has read, but no others.
+		r := checkers.FreshReadsWith(checkers.Options{})(checkers.Input{History: h}, checkers.Budget{})
+		removesOnlyItsOwn := r.Verdict == checkers.Held || r.Code == "resurrection"
+		return removesOnlyItsOwn && slices.ContainsFunc(h.Ops, isDeletion)
+	}
 	type replica struct {
 		key  int32
 		node int16

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -33,6 +34,11 @@ func Describe(run *rundir.Run, c checkers.Claim) (d rundir.Description) {
 		return run.Verdicts.Descriptions[c]
 	}
 	t := Tell(run, &r, mostStorySteps, 0)
+	if r.Rate != nil && len(t.Steps) > 0 && t.summary == "" && t.aboutData() && r.Claim != checkers.Converges {
+		// The reason would repeat the steps, after a rate that means little for one run.
+		t.summary = fmt.Sprintf("%s of %s broke %s", textfmt.Count(r.Rate.Broken),
+			textfmt.Plural(r.Rate.Of, r.Rate.What), ClaimText(c))
+	}
 	d.Sentence, d.Steps = t.sentence(), t.Frames
 	for _, s := range t.Steps {
 		if !run.History.Untimed {

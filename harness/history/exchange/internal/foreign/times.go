@@ -40,6 +40,9 @@ func (s Stamp) UnitGuessed(latency time.Duration) bool {
 	return s.unit != time.Nanosecond || latency < 100*time.Microsecond || isDate(1e3*float64(s.Time))
 }
 
+// Scaled reports whether the file has the time in a larger unit than nanoseconds.
+func (s Stamp) Scaled() bool { return s.unit > time.Nanosecond }
+
 // origin names the field of the time for a message, if it has another name than "time".
 func (s Stamp) origin() string {
 	if s.alias == nil {
