@@ -94,13 +94,14 @@ func (k *test) resembles(a, b *planner.Result) bool {
 	if !symptom.In(b.Outcome.Results) {
 		return false
 	}
-	mainFaults := func(r *planner.Result) []string {
-		all := slices.DeleteFunc(ingredient.Of(&r.Spec), func(name string) bool { return name == ingredient.Deletes })
-		return all[:min(len(all), max(1, len(all)-1))] // Most faults include the network, which comes last.
+	faults := func(r *planner.Result) []string { // Nearly every fault includes the network.
+		return slices.DeleteFunc(ingredient.Of(&r.Spec), func(name string) bool {
+			return name == ingredient.Deletes || name == ingredient.ExtraNodes || name == ingredient.Network
+		})
 	}
-	others := mainFaults(b)
+	others := faults(b)
 	shared := func(name string) bool { return slices.Contains(others, name) }
-	return symptom.Detail != "" || len(others) == 0 || slices.ContainsFunc(mainFaults(a), shared)
+	return symptom.Detail != "" || len(others) == 0 || slices.ContainsFunc(faults(a), shared)
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken

@@ -28,7 +28,7 @@ type Plan struct {
 	Planned int `json:"planned,omitempty"`
 	// Needed means that the campaign cannot hold without a run of the series.
 	Needed bool `json:"needed,omitempty"`
-	// Delegated means that a merged ledger has its runs, in other series.
+	// Delegated means that other series, possibly of a merged ledger, make its runs unnecessary.
 	Delegated bool `json:"delegated,omitempty"`
 	// Obstacle says why runs may be missing, as a clause after "because". It is "" if only time limits them.
 	Obstacle string `json:"obstacle,omitempty"`

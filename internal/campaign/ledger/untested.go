@@ -86,7 +86,7 @@ func (k gapKind) phrase(names []string) string {
 	}
 	noun := map[gapKind]string{settingGap: "setting", aimedGap: "aimed run", variantGap: "fault variant"}[k]
 	if len(names) > 2 {
-		return textfmt.Plural(len(names), noun)
+		return textfmt.Plural(len(names), noun) + " such as " + names[0]
 	}
 	return textfmt.Plural(len(names), noun) + " (" + list + ")"
 }

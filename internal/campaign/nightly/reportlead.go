@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/results"
 )
 
 // The first screen describes one failure in full, and names a few findings of each kind.
@@ -199,11 +200,14 @@ func (s *Summary) omissionsLine() report.Paragraph {
 // nextLine advises a budget if some runs lacked time. A failure has its own command.
 func (s *Summary) nextLine() report.Paragraph {
 	forTime := func(o ledger.Omission) bool { return o.Obstacle == "" }
-	if s.Enough == 0 || len(s.Failures) > 0 || !slices.ContainsFunc(s.evidence().Missing(), forTime) {
+	if s.Enough == 0 || len(s.Failures) > 0 {
 		return report.Paragraph{}
 	}
+	if !slices.ContainsFunc(s.evidence().Missing(), forTime) {
+		return report.Paragraph{Label: "Next", Text: "to read the report, run " + results.JoinCommand(results.CommandWith("serve"))}
+	}
 	if len(s.Doubts) > 0 {
-		return report.Paragraph{Label: "Next", Text: "if the reasons below are a lack of time, " + raiseTo(s.Enough) + "."}
+		return report.Paragraph{Label: "Next", Text: "to make the runs that a verdict needs, " + raiseTo(s.Enough) + "."}
 	}
 	return report.Paragraph{Label: "Next", Text: "to make every planned run, " + raiseTo(s.Enough) + "."}
 }

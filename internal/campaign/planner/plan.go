@@ -160,7 +160,20 @@ func (p *Plan) addRounds() {
 	can := p.shared.can
 	can.refuted = p.refuted
 	for ; p.rounds < due; p.rounds++ {
-		p.enqueue(p.Aim(p.ledger, p.rounds, can))
+		runs := p.Aim(p.ledger, p.rounds, can)
+		p.enqueue(runs)
+		if p.rounds == 0 && p.refuted != nil {
+			p.excuseAllBut(runs)
+		}
+	}
+}
+
+// excuseAllBut withdraws the expected aimed runs that are left out because ordinary runs have broken their claims.
+func (p *Plan) excuseAllBut(runs []Run) {
+	for _, expected := range p.Aim(new(ledger.Ledger), 0, p.shared.can) {
+		if !slices.ContainsFunc(runs, func(run Run) bool { return run.series == expected.series }) {
+			p.ledger.Plan(expected.series, ledger.Plan{Delegated: true})
+		}
 	}
 }
 

@@ -2,7 +2,6 @@ package story
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -241,7 +240,7 @@ func (t *Telling) aboutData() bool {
 // value, because only a replay shows which file had that value.
 func (t *Telling) faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) string {
 	line := textfmt.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
-	line += leaderHit(run.Account, f.ID)
+	line += when(hitsLeader(run.Account, f), "; it hit the leader, so an election may have followed")
 	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" && !t.aboutData() {
 		line += "; lost: " + lost
 	}
@@ -251,15 +250,10 @@ func (t *Telling) faultLine(run *rundir.Run, f *history.Fault, where string, dec
 	return line
 }
 
-// leaderHit returns a clause if a fault was aimed at the leader, since an election may then have followed.
-func leaderHit(a *harness.Account, fault int) string {
-	if a == nil {
-		return ""
-	}
-	for _, p := range a.Planned {
-		if p.ID != nil && *p.ID == fault && p.Leader != nil && p.State == "" {
-			return fmt.Sprintf("; n%d was the leader", *p.Leader)
-		}
-	}
-	return ""
+// hitsLeader reports whether a fault stopped or isolated the node that was known to lead.
+func hitsLeader(a *harness.Account, f *history.Fault) bool {
+	return a != nil && slices.ContainsFunc(a.Planned, func(p harness.PlannedFault) bool {
+		known := p.ID != nil && *p.ID == f.ID && p.Leader != nil && p.State == ""
+		return known && slices.Contains(f.Nodes, *p.Leader) && p.Traits.Any(harness.Kills|harness.Pauses|harness.Partitions)
+	})
 }

@@ -116,8 +116,7 @@ func lifeFinding(l *rundir.Life) string {
 	case rundir.SurvivedUnread:
 		text += fmt.Sprintf("On %s, %s survived in %s, but recovery did not read it.", node, data, l.Path)
 	case rundir.Survived:
-		text += fmt.Sprintf("On %s, %s survived in %s, and recovery read it. The cause may lie outside the files.",
-			node, data, l.Path)
+		text += fmt.Sprintf("On %s, %s survived in %s, and recovery read it.", node, data, l.Path)
 	case rundir.Damaged:
 		text += fmt.Sprintf("Before the failure, %s hit %s on %s.", faults, l.Path, node)
 	case rundir.Undamaged:

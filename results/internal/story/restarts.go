@@ -28,7 +28,7 @@ func restarts(a *harness.Account) []string {
 		line += "; the slowest node was ready after " + textfmt.Span(time.Duration(slowest))
 	}
 	if unready > 0 {
-		line += fmt.Sprintf("; after %s the node was not seen to be ready before the run ended", textfmt.Count(unready))
+		line += fmt.Sprintf("; after %s of them, the node was not seen to be ready before the run ended", textfmt.Count(unready))
 	}
 	return []string{line + "."}
 }

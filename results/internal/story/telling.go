@@ -182,7 +182,7 @@ func (t *Telling) summaryOfAll(h *history.History, ops []int) string {
 	case r.Lost > 0 && t.Ending != "" && len(r.Ops) == 1 && (last.F == history.Write || last.F == history.Delete):
 		return did + ", but the write is missing at the end"
 	case t.staleAtEnd() && t.Ending != "":
-		return did + ", but a final read returned an older value"
+		return did + ", but a final read contradicts that"
 	case r.Rule != "" && r.Lost == 0 && r.Claim != checkers.Converges && checkers.SeveralValues(h):
 		return did + ", but " + textfmt.Printable(r.Rule)
 	case len(t.Because) > 0 && r.Claim == checkers.Linearizable && r.Lost == 0 && t.HasKey:
@@ -273,6 +273,12 @@ func (t *Telling) inForce(run *rundir.Run, from, to int64, most, decimals int) (
 	told = slices.Clone(all)
 	slices.SortStableFunc(told[min(most/2, len(told)):], func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
 	told = told[:min(most, len(told))]
+	for _, f := range slices.Backward(all) {
+		if hitsLeader(run.Account, f) {
+			told = append(slices.DeleteFunc(told, func(other *history.Fault) bool { return other == f }), f)
+			break
+		}
+	}
 	var others []string
 	for _, f := range all {
 		if slices.Contains(told, f) {

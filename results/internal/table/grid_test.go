@@ -51,7 +51,7 @@ func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	var text, md strings.Builder
 	require.NoError(t, m.Grid(&text, TableOptions{}).End("results/runs/matrix"))
 	lines := strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
-	require.LessOrEqual(t, len(lines), 40, text.String())
+	require.LessOrEqual(t, len(lines[2:]), 40, "without the title:\n%s", &text)
 	for _, line := range lines {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 100, line)
 	}

@@ -129,6 +129,9 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string, brief 
 	for _, note := range m.notes(o.Verbose) {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(note)))
 	}
+	if brief && m.Simulated && len(m.notes(false)) == 0 {
+		b.WriteString(textfmt.Wrap(o.Width, "", "  ", "Not tested: real processes and networks (--world docker), and other seeds."))
+	}
 	if m.Tested != "" && !brief {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
 	}
@@ -175,7 +178,7 @@ func (m *Matrix) verdict() (word, color, says string) {
 	case status == command.ExitInterrupted:
 		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "verdict"))
 	case status == command.ExitFailed:
-		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "verdict"), kept)
+		return "FAILED", "1;33", fmt.Sprintf("runs failed for %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "verdict"), kept)
 	case status == command.ExitUnknown && m.Ledger != nil && in[Undecided]+in[Silent] == 0:
 		return "UNKNOWN", "1;33", "evidence is missing; " + kept
 	case status == command.ExitUnknown:
