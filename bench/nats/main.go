@@ -91,6 +91,7 @@ func setting(name, says string, base System) assay.Setting {
 		LogExpect: []string{
 			`JetStream cluster new stream leader`,
 			`Catchup for stream`,
+			`Expected first catchup entry`,
 			`Resetting stream cluster state|Resetting WAL state`,
 			`Stream state (outdated|detected prior state|encountered internal inconsistency)`,
 		},

@@ -25,11 +25,14 @@ import (
 // AcceptedFile is where the command looks for accepted failures, in the working directory.
 const AcceptedFile = "assay-accepted.yaml"
 
-// An acceptance selects failures that do not fail the job: one by its name, or all that need some ingredients.
+// An acceptance selects failures that do not fail the job: one by its name, or all that need some ingredients
+// or log some line.
 type acceptance struct {
 	Failure string `yaml:"failure"`
 	// Needs may also narrow a name. It is empty, but not nil, for a failure that is stated to need nothing.
 	Needs []string `yaml:"needs"`
+	// Logged is one of the subject's expected log patterns, which every run of the failure must have matched.
+	Logged string `yaml:"logged"`
 	// Claims are all that the failure may break.
 	Claims []checkers.Claim `yaml:"claims"`
 	Reason string           `yaml:"reason"`
@@ -92,8 +95,8 @@ func parseAccepted(text []byte) (all []acceptance, err error) {
 
 func (a *acceptance) check() error {
 	switch {
-	case a.Failure == "" && len(a.Needs) == 0:
-		return errors.New("give failure, with a name from the report, or needs")
+	case a.Failure == "" && len(a.Needs) == 0 && a.Logged == "":
+		return errors.New("give failure, with a name from the report, or needs, or logged")
 	case len(a.Claims) == 0:
 		return errors.New("claims is missing: list those that the failure may break")
 	case strings.TrimSpace(a.Reason) == "":
@@ -121,7 +124,13 @@ func (a *acceptance) selects(name string, g *group) bool {
 	if a.Failure != "" {
 		return a.Failure == name
 	}
-	return a.absentNeed(g) == ""
+	return a.absentNeed(g) == "" && !a.lacksLine(g)
+}
+
+// lacksLine reports whether some run of a failure did not log the line that the acceptance requires.
+func (a *acceptance) lacksLine(g *group) bool {
+	lacks := func(s *sighting) bool { return !slices.Contains(s.logged, a.Logged) }
+	return a.Logged != "" && slices.ContainsFunc(g.members, lacks)
 }
 
 // absentNeed returns a needed ingredient without which a failure has occurred, or "".
@@ -152,6 +161,8 @@ func (a *acceptance) obstacle(f *Failure, g *group, date string) string {
 			"as in needs: [power], or write needs: [] if it occurs without faults"
 	case a.absentNeed(g) != "":
 		return "it also occurred without " + a.absentNeed(g) + ", so it may be another bug"
+	case a.lacksLine(g):
+		return fmt.Sprintf("not all of its runs matched the log-expect pattern %q", a.Logged)
 	}
 	return ""
 }
@@ -190,6 +201,9 @@ func (n *night) accept() {
 			n.note("%s accepts %s, but the list of known failures (%s) is missing or lacks that name, "+
 				"so the failure may have a new one: commit the list together with the acceptances",
 				n.cfg.Accepted, a.Failure, filepath.Join(n.cfg.Dir, campaign.ListFile))
+		case a.Failure == "" && a.Logged != "":
+			n.note("%s accepts failures whose runs all match the log-expect pattern %q, but there were none",
+				n.cfg.Accepted, a.Logged)
 		default:
 			n.note("%s accepts %s, which did not occur", n.cfg.Accepted,
 				cmp.Or(a.Failure, "failures that need "+textfmt.List(a.Needs)))

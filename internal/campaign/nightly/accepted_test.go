@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 )
 
@@ -37,5 +39,31 @@ func TestLimitsOfAcceptedFailures(t *testing.T) {
 		_, err := readAccepted(path)
 		require.ErrorContains(t, err, want)
 		require.Less(t, len(err.Error()), 1000)
+	}
+}
+
+func TestEveryRunMustLogTheAcceptedLine(t *testing.T) {
+	for name, c := range map[string]struct {
+		lines []int // in each run
+		want  string
+	}{
+		"all runs":      {[]int{3, 1}, "known"},
+		"not the first": {[]int{0, 1}, ""},
+		"not the last":  {[]int{1, 0}, ""},
+	} {
+		n := newNight(config(t))
+		var err error
+		n.accepted, err = parseAccepted([]byte("[{logged: stuck, claims: [linearizable], reason: known}]"))
+		require.NoError(t, err)
+		for _, lines := range c.lines {
+			matches := []harness.LogMatches{{Pattern: "stuck", Lines: lines}, {Pattern: "started", Lines: 1}}
+			out := outcome(checkers.Broken, checkers.Linearizable)
+			out.Run.Account = &harness.Account{Logs: &harness.LogScan{Expect: matches}}
+			record(n, abd("kill"), out)
+		}
+		n.regroup()
+		n.accept()
+		require.Len(t, n.summary.Failures, 1, name)
+		require.Equal(t, c.want, n.summary.Failures[0].Accepted, name)
 	}
 }

@@ -20,6 +20,8 @@ type sighting struct {
 	ingredients []string
 	// with are the symptoms that accompanied this one in all of its runs, or in most variations of the first.
 	with []failure.Kind
+	// logged are the expected log patterns that all of its runs matched.
+	logged []string
 	// kinds have the codes of the symptom, starting with that of the first run.
 	kinds    []failure.Kind
 	runs     []int // their numbers
@@ -57,6 +59,7 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		symptoms = append(symptoms, found.Symptom())
 	}
 	ingredients, cutsNetwork := ingredient.Of(&r.Spec), ingredient.CutsNetwork(&r.Spec)
+	logged := loggedPatterns(r)
 	for _, found := range r.Findings {
 		key := sightingKey{
 			symptom: found.Symptom(), series: r.Series, setting: n.cfg.rowOf(&r.Spec),
@@ -69,13 +72,14 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		if at < 0 {
 			at, first = len(n.sightings), true
 			n.sightings = append(n.sightings, &sighting{
-				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms),
+				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms), logged: slices.Clone(logged),
 				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: newFailure(r, found.Kind),
 				profile: ingredient.Profile{Maybe: ingredients}, settings: map[string]bool{key.setting: true},
 			})
 		}
 		s := n.sightings[at]
 		s.with = slices.DeleteFunc(s.with, func(k failure.Kind) bool { return !slices.Contains(symptoms, k) })
+		s.logged = slices.DeleteFunc(s.logged, func(pattern string) bool { return !slices.Contains(logged, pattern) })
 		s.kinds = appendNew(s.kinds, found.Kind)
 		s.runs = append(s.runs, n.counted)
 		if isOrdinary(r) {
@@ -86,6 +90,19 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		}
 	}
 	return first
+}
+
+// loggedPatterns returns the expected log patterns that a run matched.
+func loggedPatterns(r *planner.Result) (patterns []string) {
+	if r.Outcome == nil || r.Outcome.Run.Account == nil || r.Outcome.Run.Account.Logs == nil {
+		return nil
+	}
+	for _, m := range r.Outcome.Run.Account.Logs.Expect {
+		if m.Lines > 0 {
+			patterns = append(patterns, m.Pattern)
+		}
+	}
+	return patterns
 }
 
 // repeatable reports whether the sighting is a violation in a simulator.
