@@ -14,54 +14,7 @@
 // probe may take a different path. Probes alone count only where a world cannot observe the system.
 // Nothing observed during the fault may contradict it, so a fault that lapsed and returned is
 // unverified.
-//
-//   - partition: probes fail on exactly the cut links. The nodes sent messages over those links and
-//     none arrived. After healing, probes and the nodes' messages arrive on all links.
-//   - link: some of the nodes' messages were late, lost, rejected, duplicated or overtaken, or a
-//     node saw a reset, in numbers that agree with the configured share. On a real kernel no packet
-//     bypassed the queue, and the kernel's counters confirm losses and copies. No message is
-//     affected after healing.
-//   - link:hold: messages were held for at least 1 ms, and then arrived.
-//   - link:rate: messages were held for at least 1 ms, and no more bytes arrived than the rate
-//     allows. A rate far above the system's traffic is therefore unverified.
-//   - faults on client links: client traffic was stopped, none arrived, and some arrives after
-//     healing. No probe takes this path. A cut from nodes without clients is unverified, and so is
-//     reordering at a node with one client.
-//   - kill: no process runs until healing. Then a new incarnation runs, and no written data is
-//     missing. For kill:stop, the process must also have handled the signal or been ended by it.
-//   - power: as for kill, but unsynced data, or a trial write, is missing. A chosen loss such as
-//     power:torn must have removed some of the nodes' own writes or names.
-//   - kill@boot, power@boot: a node's first process ended after one of its file operations, and a new
-//     one was started. A chosen loss must have removed something.
-//   - pause: the process does no work for 50 ms and none until healing, and then works again.
-//   - clock: the offset from true time is as requested, in probes and in the node's own readings,
-//     and is zero after healing. A drift grows for 0.3 s first. A strobe must be seen both right
-//     and wrong, and right for a whole period after healing. A timer fault compares consecutive
-//     monotonic readings. A reading too slow to distinguish the fault from its absence is no
-//     evidence.
-//   - disk:eio, disk:full: one of the nodes' own calls failed and no such call has succeeded since
-//     (not checked with files=). After healing no call fails for 0.1 s, and exited processes are
-//     restarted.
-//   - disk:hang: one of the nodes' own calls blocked, and none of the blocked calls returned. After
-//     healing they continue, unless their process has ended.
-//   - disk:lying: one node both had syncs ignored and lost writes or names.
-//   - disk:truncate, disk:rollback: the files, read before and after, lost bytes while the node was
-//     down.
-//   - disk:bitflip, disk:zero: bytes on each disk differ from what was written, whether or not the
-//     node read them. With count=N, each disk has exactly N such places.
-//   - disk:slow: the fastest of three probes, and the nodes' own syncs on average, take as much
-//     longer as requested.
-//   - resource: within 3 s a node was throttled, reached its memory limit or got EMFILE. The limits
-//     stay until healing and are then restored.
-//   - join, leave, replace: a member reports the new membership. At the end all members agree, a
-//     removed node has no process, and a new node holds records and has served a client.
-//   - action: the system's Act returned no error, and the nodes that it may restart are running.
-//   - upgrade: each node's process exited as for kill:stop, and a new one was started with the next
-//     version and became ready. One missing node leaves the whole upgrade unverified.
-//
-// A partition is idle if the probes confirm it but the system sent nothing over its links. Idle
-// faults do not count for or against the claim tested. In a system with roles, whose clients may all
-// use one node, a link fault or a cut of clients that meets no traffic is idle too.
+// docs/reference/faults.md lists the evidence for each fault.
 //
 // # Schedules
 //

@@ -8,14 +8,7 @@
 //
 // # Variations
 //
-// These variations weaken a setting's promises:
-//
-//   - collect gives up converges without anti-entropy, and both recovers and converges if a node without fsync
-//     restarts.
-//   - no-anti-entropy gives up converges under most faults.
-//   - smaller-r and smaller-w give up what the new quorums do not survive, such as a lost disk with W = 1. They are
-//     rejected if they lose a promise without faults.
-//   - request-quorums gives up serves-by-side, and tolerates one faulty node fewer.
+// docs/reference/store.md lists the variations that weaken a promise.
 //
 // Histories record numbers, which the clients encode. A binary value that returns with any byte changed counts as
 // one that no client wrote. A write never sends a context that covers more than its process has read, because the

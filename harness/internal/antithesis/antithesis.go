@@ -3,19 +3,6 @@
 // Outside of Antithesis, an SDK writes one JSON object per line to the file that [EnvOutput] names.
 // Each process writes only the first pass and the first failure of an assertion, and no time. A line
 // with "hit": false declares an assertion without evaluating it.
-//
-// # Limits
-//
-// In the program world, the output is the device /dev/assertions, times are exact, and the run seeds the SDK's
-// random package. An assertion that no node reached is listed if its message is a string literal.
-//
-// In the docker and local worlds, the output is a file on a volume at /.assay-assertions. Times are up to 100 ms
-// late, or more if the server writes many events, and an unreached assertion is listed only if the server declares
-// it. The Go SDK before v0.8.0 truncates the file when a process starts, so if a container itself starts several
-// processes, one may erase what another wrote in the last 100 ms.
-//
-// The SDK's guidance, events and coverage are ignored, as are the assertions of clients and of commands run in a
-// node.
 package antithesis
 
 import (
