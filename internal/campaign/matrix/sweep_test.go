@@ -58,3 +58,21 @@ func TestFirstRunRefused(t *testing.T) {
 	require.Nil(t, m)
 	require.Equal(t, 1, runs)
 }
+
+func TestASettingThatCannotStartDoesNotEndTheMatrix(t *testing.T) {
+	mixes, err := ParseMixes("none")
+	require.NoError(t, err)
+	cfg := Config{Base: Base(sut.Subject()), Settings: []string{"one-one", "abd"}, Mixes: mixes, Runs: 2, Workers: 1}
+	cfg.Base.World = experiment.Docker
+	cfg.execute = func(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+		if s.Setting == "one-one" {
+			return nil, errors.New("node 0 rejects its quorums")
+		}
+		s.World = experiment.Sim
+		return experiment.Execute(ctx, s, o)
+	}
+	m, err := Run(t.Context(), cfg)
+	require.NoError(t, err)
+	require.Equal(t, 2, m.Rows[1].Cells[0].Runs)
+	require.NotEqual(t, results.ExitHeld, m.ExitStatus())
+}

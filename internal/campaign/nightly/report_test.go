@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -61,6 +62,8 @@ func TestReportsLeadWithNewFailures(t *testing.T) {
 	record(n, abd("pause"), undecided(checkers.Linearizable, "out of memory"))
 	record(n, abd("pause"), undecided(checkers.Converges, "no replica answered"))
 	n.ledger.Gap("no engine")
+	scope := ledger.Scope{World: experiment.Sim, Setting: "abd"}
+	n.ledger.Require(ledger.Obligation{Scope: scope, Claim: checkers.Linearizable, Fault: "kill"}, ledger.Incidental)
 	n.expect("sim", "the hunt", []string{"abd"}, "")
 	s := n.report()
 	require.Contains(t, s.Headline(), "1 new failure and 1 known")

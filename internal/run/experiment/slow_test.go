@@ -32,6 +32,7 @@ type slowness struct {
 	rejoin   time.Duration // from a restart until the node is ready
 	election time.Duration // from any restart until any node serves; Ready does not show it
 	readOnly time.Duration // from any restart until a transaction that writes can commit
+	relapse  time.Duration // from a restart until that node stops serving for good
 	hangs    bool          // calls that cannot be served yet time out, and are not refused
 	needsAll bool          // a node is ready only while it reaches all others
 	lag      time.Duration // from the last write until the replica of node 2 has it
@@ -121,6 +122,9 @@ func (c *slowClient) reach(ctx context.Context) error {
 	}
 	if err := c.outage(ctx, c.election); err != nil {
 		return err
+	}
+	if at, again := c.restarted[c.node]; again && c.relapse > 0 && c.world.Now() > at+int64(c.relapse) {
+		return c.outage(ctx, forever)
 	}
 	return c.started(c.node)
 }
@@ -236,6 +240,11 @@ func TestRecoveryWaitsForACommit(t *testing.T) {
 			require.Contains(t, r.Reason, "no writing txn at any node")
 		}
 	}
+}
+
+func TestARelapseBreaksRecovers(t *testing.T) {
+	out := slowness{relapse: time.Second}.run(t, lateKill)
+	require.Equal(t, checkers.Broken, out.Result(checkers.Recovers).Verdict, out.Story())
 }
 
 func TestTotalStallBreaksRecovers(t *testing.T) {

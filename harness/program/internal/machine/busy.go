@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -19,7 +20,8 @@ func (p *process) checkBusy() {
 	for _, f := range p.m.Stack().Main(3) {
 		frames = append(frames, f.Brief())
 	}
+	where := cmp.Or(strings.Join(frames, ", called by "), "an unknown function")
 	p.c.fail(p.m, fmt.Errorf("the program never blocks, so simulated time hardly passes; it loops in %s: "+
-		"make that loop sleep or wait, or use --world local", strings.Join(frames, ", called by ")))
+		"make that loop sleep or wait, or use --world local", where))
 	p.wait(never, false)
 }

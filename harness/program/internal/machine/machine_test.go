@@ -216,6 +216,16 @@ func TestExits(t *testing.T) {
 	require.Equal(t, "ended by signal 15", (*exits)[0].How, "it does not read its signals")
 }
 
+func TestAProgramThatNeverBlocks(t *testing.T) {
+	c, clock := newCluster(t, 1, 1)
+	var failure error
+	c.cfg.Fail = func(err error) { failure = err }
+	start(t, c.Machine(0), "poll")
+	clock.run(3 * time.Second)
+	require.ErrorContains(t, failure, "never blocks")
+	require.ErrorContains(t, failure, "an unknown function", "the guest has no file with symbols")
+}
+
 func TestConnections(t *testing.T) {
 	c, clock := newCluster(t, 2, 1)
 	server, client := c.Machine(0), c.Machine(1)

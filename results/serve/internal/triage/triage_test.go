@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -115,4 +116,16 @@ func TestAFurtherBrokenPromiseIsNew(t *testing.T) {
 	l.AddRun(hour(0), &r.test, &results.Verdicts{Results: []checkers.Result{r.result}})
 	l.AddRun(hour(30), &r.test, &results.Verdicts{Results: []checkers.Result{r.result, lost}})
 	require.Equal(t, []Status{New, Known}, statuses(&l))
+}
+
+func TestTheLatestNightlyRunDecidesAcceptance(t *testing.T) {
+	f := nightly.Failure{Name: "stale", Test: broken().test, Runs: 1, Claims: []checkers.Claim{checkers.Linearizable}}
+	f.Accepted = "ticket 412"
+	var l Log
+	l.AddNightly(hour(0), &nightly.Summary{Failures: []nightly.Failure{f}}, nil)
+	require.Equal(t, []Status{Accepted}, statuses(&l))
+
+	f.Accepted, f.Since = "", "2026-01-01"
+	l.AddNightly(hour(24), &nightly.Summary{Failures: []nightly.Failure{f}}, nil)
+	require.Equal(t, []Status{Known}, statuses(&l))
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func main() {
-	what := map[string]func() error{"files": files, "osync": osync, "stall": stall, "ops": ops, "serve": serve, "dial": dial, "signals": signals, "spin": spin, "hang": hang, "fail": fail}[os.Args[1]]
+	what := map[string]func() error{"files": files, "osync": osync, "stall": stall, "ops": ops, "serve": serve, "dial": dial, "signals": signals, "spin": spin, "poll": poll, "hang": hang, "fail": fail}[os.Args[1]]
 	if err := what(); err != nil {
 		fmt.Println("failed:", err)
 		os.Exit(1)
@@ -196,6 +196,12 @@ func spin() error {
 	for begin := time.Now(); time.Since(begin) < 10*time.Millisecond; {
 	}
 	return nil
+}
+
+func poll() error {
+	for {
+		time.Now()
+	}
 }
 
 func hang() error {
