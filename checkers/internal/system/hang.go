@@ -30,7 +30,7 @@ func (r recovery) unserved(selected func(*history.Op) bool) (ops []int) {
 // hangs reports whether a node has stopped serving for good, beyond what chance explains. Calls that hang are few,
 // so those of all kinds count together. They are compared only with similarly slow failures at the other nodes,
 // because neither a quick refusal nor the hang itself shows how often a working node fails to answer.
-func (r recovery) hangs(got map[service]*seen, node int) bool {
+func (r recovery) hangs(got map[serviceKind]*seen, node int) bool {
 	var unserved []*history.Op
 	quickest := history.Never
 	for _, i := range r.unserved(func(o *history.Op) bool { return int(o.Node) == node }) {
@@ -62,7 +62,7 @@ func (r recovery) hangs(got map[service]*seen, node int) bool {
 
 // judgeRelapses breaks a result if a service worked after healing, and then failed all calls for the length
 // of the bound, until the end of the run.
-func (r recovery) judgeRelapses(res verdict.Result, all []service, got map[service]*seen) verdict.Result {
+func (r recovery) judgeRelapses(res verdict.Result, all []serviceKind, got map[serviceKind]*seen) verdict.Result {
 	within := r.bound - max(r.start, r.calm)
 	for _, k := range all {
 		if got[k].first == history.Never || k.f.MayBlock() {

@@ -210,7 +210,7 @@ func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Re
 }
 
 func (r recovery) judge(res verdict.Result) verdict.Result {
-	got := make(map[service]*seen)
+	got := make(map[serviceKind]*seen)
 	all := r.services()
 	for _, k := range all {
 		got[k] = &seen{first: history.Never}
@@ -265,7 +265,7 @@ func (r recovery) note(s *seen, i int) {
 }
 
 // judgeKinds checks that each of all was served within the bound.
-func (r recovery) judgeKinds(res verdict.Result, all []service, got map[service]*seen) verdict.Result {
+func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serviceKind]*seen) verdict.Result {
 	slowest, few := int64(0), r.notAsked()
 	watched := min(r.bound, r.end) - r.start
 	overload, late := "", "" // of a missed bound that overload explains
@@ -361,7 +361,7 @@ func mayBeChance(failures int, share float64) bool {
 
 // failing is the share of the reads, or of the other calls, that are not served although one of
 // their kind has been at their node since healing. It is 0 where nothing is served again.
-func (r recovery) failing(got map[service]*seen, reads bool) float64 {
+func (r recovery) failing(got map[serviceKind]*seen, reads bool) float64 {
 	a := AvailabilityOf(r.h, func(o *history.Op) bool {
 		s := got[serviceOf(o)]
 		return s != nil && o.F.ReadOnly() == reads && max(s.first, r.calm) <= o.Call && o.Return <= r.end

@@ -8,8 +8,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// A service is a class of operations that must succeed again after healing.
-type service struct {
+// A serviceKind is a class of operations that must succeed again after healing.
+type serviceKind struct {
 	node int // -1 for operations that name none, or anyNode
 	f    history.F
 	// commits selects the transactions that write. All transactions are of one kind, so a system that can only read
@@ -19,17 +19,17 @@ type service struct {
 
 const anyNode = -2
 
-func serviceOf(o *history.Op) service { return service{node: int(max(o.Node, -1)), f: o.F} }
+func serviceOf(o *history.Op) serviceKind { return serviceKind{node: int(max(o.Node, -1)), f: o.F} }
 
-func commitsAt(node int) service { return service{node, history.Transact, true} }
+func commitsAt(node int) serviceKind { return serviceKind{node, history.Transact, true} }
 
-func (k service) includes(h *history.History, o *history.Op) bool {
+func (k serviceKind) includes(h *history.History, o *history.Op) bool {
 	atNode := k.node == anyNode || k.node == serviceOf(o).node
 	return o.F == k.f && atNode && (!k.commits || h.TxnOf(o).Writes())
 }
 
 // names returns the kind and the node, as a reason names them.
-func (k service) names() (kind, node string) {
+func (k serviceKind) names() (kind, node string) {
 	kind = k.f.String()
 	if k.commits {
 		kind = "writing " + kind
@@ -45,10 +45,10 @@ func (k service) names() (kind, node string) {
 
 // services lists what must be served, in the order of a report. A correct replica may refuse writes, so commits are
 // required of a single node only if it was one of several that committed before the faults.
-func (r recovery) services() (all []service) {
+func (r recovery) services() (all []serviceKind) {
 	for _, node := range append([]int{-1}, r.nodes...) {
 		for _, f := range r.kinds {
-			all = append(all, service{node: node, f: f})
+			all = append(all, serviceKind{node: node, f: f})
 		}
 	}
 	writes := func(o history.Op) bool { return r.h.TxnOf(&o).Writes() }
@@ -56,7 +56,7 @@ func (r recovery) services() (all []service) {
 		return all
 	}
 	all = append(all, commitsAt(anyNode))
-	var writers []service
+	var writers []serviceKind
 	firstFault := r.firstFault()
 	for _, node := range r.nodes {
 		k := commitsAt(node)
@@ -84,7 +84,7 @@ func (r recovery) firstFault() int64 {
 
 // conflictRate estimates how often the operations of a service fail in a working system, as under contention. It
 // counts those at all nodes, before the faults and between healing and a time.
-func (r recovery) conflictRate(k service, until int64) float64 {
+func (r recovery) conflictRate(k serviceKind, until int64) float64 {
 	k.node = anyNode
 	firstFault := r.firstFault()
 	a := AvailabilityOf(r.h, func(o *history.Op) bool {
@@ -95,6 +95,6 @@ func (r recovery) conflictRate(k service, until int64) float64 {
 }
 
 // onlyConflicts reports whether ordinary conflicts are a likely reason why a single node has not committed.
-func (r recovery) onlyConflicts(k service, s *seen) bool {
+func (r recovery) onlyConflicts(k serviceKind, s *seen) bool {
 	return k.commits && k.node != anyNode && math.Pow(r.conflictRate(k, r.start), float64(s.tries)) > 0.05
 }

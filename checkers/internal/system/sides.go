@@ -153,23 +153,23 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 	})
 }
 
-// sideService is how the reads or the writes of a side, or of several of one size, went.
-type sideService struct {
+// service is how the reads or the writes of a side, or of several of one size, went.
+type service struct {
 	when, who, what  string
 	nodes, need, may int
 	Availability
 }
 
-func (s sideService) String() string {
+func (s service) String() string {
 	return fmt.Sprintf("%s served %s of %s %s", s.who, percent(s.Ratio()), textfmt.Count(s.Total()), s.what)
 }
 
 // judged returns what there is to judge: the sides that were asked for enough, and then
 // the others, those of one size together, if that is enough.
-func (o SideOptions) judged(rows []Side) []sideService {
-	var enough, few []sideService
+func (o SideOptions) judged(rows []Side) []service {
+	var enough, few []service
 	for _, row := range rows {
-		for _, s := range []sideService{
+		for _, s := range []service{
 			{what: "reads", need: o.Read, may: o.MayRead, Availability: row.Reads},
 			{what: "writes", need: o.Write, Availability: row.Writes},
 		} {
@@ -181,7 +181,7 @@ func (o SideOptions) judged(rows []Side) []sideService {
 				enough = append(enough, s)
 				continue
 			}
-			i := slices.IndexFunc(few, func(f sideService) bool { return f.nodes == s.nodes && f.what == s.what })
+			i := slices.IndexFunc(few, func(f service) bool { return f.nodes == s.nodes && f.what == s.what })
 			if i < 0 {
 				few = append(few, s)
 				continue
@@ -191,11 +191,11 @@ func (o SideOptions) judged(rows []Side) []sideService {
 			f.OK, f.Fail, f.Info = f.OK+s.OK, f.Fail+s.Fail, f.Info+s.Info
 		}
 	}
-	return append(enough, slices.DeleteFunc(few, func(s sideService) bool { return s.Total() < o.MinOps })...)
+	return append(enough, slices.DeleteFunc(few, func(s service) bool { return s.Total() < o.MinOps })...)
 }
 
 // wrong says what a side should do, and whether it does something else.
-func (o SideOptions) wrong(s sideService) (should string, wrong bool) {
+func (o SideOptions) wrong(s service) (should string, wrong bool) {
 	if s.nodes >= s.need {
 		return "should", s.Ratio() < o.Ratio
 	}
