@@ -89,7 +89,11 @@ func (p *Program) nightlyCommand() *cobra.Command {
 			say := newTeller(c.Context(), os.Stderr, quiet || asJSON)
 			cfg.Progress = say.part
 			cfg.Found = func(f nightly.Failure) {
-				say.line("failure in %s: %s", f.Cell, textfmt.Printable(textfmt.Clip(f.Sentence(), 200)))
+				what := "failure"
+				if len(f.Claims) > 0 {
+					what = string(f.Claims[0]) + " failure"
+				}
+				say.line("%s in %s: %s", what, f.Cell, textfmt.Printable(textfmt.Clip(f.Sentence(), 200)))
 			}
 			s, err := nightly.Run(c.Context(), cfg)
 			say.end()

@@ -26,13 +26,12 @@ import (
 func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	k.Helper()
 	s.Claims = []checkers.Claim{claim}
-	seeded, asCase := k.command(&s), !k.flags.otherTest() && campaign.Promised(&s)
+	seeded, asCase := k.command(&s), k.savesCase(&s)
 	o := k.saveOptions(seeded)
 	k.Logf("seed %d breaks %s; shrinking the run. To repeat it:\n%s", s.Seed, claim, textfmt.Command(seeded))
-	var unshrunk string
 	if asCase {
 		o = k.saveOptions(k.caseCommand())
-		unshrunk = k.saveUnshrunk(s)
+		k.saveUnshrunk(s)
 	}
 	o.Claim, o.Time = claim, k.deadline.limit(k.shrink)
 	o.Jobs = min(k.flags.jobs, runtime.GOMAXPROCS(0))
@@ -57,8 +56,8 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		note = fmt.Sprintf("which cannot be saved as a regression case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "saved in " + file + ", which every go test runs first"
-		if unshrunk != "" && unshrunk != file {
-			_ = os.Remove(unshrunk) // if it remains, it is one more valid case
+		if k.unshrunk != "" && k.unshrunk != file {
+			_ = os.Remove(k.unshrunk) // if it remains, it is one more valid case
 		}
 	}
 	which := "the smallest failing run"
@@ -80,16 +79,20 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	k.Fatalf("%s is broken with seed %d\n%s\n%s", claim, s.Seed, note, saved.Outcome.Story())
 }
 
-// saveUnshrunk saves a failing run at once, in case the test is killed while the run is shrunk. It returns
+// savesCase reports whether a failing run becomes a regression case.
+func (k *test) savesCase(s *experiment.Spec) bool {
+	return !k.flags.otherTest() && campaign.Promised(s)
+}
+
+// saveUnshrunk saves a failing run at once, in case the test is killed while the run is shrunk. It records
 // the file if that is new. An error recurs with the shrunk run, and is reported then.
-func (k *test) saveUnshrunk(s experiment.Spec) string {
+func (k *test) saveUnshrunk(s experiment.Spec) {
 	s.Schedule, _ = s.Faults() // the run has drawn them without an error
 	earlier, _ := campaign.CorpusFiles(k.caseDir())
 	file, err := campaign.WriteCase(k.caseDir(), hunt.Record(s))
-	if err != nil || slices.Contains(earlier, file) {
-		return ""
+	if err == nil && !slices.Contains(earlier, file) {
+		k.unshrunk = file
 	}
-	return file
 }
 
 // report repeats a simulated run to save it, and returns its failure report.

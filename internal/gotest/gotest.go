@@ -101,6 +101,8 @@ type test struct {
 	deadline *deadline
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
+
+	unshrunk string // the regression case that the shrunk run will replace
 }
 
 // Run is assay.Test.

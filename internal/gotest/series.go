@@ -61,7 +61,14 @@ func (k *test) runAll() {
 	request, l := k.request(), new(ledger.Ledger)
 	request.Each = func(r planner.Result) bool {
 		all.add(r)
-		return all.failing == nil || k.seeksOthers(&r, len(all.failing))
+		if all.failing == nil {
+			return true
+		}
+		proceed := k.seeksOthers(&r, len(all.failing))
+		if first := len(all.failing) == 1 && len(r.Findings) > 0; first && proceed {
+			k.announce(&r)
+		}
+		return proceed
 	}
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
@@ -78,6 +85,17 @@ func (k *test) runAll() {
 	}
 	k.requireHeld(l, &all)
 	k.summarize(l, &all)
+}
+
+// announce saves and prints the first failure before the test goes on, in case the test is killed.
+func (k *test) announce(r *planner.Result) {
+	s, claim := r.Spec, k.decisive(r.Findings).Claim
+	s.Claims = []checkers.Claim{claim}
+	s.UntilExcepted = r.Outcome.Record().UntilExcepted
+	if k.savesCase(&s) {
+		k.saveUnshrunk(s)
+	}
+	k.progress.print(fmt.Sprintf("found a violation of %s with seed %d; looking for other failures", claim, s.Seed))
 }
 
 // seeksOthers reports whether a test that has failed goes on after a run, because the store may have several bugs.

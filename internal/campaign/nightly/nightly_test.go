@@ -328,7 +328,7 @@ func TestInterrupted(t *testing.T) {
 	require.FileExists(t, filepath.Join(s.Path, "matrix.html"))
 	text, err := os.ReadFile(filepath.Join(s.Path, "summary.md"))
 	require.NoError(t, err)
-	require.Regexp(t, `\| sim \| \d+ \| \d+ \| \d+,\d{3} \|`, string(text), "large numbers have commas")
+	require.Regexp(t, `\| sim \| \d+ \| \d+,\d{3} \|`, string(text), "large numbers have commas")
 }
 
 func TestMistakes(t *testing.T) {

@@ -32,7 +32,7 @@ func TestLifeOfTheBytes(t *testing.T) {
 				`renamed log.new to log; its contents were not synced.* main.compact .*` +
 				`power #0 dropped .*destroyed the value .*started again .*n0 read 0 bytes .* main.replay`},
 		"keeps-torn-tail": {"power:torn@0s-200ms,kill@1500ms-1700ms", checkers.Linearizable, 40, rundir.Survived,
-			`Recovery read it, but did not return it.*power #0 dropped .*wrote the value .* main.put .*` +
+			`survived in /data/log, and recovery read it.*power #0 dropped .*wrote the value .* main.put .*` +
 				`n0 synced log.*with the value on its disk .*n0 read .* main.replay`},
 		"rejects-torn-tail": {"power:torn@1x", checkers.NoCrash, 40, rundir.Damaged,
 			`wrote 100 bytes .*power #0 dropped .*exited with status 1 main.go:\d+ main.replay`},

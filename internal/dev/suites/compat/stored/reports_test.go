@@ -178,7 +178,7 @@ func TestCasesInGoTest(t *testing.T) {
 			return
 		}
 		require.NoError(t, os.CopyFS(filepath.Join(dir, "testdata", "assay", "TestUser"), os.DirFS(filepath.Join(dir, "cases", "fixed"))))
-		stdout, _ := child(t, dir, asUser, 0, "-test.run=^TestUser$", "-test.v", "-assay.runs=1")
+		stdout, _ := child(t, dir, asUser, 0, "-test.run=^TestUser$", "-test.v", "-assay.runs=1", "-assay.details")
 		require.Contains(t, stdout, r.noteOnFixedCase())
 		require.Regexp(t, "1 regression case in .*: none fails again", stdout)
 	})
