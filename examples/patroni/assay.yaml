@@ -21,7 +21,15 @@ roles:
     data: /var/lib/postgresql/data
     ports: [5432, 8008]
     command: patroni /etc/patroni.yml
+    # If a partition interrupts pg_rewind, it can wait on a dead connection until TCP's keepalive, by default for two
+    # hours. With a shorter one it fails, and Patroni retries it or copies the leader's data.
+    env: {PGSERVICEFILE: /etc/pg_service.conf, PGSERVICE: assay}
     files:
+      /etc/pg_service.conf: |
+        [assay]
+        keepalives_idle=5
+        keepalives_interval=2
+        tcp_user_timeout=15000
       /etc/patroni.yml: |
         scope: assay
         name: {{name}}
@@ -43,6 +51,7 @@ roles:
           listen: 0.0.0.0:5432
           connect_address: {{ip}}:5432
           data_dir: /var/lib/postgresql/data/pg
+          remove_data_directory_on_rewind_failure: true
           pgpass: /tmp/pgpass
           pg_hba: [local all all trust, host all all all trust, host replication all all trust]
           authentication:
