@@ -197,10 +197,10 @@ func (s *Summary) omissionsLine() report.Paragraph {
 	return report.Paragraph{Label: "Not tested", Text: ledger.Largest(names, 170) + "."}
 }
 
-// nextLine advises a budget if some runs lacked time. A failure has its own command.
+// nextLine advises a budget if some runs lacked time. A failure that is not accepted has its own command.
 func (s *Summary) nextLine() report.Paragraph {
 	forTime := func(o ledger.Omission) bool { return o.Obstacle == "" }
-	if s.Enough == 0 || len(s.Failures) > 0 {
+	if s.Enough == 0 || (len(s.Failures) > 0 && !s.onlyAccepted()) {
 		return report.Paragraph{}
 	}
 	if !slices.ContainsFunc(s.evidence().Missing(), forTime) {
