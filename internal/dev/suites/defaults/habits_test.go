@@ -28,7 +28,7 @@ func habit(t *testing.T, store string) experiment.Spec {
 
 func TestStoresWithHabitsPass(t *testing.T) {
 	if !testsize.Full() {
-		t.Skip("the tests below cover each habit with single runs")
+		t.Skip("needs ASSAY_TEST_SIZE=full; the tests below cover each habit with single runs")
 	}
 	for store, unfelt := range map[string]string{"scales": "", "max-offset": "", "fence": "", "ext4": "power:reorder"} {
 		t.Run(store, func(t *testing.T) {
@@ -105,7 +105,7 @@ func TestALogThatIsReusedAfterAFailedSyncLosesData(t *testing.T) {
 
 func TestDefaultTestFindsTheReusedLog(t *testing.T) {
 	if !testsize.Full() {
-		t.Skip("the test above shows the bug with a single run")
+		t.Skip("needs ASSAY_TEST_SIZE=full; the test above shows the bug with a single run")
 	}
 	broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/habits/fail-stop.yaml")
 	require.NotEmpty(t, broken, output)
