@@ -18,13 +18,14 @@ type Entry struct {
 	Claims     []checkers.Claim
 	Worlds     []string
 	ExtraNodes bool
-	Steps      []Step
 	FullLength bool
 	Walks      int
 	Sites      harness.SitePattern
 	During     Procedure
 	// Early means that a hunt starts with an optional entry, as it does with the required ones.
 	Early bool
+	// StepsOf names the aimed entry whose steps a scenario of hunts shares.
+	StepsOf string
 }
 
 // Procedure is something in which a server changes its files in several steps.
@@ -42,6 +43,7 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 		"exposes":     {&e.Claims, "a list of claims"},
 		"worlds":      {&e.Worlds, "a list of worlds"},
 		"steps":       {&e.Steps, "a list of steps"},
+		"steps-of":    {&e.StepsOf, "the name of an aimed entry"},
 		"full-length": {&e.FullLength, "true or false"},
 		"walks":       {&e.Walks, "a number"},
 		"sites":       {&e.Sites, "a pattern of sites"},
@@ -55,19 +57,32 @@ func (e *Entry) UnmarshalYAML(n *yaml.Node) error {
 	return e.parseRows(nemesis.Parse)
 }
 
-var aimed, hunted = load("scenarios/aimed.yaml"), load("scenarios/hunts.yaml")
+var aimed = sync.OnceValue(func() []*Entry { return load("scenarios/aimed.yaml") })
 
-func load(file string) func() []*Entry {
-	return sync.OnceValue(func() (all []*Entry) {
-		text, err := files.ReadFile(file)
-		if err == nil {
-			err = yaml.Unmarshal(text, &all)
+var hunted = sync.OnceValue(func() []*Entry {
+	all := load("scenarios/hunts.yaml")
+	for _, e := range all {
+		for _, shared := range Aimed(e.Worlds[0]) {
+			if shared.Name == e.StepsOf {
+				e.Doc, e.Steps, e.Repeat = shared.Doc, shared.Steps, shared.Repeat
+			}
 		}
-		if err != nil {
-			panic(fmt.Sprintf("%s: %v", file, err))
+		if e.Steps != nil {
+			e.Rows = rowsOf(e.Steps)
 		}
-		return all
-	})
+	}
+	return all
+})
+
+func load(file string) (all []*Entry) {
+	text, err := files.ReadFile(file)
+	if err == nil {
+		err = yaml.Unmarshal(text, &all)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("%s: %v", file, err))
+	}
+	return all
 }
 
 // Aimed returns the entries of a world, the most productive first. The caller must not change them.

@@ -25,6 +25,7 @@ type Scenario struct {
 	Doc        string
 	Faults     []words
 	Tracks     []words // instead of Faults
+	Steps      []Step  // instead of Faults, in built-in scenarios
 	Load       map[string]words
 	Needs      words
 	Shape      Shape

@@ -113,3 +113,51 @@ func Shortened(steps []Step, by time.Duration) []Step {
 	}
 	return steps
 }
+
+// shortestRun leaves time for every kind of operation before and after the steps.
+const shortestRun = 2400 * time.Millisecond
+
+// DurationFor returns the length of a run whose fault phase, five eighths of it, has room for some rounds of steps.
+func DurationFor(steps []Step, rounds int) time.Duration {
+	const unit = 100 * time.Millisecond
+	_, length := Compile(steps)
+	needed := length * time.Duration(rounds) * 8 / 5
+	return max(needed.Truncate(unit)+unit, shortestRun)
+}
+
+// CompileWithin is like [Compile] for several rounds. It omits rounds and shortens sleeps to fit into a fault phase.
+// Some step must have a fault.
+func CompileWithin(steps []Step, rounds int, phase time.Duration) []nemesis.Spec {
+	list, length := Compile(steps)
+	if length > phase {
+		list, _ = Compile(Shortened(steps, length-phase))
+	}
+	list[0].When.Rounds = max(1, min(rounds, int(phase/length)))
+	return list
+}
+
+// rowsOf returns the alternatives of each step with faults. Those of the essential steps come first.
+func rowsOf(steps []Step) [][]nemesis.Spec {
+	var essential, optional [][]nemesis.Spec
+	for _, step := range steps {
+		if step.Optional {
+			optional = append(optional, step.Faults)
+		} else if step.Faults != nil {
+			essential = append(essential, step.Faults)
+		}
+	}
+	return append(essential, optional...)
+}
+
+// StepsWith returns the steps of a hunt's scenario with one fault of each row. The zero Spec omits a step.
+func (s *Scenario) StepsWith(chosen []nemesis.Spec) []Step {
+	steps := slices.Clone(s.Steps)
+	for i, step := range steps {
+		row := slices.IndexFunc(s.Rows, func(row []nemesis.Spec) bool { return slices.Equal(row, step.Faults) })
+		steps[i].Faults = nil
+		if row >= 0 && chosen[row].Kind != "" {
+			steps[i].Faults = []nemesis.Spec{chosen[row]}
+		}
+	}
+	return steps
+}

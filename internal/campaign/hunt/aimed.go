@@ -10,11 +10,11 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// planAimed asks the planner for the aimed runs of the hunt, unless the user has named scenarios. Servers without
+// planAimed asks the planner for the aimed runs of the hunt, unless the user has named scenarios. Real servers without
 // quorums get none: they have time for few runs, and the hunt's own scenarios were chosen for them.
 func (h *hunter) planAimed(ctx context.Context) {
 	w, world := h.swarm, experiment.WorldNamed(h.Base.World)
-	suited := world.StateMachines || w.deployed.N > 0
+	suited := world.Simulated || w.deployed.N > 0
 	if !suited || h.Scenarios != "" || h.Partial || w.freezes { // the campaign of a partial hunt has its own
 		h.aimed = noAimedRuns
 		return
@@ -36,6 +36,15 @@ func (h *hunter) planAimed(ctx context.Context) {
 		r.Expect(&h.aimedPlan, runs)
 		return runs
 	})
+}
+
+// aimedAfter returns how many runs of the rotation precede the aimed runs. A large server without quorums has time for
+// about that many in five minutes, and the rotation's operator actions and workloads find more of its bugs.
+func (h *hunter) aimedAfter() int {
+	if h.report.ofServers() && h.swarm.deployed.N == 0 {
+		return 110
+	}
+	return 0
 }
 
 func noAimedRuns() []planner.Run { return nil }

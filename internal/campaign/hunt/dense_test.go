@@ -36,9 +36,22 @@ func TestEpisodesAreStretchedAndRepeated(t *testing.T) {
 func TestGivenDurationIsKept(t *testing.T) {
 	for pinned, want := range map[string]int{"": 6, "duration": 3} {
 		_, runs := serverHunt(t, func(c *Config) {
+			c.Base.SetDuration(1600 * time.Millisecond)
 			c.Scenarios, c.Seeds, c.Pinned = "restarts-during-outage", 1, []string{pinned}
 		})
 		require.Len(t, runs[0].Schedule, want)
+	}
+}
+
+func TestStepsGiveWayToRestrictedFaults(t *testing.T) {
+	for faults, want := range map[string]string{
+		"partition,kill":    "^partition:one:part=lead@.*until=30-writes",
+		"partition,kill@2s": "^partition,kill@2s$",
+	} {
+		_, runs := serverHunt(t, func(c *Config) {
+			c.Scenarios, c.Seeds, c.Base.Nemesis = "restarts-during-outage", 1, faults
+		})
+		require.Regexp(t, want, runs[0].Nemesis)
 	}
 }
 

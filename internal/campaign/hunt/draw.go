@@ -131,13 +131,18 @@ func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenar
 	} else {
 		c.inTurn(*t)
 	}
-	if f.tracks == nil {
-		list = slices.DeleteFunc(list, func(entry nemesis.Spec) bool { return entry.Kind == "" })
+	switch {
+	case f.stepped:
+		s.Nemesis = nemesis.List(w.complete(rng, s, w.stepFaults(s, f, list), t.overall))
+	case f.Steps != nil:
+		s.Nemesis = nemesis.List(distinct(slices.DeleteFunc(list, isNone)))
+	case f.tracks == nil:
+		list = slices.DeleteFunc(list, isNone)
 		slowdown, repetitions := w.extent(s, f)
 		stretch(s, list, slowdown, !w.fixedRate)
 		list = catalogue.Repeat(s, list, repetitions)
 		s.Nemesis = nemesis.List(w.complete(rng, s, list, t.overall))
-	} else {
+	default:
 		composer := *w
 		composer.survivable = w.survivable && !f.own
 		list = composer.compose(rng, s, f, patterns, t.overall)

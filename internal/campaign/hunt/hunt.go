@@ -74,7 +74,9 @@ func (h *hunter) hunt(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	if !h.report.over() {
-		h.aimed() // makes the probes
+		if h.aimedAfter() == 0 {
+			h.aimed() // makes the probes
+		}
 		if err := h.search(bounded, pool); err != nil {
 			return nil, err
 		}
@@ -261,6 +263,9 @@ func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *ob
 		if !f.own && !f.named { // so many faults may leave a correct system too little time to serve
 			o.run.Series.Name, o.run.Series.Extra = f.Name, true
 		}
+	}
+	if f := from.drew; f != nil && f.stepped {
+		o.firstVerified = o.reached(f)
 	}
 	h.excuseSingleNode(o)
 	return o

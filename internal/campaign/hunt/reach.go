@@ -23,7 +23,8 @@ type Scenario struct {
 type ScenarioRuns struct {
 	Runs    int `json:"runs"`
 	Counted int `json:"counted"`
-	// Ineffective runs tested enough, but the scenario's first fault did not take effect. They are not among Counted.
+	// Ineffective runs tested enough, but the scenario's first fault did not take effect, or a step waited in vain.
+	// They are not among Counted.
 	Ineffective int `json:"ineffective,omitempty"`
 	// Unstarted runs had a single node, which did not start.
 	Unstarted int `json:"unstarted,omitempty"`
@@ -45,6 +46,8 @@ func (o *observation) scenarioRuns() ScenarioRuns {
 		return ScenarioRuns{Runs: 1, Unstarted: 1, Why: o.idle}
 	case o.idle != "" || o.ops == 0:
 		return ScenarioRuns{Runs: 1, Why: o.idle}
+	case !o.firstVerified && o.run.MissedStep != "":
+		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: o.run.MissedStep + " in time"}
 	case !o.firstVerified:
 		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: "its first fault did not take effect"}
 	}
@@ -111,7 +114,7 @@ func (r *Report) describeScenarios(v *view.Hunt, t *Tally) {
 		case n.Runs > 0 && n.Unstarted == n.Runs:
 			inapplicable = append(inapplicable, s.Name+" (the system does not start with one node)")
 		case n.Counted == 0 && n.Ineffective >= openingRounds:
-			inapplicable = append(inapplicable, s.Name+" (its first fault never took effect)")
+			inapplicable = append(inapplicable, s.Name+" (no run reached its situation: "+n.Why+")")
 		case n.Counted > 0:
 			reached = append(reached, view.Count{Name: s.Name, Runs: n.Counted})
 		case s.Optional:

@@ -22,6 +22,8 @@ type fittedScenario struct {
 	faults [][]nemesis.Spec      // the zero Spec is none
 	tracks [][]catalogue.Pattern // instead of faults
 	load   []choice
+	// stepped means that the faults are those of its steps.
+	stepped bool
 }
 
 // startingWith returns the scenario with one entry in its first row, or f itself for the zero Spec.
@@ -65,12 +67,16 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	if err != nil {
 		return f, err
 	}
+	f.stepped = w.followsSteps(s)
 	omitsFiles := w.faults.notDurable != nil && !s.own && !s.named
 	for i, row := range s.Rows {
 		var entries []nemesis.Spec
 		for _, wanted := range row {
 			if omitsFiles && wanted.Traits().Any(harness.OnFiles) {
 				wanted = nemesis.Spec{}
+			}
+			if s.Steps != nil && !f.stepped {
+				wanted = wanted.Told()
 			}
 			if entry, ok := w.offer(wanted, s.opens); ok || i > 0 {
 				entries = append(entries, entry)
@@ -79,6 +85,9 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 		available := slices.ContainsFunc(entries, func(e nemesis.Spec) bool { return e.Kind != "" })
 		if s.own && !available && !slices.Contains(row, nemesis.Spec{}) {
 			return f, fmt.Errorf("the fault %s is not available; add none to its row to make it optional", s.Faults[i][0])
+		}
+		if f.stepped && available {
+			entries = slices.DeleteFunc(entries, isNone)
 		}
 		f.faults = append(f.faults, entries)
 	}
@@ -123,6 +132,8 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{scenario: &f})
 	return f, errors.Unwrap(err)
 }
+
+func isNone(f nemesis.Spec) bool { return f.Kind == "" }
 
 // offer returns the entry that stands for a fault of a scenario, if the hunt may inject it.
 func (w *swarm) offer(wanted nemesis.Spec, anyFault bool) (nemesis.Spec, bool) {

@@ -14,15 +14,19 @@ const (
 const randomPeriod = 12
 
 // A sequence orders the runs of a hunt of programs. The user's scenarios come first. The other required scenarios
-// then take every second place, so that a short hunt gets a verdict. The remaining places go to the aimed runs, and
-// after those to the rotation.
+// then take every second place, so that a short hunt gets a verdict. The remaining places go to the rotation,
+// which the aimed runs interrupt after some of them.
 type sequence struct {
-	own, required, aimed int
-	rotates              bool // some scenario applies
+	own, required, aimedAfter int
+	aimed                     func() int // counts those runs, which takes probes
+	rotates                   bool       // some scenario applies
 }
 
 func (h *hunter) sequence() sequence {
-	return sequence{own: h.own, required: len(h.opening) - h.own, aimed: len(h.aimed()), rotates: h.rotation != nil}
+	return sequence{
+		own: h.own, required: len(h.opening) - h.own, rotates: h.rotation != nil,
+		aimedAfter: h.aimedAfter(), aimed: func() int { return len(h.aimed()) },
+	}
 }
 
 // at returns the slot of a run, and how many earlier runs have that slot.
@@ -35,10 +39,12 @@ func (q sequence) at(number int) (s slot, turn int) {
 		return openingSlot, q.own + place/2
 	}
 	place -= min(place/2+1, q.required)
-	if place < q.aimed {
-		return aimedSlot, place
+	if turn := place - q.aimedAfter; turn >= 0 {
+		if turn < q.aimed() {
+			return aimedSlot, turn
+		}
+		place -= q.aimed()
 	}
-	place -= q.aimed
 	switch {
 	case !q.rotates:
 		return randomSlot, place

@@ -156,7 +156,7 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 }
 
 func TestSequenceUsesEachTurnOnce(t *testing.T) {
-	q := sequence{own: 2, required: 3, aimed: 4, rotates: true}
+	q := sequence{own: 2, required: 3, aimedAfter: 1, aimed: func() int { return 4 }, rotates: true}
 	var slots []slot
 	turns := map[slot]int{}
 	for number := range 100 {
@@ -166,7 +166,7 @@ func TestSequenceUsesEachTurnOnce(t *testing.T) {
 		slots = append(slots, s)
 	}
 	const o, a = openingSlot, aimedSlot
-	require.Equal(t, []slot{o, o, o, a, o, a, o, a, a, scenarioSlot}, slots[:10])
+	require.Equal(t, []slot{o, o, o, scenarioSlot, o, a, o, a, a, a, scenarioSlot}, slots[:11])
 	require.Equal(t, map[slot]int{o: 5, a: 4, randomSlot: 7, scenarioSlot: 84}, turns)
 }
 

@@ -79,26 +79,18 @@ func (a *aimer) compile(run *Run, s *experiment.Spec, steps []catalogue.Step) bo
 	if !experiment.Simulated(s.World) {
 		rounds = (rounds + 1) / 2
 	}
-	switch {
-	case !a.pins("duration"): // The fault phase is five eighths of the duration.
-		planned := (length * time.Duration(rounds) * 8 / 5).Truncate(100*time.Millisecond) + 100*time.Millisecond
-		a.set(&run.Spec, "duration", max(planned, shortestStepped).String())
+	if !a.pins("duration") {
+		a.set(&run.Spec, "duration", catalogue.DurationFor(steps, rounds).String())
 		s.SetDuration(run.Spec.Duration())
-	case length <= s.During:
-		rounds = min(rounds, int(s.During/length))
-	case run.Entry.FullLength:
-		return false
-	default:
-		rounds = 1
-		list, _ = catalogue.Compile(catalogue.Shortened(steps, length-s.During))
 	}
-	list[0].When.Rounds, list[0].When.Patient = rounds, run.Entry.Exposes(checkers.Progresses)
+	if run.Entry.FullLength && length > s.During {
+		return false
+	}
+	list = catalogue.CompileWithin(steps, rounds, s.During)
+	list[0].When.Patient = run.Entry.Exposes(checkers.Progresses)
 	s.Nemesis = nemesis.List(list)
 	return resolves(s)
 }
-
-// shortestStepped leaves time for every kind of operation before and after the steps.
-const shortestStepped = 2400 * time.Millisecond
 
 // possible reports whether a run can have a fault as a step.
 func (a *aimer) possible(s experiment.Spec, f nemesis.Spec) bool {

@@ -1,5 +1,9 @@
 # The scenarios of hunts, in the format of docs/reference/scenarios.md. worlds says where an entry runs.
 # In program, the weights follow the finds per CPU second on the published bugs, so cheap scenarios have more runs.
+#
+# A sequence of faults has the steps of aimed.yaml, and steps-of shares those of an entry there. Unlike an aimed run, a
+# hunt varies their faults, the workload and the server's options. Periodic faults race with the store on purpose, so
+# entries with those keep rows or tracks.
 
 - &combined
   name: combined
@@ -8,19 +12,18 @@
   shape: cluster
   tracks:
     # Operator actions
-    - [action@500ms, action@500ms, action@500ms, action:n0@1s, none]
+    - [action@500ms, action@500ms, action@500ms, action@1s, none]
     # The network
-    - - partition:one:n0@0s-3.5s
-      - partition:one:n0@0s-3.5s
-      - partition:one:n0@0s-3.5s
+    - - partition:one@0s-3.5s
+      - partition:one@0s-3.5s
+      - partition:one@0s-3.5s, power:reorder:rare:same@3.6s-4.9s
       - partition:one:leader@0s-3s
       - link:delay:100ms:state=follower@throughout
       - link:delay:all:50ms@throughout
       - link:delay:all:50ms@throughout
       - none
-    # Processes. Fixed times fall into the outage of n0, or into its catch-up.
-    - - kill:quick:n1@2s-2.2s, kill:quick:n2@2.6s-2.8s
-      - power:reorder:rare:n0@3.6s-4.9s
+    # Processes. Fixed times fall into the partition, or into the catch-up after it.
+    - - kill:quick:leader@2s-2.2s, kill:quick:one@2.6s-2.8s
       - power:all@4.2s-4.4s
       - pause:one@1s
       - pause:leader@2s
@@ -28,9 +31,9 @@
       - kill:rare@2s
       - none
     # Disks
-    - [none, none, none, none, none, none, disk:hang:n0@0s-3s, disk:slow:all:15ms@throughout]
+    - [none, none, none, none, none, none, disk:hang:one@0s-3s, disk:slow:all:15ms@throughout]
     # Clocks
-    - [none, none, none, none, clock:jump:n1@0s-1.8s]
+    - [none, none, none, none, clock:jump:one@0s-1.8s]
   load: {nodes: [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5], duration: 8s, rate: [20, 30], burst: 2, clients: [6, 12, 24], keys: [4, 16, 30], preempt: false, tail-delay: 0}
   repeat: 2
   failover: 2500ms
@@ -93,33 +96,41 @@
 - name: stale-leader
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
   worlds: [program]
-  faults:
-    - [clock:timer-drift:-99%:leader@0s-4.2s]
-    - [partition:one:same@0.1s-3.6s]
-    - [kill:leader@4.2s-4.8s]
-  load: {nodes: [3], duration: [8s], clients: [48], rate: [30], burst: [0], reads: [0.1], preempt: [false], tail-delay: [0]}
+  steps:
+    - inject clock:timer-drift:-99%:part=lead
+    - sleep 100ms
+    - inject partition:one:part=lead as away
+    - await serving
+    - sleep 2s
+    - heal away
+    - sleep 600ms
+    - heal
+    - inject kill:leader
+    - sleep 600ms
+  load: {nodes: [3], clients: [48], rate: [30], burst: [0], reads: [0.1], preempt: [false], tail-delay: [0]}
   repeat: 3
-  failover: 2500ms
   optional: true
   weight: 7
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
   worlds: [program]
-  faults:
-    - [partition:one:n0@0s-4.5s]
-    - [kill:quick:n1@2s-2.2s]
-    - [kill:quick:n2@2.8s-3s]
-  load: {nodes: [3], duration: [9s], clients: [24, 36], rate: [60], burst: [0]}
+  steps:
+    - inject partition:one:part=lead
+    - await 30-writes
+    - briefly kill:part=left
+    - sleep 600ms
+    - briefly kill:part=right
+    - await 10-writes
+  load: {nodes: [3], clients: [24, 36], rate: [60], burst: [0]}
   repeat: 2
-  failover: 2500ms
   weight: 9
 
 - name: action-on-faulty-node
   doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
   worlds: [program]
   faults:
-    - [partition:one:n0@0s-3.5s, partition:one:n0@0s-3.5s, partition:one:n0@0s-3.5s, disk:hang:n0@0s-3.5s]
+    - [partition:one@0s-3.5s, partition:one@0s-3.5s, partition:one@0s-3.5s, disk:hang:one@0s-3.5s]
     - [action@500ms]
     - [pause:leader@2s, pause:leader@2s, pause:one@1s]
   load: {nodes: [3], duration: [8s], rate: [15], burst: [2], clients: [6, 12], preempt: [false]}
@@ -140,10 +151,13 @@
 - name: crash-during-catch-up
   doc: A node that has fallen behind crashes while it catches up.
   worlds: [program]
-  faults:
-    - [partition:one:state=follower@0s-2s, kill:state=follower@0s-2s]
-    - [power:rare:same@2.1s-4.9s, power:reorder:rare:same@2.1s-4.9s, power:reorder:rare:same@2.1s-4.9s, kill:rare:same@2.1s-4.9s]
-  load: {nodes: [3], duration: [8s], rate: [20], burst: [2], reads: [0.1]}
+  steps:
+    - inject partition:one:part=left
+    - await 40-writes
+    - heal
+    - inject power:reorder:rare:part=left or power:rare:part=left or kill:rare:part=left
+    - await hit
+  load: {nodes: [3], rate: [20], burst: [2], reads: [0.1]}
   repeat: 3
   optional: true
   weight: 5
@@ -151,20 +165,21 @@
 - name: forgetful-majority
   doc: A node that lost power forms a majority with one that has fallen behind.
   worlds: [program]
-  faults:
-    - [partition:one:n0@0s-8s, pause:n0@0s-8s]
-    - [power:n1@7.5s-8s, power:unsynced:n1@7.5s-8s]
-    - [pause:n2@7.5s-19s, kill:n2@7.5s-19s]
-  load: {nodes: [3], duration: [32s], rate: [6]}
+  steps:
+    - inject partition:one:part=right or pause:part=right as behind
+    - await 20-writes
+    - inject pause:part=lead or kill:part=lead
+    - briefly power:part=left or power:unsynced:part=left
+    - heal behind
+    - await 10-writes
+  load: {nodes: [3], rate: [6]}
+  repeat: 2
   optional: true
   weight: 3
 
 - name: power-under-load
-  doc: Several nodes lose power at once, with writes in flight.
+  steps-of: power-outages
   worlds: [program]
-  faults:
-    - [power:all@3s, power:unsynced:all@3s, power:majority@3s]
-    - [none, disk:slow:all:15ms@throughout]
 
 - name: damaged-checkpoint
   doc: After a clean restart, one class of files is damaged on one node, which then crashes.
@@ -238,10 +253,14 @@
 - name: long-outage
   doc: One node misses enough writes to need a snapshot.
   worlds: [program]
-  faults:
-    - [kill:state=follower@1s-8s, partition:one:state=follower@1s-8s, partition:one:leader@1s-8s]
-    - [none, none, action@3s]
-  load: {rate: [30], burst: [4], quiet-checks: [false, true]}
+  steps:
+    - inject kill:part=left or partition:one:part=left or partition:one:part=lead
+    - await 200-writes
+    - briefly action or none
+    - await 20-writes
+    - heal
+    - await agreed
+  load: {rate: [30], burst: [4]}
   optional: true
 
 - name: slow-timers
@@ -263,9 +282,15 @@
 - name: failed-sync
   doc: Syncs fail on a node, which then loses power.
   worlds: [program]
-  faults:
-    - [disk:eio:sync:one@2s-3s, disk:eio:sync:leader@2s-3s, "disk:eio:one:files={class}@2s-3s"]
-    - [power:same@after=disk]
+  steps:
+    - inject disk:eio:sync:part=lead or disk:eio:part=lead:files=*
+    - await hit
+    - sleep 500ms
+    - heal
+    - sleep 100ms
+    - briefly power:part=lead
+    - await read-back
+  repeat: 2
   optional: true
 
 - name: hung-disk
@@ -277,13 +302,9 @@
   optional: true
 
 - name: paused-leader
-  doc: The leader freezes until another is elected, and old messages arrive late.
+  steps-of: paused-leader
   worlds: [program]
-  faults:
-    - [pause:leader@1s-5s, pause:leader@4s]
-    - [none, link:hold@2s]
-  load: {reads: [0, 0.75]}
-  failover: 3s
+  load: {reads: [0, 0.75], clients: [48]}
   optional: true
 
 - name: membership
@@ -560,12 +581,9 @@
   weight: 2
 
 - name: long-outage
-  doc: One node is away until timeouts of half a minute expire.
+  steps-of: long-outage
   worlds: [docker, local]
   shape: cluster
-  faults:
-    - [partition:one@0s-35s, kill:one@0s-35s, pause:one@0s-35s]
-  load: {duration: 60s}
   optional: true
 
 - name: crash-during-catch-up
