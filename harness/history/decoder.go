@@ -99,6 +99,8 @@ func (d *decoder) event(tag byte) {
 		if d.sink != nil && d.sink.Untimed != nil {
 			d.sink.Untimed()
 		}
+	case evUnitGuessed:
+		d.h.UnitGuessed = true
 	case evServed:
 		d.served()
 	case evFault:

@@ -50,6 +50,7 @@ import (
 //	16 served    u back, u node                     who carried out an operation
 //	17 model     s name                              of the open operations
 //	18 untimed                                       the times only count lines
+//	19 guessed                                       the unit of the times is uncertain
 //
 // A fault that cuts links is directly followed by an effect event at its start time, which is not OK and whose evidence
 // is "cuts " and the Partition as JSON. A later effect event replaces it with the actual observation, so older readers
@@ -60,8 +61,8 @@ import (
 //
 // Every change that an old reader would misread needs a new version. Version 1 had
 // no numbers of chunks, so that a chunk could be missing without a trace; it is still
-// read. Version 3 added the event untimed, and only files with that event have it, so
-// that earlier releases read all others. Release 6 wrote the event in version 2.
+// read. Version 3 added the events untimed and guessed, and only files with one of them
+// have it, so that earlier releases read all others. Release 6 wrote untimed in version 2.
 const (
 	// Magic begins every file.
 	Magic = "\x89assay\r\n"
@@ -93,6 +94,7 @@ const (
 	evServed
 	evModel
 	evUntimed
+	evUnitGuessed
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

@@ -34,8 +34,7 @@ type History struct {
 	// levels that ignore real time then draw no conclusion from them.
 	Untimed bool `json:",omitempty"`
 	// UnitGuessed means that the history was imported from times of an uncertain unit, so only their order is known.
-	// It is not stored.
-	UnitGuessed bool `json:"-"`
+	UnitGuessed bool `json:",omitempty"`
 	// Recorded is set only in a copy whose times were changed, as checkers do to order operations
 	// with equal timestamps. It maps such a time back, for reports, and is not stored.
 	Recorded func(int64) int64 `json:"-"`

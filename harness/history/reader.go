@@ -29,7 +29,7 @@ func Decode(r io.Reader) (*History, error) {
 		switch {
 		case err == io.EOF || err == nil && c == nil:
 			h := assemble(chunks, cr.cut, cr.offset)
-			if cr.untimed && !h.Untimed && h.Cut == nil { // the header has no checksum
+			if cr.untimed && !h.Untimed && !h.UnitGuessed && h.Cut == nil { // the header has no checksum
 				return nil, errors.New("read history: the header is damaged: it has version 3, but the history has times")
 			}
 			return h, nil

@@ -161,7 +161,7 @@ func Encode(w io.Writer, h *History) error {
 	}
 	b := bufio.NewWriterSize(w, 2*defaultChunkSize)
 	version := uint32(timedVersion)
-	if h.Untimed {
+	if h.Untimed || h.UnitGuessed {
 		version = untimedVersion
 	}
 	// A bufio.Writer keeps its first error, and the final Flush returns it.
@@ -178,6 +178,9 @@ func Encode(w io.Writer, h *History) error {
 	}
 	if h.Untimed {
 		e.tag(evUntimed)
+	}
+	if h.UnitGuessed {
+		e.tag(evUnitGuessed)
 	}
 	for _, k := range h.Keys {
 		e.key(k)

@@ -218,7 +218,9 @@ func (b *builder) number(e *foreign.Event) error {
 // collection, so reads become ReadAll here: all reads of a key for which one returned a list, except those that
 // returned a single value.
 func (b *builder) history() (*history.History, error) {
-	b.h.UnitGuessed = !b.own.ours && b.first.UnitGuessed(b.typicalLatency())
+	if !b.own.ours {
+		b.h.UnitGuessed = b.first.UnitGuessed(b.typicalLatency(), b.length())
+	}
 	if phases := b.h.Phases; len(phases) > 1 && len(b.h.Ops) > 0 && b.first.Scaled() {
 		if phases[len(phases)-1].Start < b.h.Ops[len(b.h.Ops)-1].Call/500 {
 			return nil, errors.New("all phases begin far before the operations end: give their times in nanoseconds")
@@ -253,6 +255,14 @@ func (b *builder) history() (*history.History, error) {
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	slices.SortStableFunc(h.Faults, func(a, b history.Fault) int { return cmp.Compare(a.Start, b.Start) })
 	return h, h.Validate()
+}
+
+// length returns the time between the first and the last call.
+func (b *builder) length() time.Duration {
+	if len(b.h.Ops) == 0 {
+		return 0
+	}
+	return time.Duration(b.h.Ops[len(b.h.Ops)-1].Call - b.h.Ops[0].Call).Abs()
 }
 
 // emit passes an invocation or completion to the sink, or stores it in the history.

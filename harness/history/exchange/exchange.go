@@ -98,6 +98,9 @@ func Lost(h *history.History, f Format) []string {
 	if h.Cut != nil {
 		lost = append(lost, "that the history is truncated")
 	}
+	if h.UnitGuessed {
+		lost = append(lost, "that the unit of the times is uncertain")
+	}
 	if n := ties(h); n > 0 {
 		lost = append(lost, fmt.Sprintf("that %d events were simultaneous with another event (they are ordered so "+
 			"that the same operations overlap)", n))

@@ -232,14 +232,15 @@ func (x *exporter) ednOp(m moment, lists map[int32]bool) {
 // time order, and an end line.
 type (
 	headLine struct {
-		Type     string   `json:"type"`
-		Version  int      `json:"version"`
-		Model    string   `json:"model,omitempty"`
-		Keys     []string `json:"keys"`
-		Nodes    []string `json:"nodes,omitempty"`
-		Accounts []string `json:"accounts,omitempty"`
-		Cut      string   `json:"cut,omitempty"`
-		Untimed  bool     `json:"untimed,omitempty"`
+		Type        string   `json:"type"`
+		Version     int      `json:"version"`
+		Model       string   `json:"model,omitempty"`
+		Keys        []string `json:"keys"`
+		Nodes       []string `json:"nodes,omitempty"`
+		Accounts    []string `json:"accounts,omitempty"`
+		Cut         string   `json:"cut,omitempty"`
+		Untimed     bool     `json:"untimed,omitempty"`
+		UnitGuessed bool     `json:"unit_guessed,omitempty"`
 	}
 	phaseLine struct {
 		Type  string `json:"type"`
@@ -277,7 +278,8 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 	}
 	lines := json.NewEncoder(b)
 	head := headLine{Type: "history", Version: formats.HistoryLines.Current, Model: h.Model,
-		Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts, Untimed: h.Untimed}
+		Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts,
+		Untimed: h.Untimed, UnitGuessed: h.UnitGuessed}
 	if h.Cut != nil {
 		head.Cut = h.Cut.Error()
 	}

@@ -56,6 +56,7 @@ func (b *builder) header(d foreign.Datum) error {
 	if d.Get("untimed").Text == "true" {
 		b.markUntimed()
 	}
+	b.h.UnitGuessed = d.Get("unit_guessed").Text == "true"
 	b.h.Model = cmp.Or(d.Get("model").Text, b.h.Model)
 	b.own.ours, b.own.cut = true, d.Get("cut").Text
 	for _, k := range d.Get("keys").Items {

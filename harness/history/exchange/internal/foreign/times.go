@@ -29,15 +29,17 @@ func (s Stamp) format(t int64) string {
 	return plainest(fmt.Sprintf("%de-%d", t, len(strconv.Itoa(int(s.unit)))-1))
 }
 
-// UnitGuessed reports whether the unit of a file's first time is uncertain, given how long its typical operation takes
-// in that unit. Integers are nanoseconds by convention, unless they look like those of a coarser clock.
-func (s Stamp) UnitGuessed(latency time.Duration) bool {
+// UnitGuessed reports whether the unit of a file's first time is uncertain, given how long its typical operation and
+// the whole history take in that unit. Integers are nanoseconds by convention, unless they look like those of a coarser
+// clock.
+func (s Stamp) UnitGuessed(latency, length time.Duration) bool {
 	const year2001, year2100 = 1e18, 4.1e18
 	isDate := func(ns float64) bool { return year2001 < ns && ns < year2100 }
 	if !s.bare || isDate(float64(s.Time)) {
 		return false
 	}
-	return s.unit != time.Nanosecond || latency < 100*time.Microsecond || isDate(1e3*float64(s.Time))
+	tooFast := latency < 100*time.Microsecond || (latency < time.Millisecond && length < time.Second)
+	return s.unit != time.Nanosecond || tooFast || isDate(1e3*float64(s.Time))
 }
 
 // Scaled reports whether the file has the time in a larger unit than nanoseconds.
