@@ -41,7 +41,7 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 
 // mayBeStoredTwice reports whether a store may have retried a write at another replica. That makes a second sibling with
 // the same value, which can first appear after the other was removed. A retry needs a fault or a timeout, so this
-// compares the write with the clients' timeout, and with the fastest write before a read.
+// compares the write with the clients' timeout, and with the median write before a read.
 func (c *causes) mayBeStoredTwice(write, read int) bool {
 	const shortestTimeout = int64(time.Millisecond)
 	latency := func(o *history.Op) int64 { return c.h.RecordedTime(o.Return) - c.h.RecordedTime(o.Call) }
@@ -49,12 +49,20 @@ func (c *causes) mayBeStoredTwice(write, read int) bool {
 	overlaps := func(f history.Fault) bool {
 		return f.Start <= c.h.RecordedTime(w.Return) && c.h.RecordedTime(w.Call) <= f.End
 	}
-	muchFaster := func(o history.Op) bool {
+	var writes, muchFaster int
+	for i := range c.h.Ops {
+		o := &c.h.Ops[i]
 		stored := o.F == history.Write || o.F == history.Add
-		return stored && o.Outcome == history.OK && o.Return < c.At(read).Call && 2*latency(&o) < latency(w)
+		if !stored || o.Outcome != history.OK || o.Return >= c.At(read).Call {
+			continue
+		}
+		writes++
+		if 2*latency(o) < latency(w) {
+			muchFaster++
+		}
 	}
 	slow := c.opTimeout > 0 && latency(w) >= c.opTimeout/20
-	unusual := latency(w) > shortestTimeout && slices.ContainsFunc(c.h.Ops, muchFaster)
+	unusual := latency(w) > shortestTimeout && 2*muchFaster >= writes
 	return slow || unusual || slices.ContainsFunc(c.h.Faults, overlaps)
 }
 
