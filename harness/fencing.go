@@ -53,6 +53,14 @@ func (l *fenceLog) begin(f history.Fault, traits Traits, members []int) (end fun
 	}
 }
 
+// asCut returns the record of a fault, with a partition in place of links that a node cannot distinguish from cut ones.
+func asCut(f Fault, record history.Fault) history.Fault {
+	if link, ok := f.(interface{ severs() bool }); ok && link.severs() {
+		record.Partition = &history.Partition{Links: record.Impaired}
+	}
+	return record
+}
+
 // started returns when the last kill of a node up to the time at was healed. It is later than at during a kill.
 func (l *fenceLog) started(node int, at int64) (started int64) {
 	l.mu.Lock()

@@ -16,6 +16,13 @@ func TestFences(t *testing.T) {
 		return history.Fault{Kind: "partition", Partition: &history.Partition{Links: links}}
 	}
 	both := []Link{{From: 0, To: 1}, {From: 2, To: 0}}
+	lossy := func(share float64) history.Fault {
+		link := struct {
+			Fault
+			Impairment
+		}{Impairment: Impairment{Effect: LinkLoss, Share: share}}
+		return asCut(link, history.Fault{Kind: "link", Impaired: both})
+	}
 	// The faults last from 10 s to 20 s, and the question is about node 0.
 	const before, early, during, justAfter, after = 9000, 10_100, 15_000, 20_500, 22_000
 	for name, c := range map[string]struct {
@@ -33,7 +40,8 @@ func TestFences(t *testing.T) {
 		"rejoining":                  {faults{cut(both...)}, justAfter, ""},
 		"in the majority":            {faults{cut(both[0])}, during, ""},
 		"without clients":            {faults{cut(both[0], Link{From: history.Clients, To: 0})}, during, ""},
-		"impaired links":             {faults{{Kind: "link", Impaired: both}}, during, ""},
+		"impaired links":             {faults{lossy(0.2)}, during, ""},
+		"links that lose everything": {faults{lossy(1)}, during, FenceIsolation},
 		"peers have just stopped":    {faults{on("kill", 1, 2)}, early, ""},
 		"peers stay away":            {faults{on("kill", 1), on("pause", 2)}, during, FenceIsolation},
 		"starting in a total outage": {faults{on("kill", 0, 1, 2)}, during, ""},

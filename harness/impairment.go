@@ -45,6 +45,12 @@ type Impairment struct {
 	Rate int64 `json:",omitempty"`
 }
 
+// severs reports whether the impairment can keep a link silent for as long as a node waits for its peers.
+func (i Impairment) severs() bool {
+	drops := i.Effect == LinkLoss || i.Effect == LinkReset || i.Effect == LinkCorrupt
+	return (drops && i.Share >= 0.5) || i.Delay+i.Jitter >= time.Duration(leastAbsence)
+}
+
 // Validate returns an error if the impairment is invalid or has no effect.
 func (i Impairment) Validate() error {
 	if i.Effect != LinkRate && i.Rate != 0 {

@@ -138,7 +138,7 @@ func (in *injector) begin(ctx context.Context, e *episode, origin int64) bool {
 	if l, ok := f.(Impairing); ok {
 		record.Impaired = l.Impaired()
 	}
-	e.endFence = in.crashes.fences.begin(record, e.Traits, in.roster.members())
+	e.endFence = in.crashes.fences.begin(asCut(f, record), e.Traits, in.roster.members())
 	id := in.rec.FaultStart(record)
 	e.id.Store(&id)
 	return true
