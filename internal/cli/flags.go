@@ -102,3 +102,10 @@ func changedFlags(flags *pflag.FlagSet) (names []string) {
 	flags.Visit(func(f *pflag.Flag) { names = append(names, f.Name) })
 	return names
 }
+
+// warnOfZeroReads explains --reads 0, which selects the default. Released commands use it, so it is not an error.
+func warnOfZeroReads(flags *pflag.FlagSet) {
+	if flags.Changed("reads") && flags.Lookup("reads").Value.String() == "0" {
+		complain(errors.New("--reads 0 selects the default, so half of the operations read: use --reads 0.01 for few reads"))
+	}
+}

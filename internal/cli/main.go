@@ -171,14 +171,15 @@ func (p *Program) Root() *cobra.Command {
 	}
 	program := results.Program()
 	root := &cobra.Command{
-		Use:           program[len(program)-1],
-		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
-		Short:         "chaos and linearizability tests for replicated stores",
-		Long:          fmt.Sprintf(rootHelp, about.String()),
-		Example:       p.example("  assay run --setting SETTING --nemesis partition,kill\n  assay matrix"),
-		SilenceUsage:  true,
-		SilenceErrors: true,
-		Version:       thisVersion().String(),
+		Use:              program[len(program)-1],
+		Annotations:      map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
+		Short:            "chaos and linearizability tests for replicated stores",
+		Long:             fmt.Sprintf(rootHelp, about.String()),
+		Example:          p.example("  assay run --setting SETTING --nemesis partition,kill\n  assay matrix"),
+		PersistentPreRun: func(c *cobra.Command, _ []string) { warnOfZeroReads(c.Flags()) },
+		SilenceUsage:     true,
+		SilenceErrors:    true,
+		Version:          thisVersion().String(),
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w (see %s --help)", flagError(c, err), c.CommandPath())

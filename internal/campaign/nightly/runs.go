@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -47,12 +48,14 @@ func (n *night) executePlanned(ctx context.Context, run planner.Run) planner.Res
 	if experiment.Simulated(run.Spec.World) {
 		return n.execute(ctx, run, experiment.Options{Reach: run.Entry == nil})
 	}
-	n.progress("%s: %s", run.Spec.World, n.cfg.rowOf(&run.Spec))
+	row := n.cfg.rowOf(&run.Spec)
+	n.progress("%s: %s", run.Spec.World, row)
 	dir, err := results.Create(n.runsDir(), run.Spec.Name())
 	if err != nil {
 		return n.classify(ctx, run, nil, err)
 	}
-	r := n.execute(ctx, run, experiment.Options{Dir: dir, Logf: n.progress})
+	showPhase := func(s harness.Snapshot) { n.progress("%s: %s, %s", run.Spec.World, row, s.Phase) }
+	r := n.execute(ctx, run, experiment.Options{Dir: dir, Logf: n.progress, Progress: showPhase})
 	r.Dir, r.Path = dir, filepath.ToSlash(dir.Path())
 	if r.Status() == tally.Failed && (lacksWorld(r.Err) || run.Spec.Validate() != nil) {
 		r.Findings, r.Stopped = nil, true // No other run could succeed either.

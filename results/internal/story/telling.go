@@ -231,6 +231,9 @@ func extent(h *history.History, ops []int) (from, to int64) {
 func tellStep(h *history.History, i int, decimals int, withKey bool) Step {
 	o := &h.Ops[i]
 	s := Step{Op: i, When: Between(o.Call, o.Return, decimals)}
+	if h.Untimed {
+		s.When = withoutUnit(o.Call, o.Return)
+	}
 	place := ""
 	if withKey {
 		place = " on key " + textfmt.Printable(textfmt.Clip(h.KeyName(o.Key), 20))
@@ -251,7 +254,7 @@ func tellStep(h *history.History, i int, decimals int, withKey bool) Step {
 // Between writes a span of time, which may have no end.
 func Between(from, to int64, decimals int) string {
 	unit, write := "s", func(t int64) string { return Stamp(t, decimals) }
-	if decimals == 9 && from < 1e6 && (to < 1e6 || to == history.Never) { // a history without a clock counts events
+	if decimals == 9 && from < 1e6 && (to < 1e6 || to == history.Never) {
 		unit, write = "ns", func(t int64) string { return fmt.Sprint(t) }
 	}
 	if to == history.Never {

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -35,4 +36,12 @@ func elapsed(h *history.History, difference int64) string {
 		return "some time"
 	}
 	return textfmt.Span(time.Duration(difference))
+}
+
+// withoutUnit formats an interval of a history whose times only count events.
+func withoutUnit(from, to int64) string {
+	if to == history.Never {
+		return fmt.Sprintf("from event %d", from)
+	}
+	return fmt.Sprintf("events %d–%d", from, to)
 }
