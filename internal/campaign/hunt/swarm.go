@@ -94,6 +94,9 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario, probed []exp
 				checkers.ListClaims(base.Claims), err)
 		}
 	}
+	if survives := w.deployed.Survives; w.freezes && survives != nil && *survives == 0 {
+		return nil, fmt.Errorf("%s needs faults that the setting tolerates, and it tolerates none", checkers.ListClaims(base.Claims))
+	}
 	if base.R != 0 || base.W != 0 { // their meaning depends on the number of replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
 	}
