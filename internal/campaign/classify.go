@@ -35,3 +35,16 @@ func Classify(
 	}
 	return r
 }
+
+// LoggedPatterns returns the expected log patterns that a run matched. The outcome may be nil.
+func LoggedPatterns(out *trial.Outcome) (patterns []string) {
+	if out == nil || out.Run.Account == nil || out.Run.Account.Logs == nil {
+		return nil
+	}
+	for _, m := range out.Run.Account.Logs.Expect {
+		if m.Lines > 0 {
+			patterns = append(patterns, m.Pattern)
+		}
+	}
+	return patterns
+}

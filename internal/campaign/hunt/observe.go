@@ -106,6 +106,9 @@ func (h *hunter) observeWith(
 		}
 		return o, nil
 	}
+	if o.failure != nil {
+		o.failure.logged = campaign.LoggedPatterns(out)
+	}
 	o.measure(run, out)
 	o.noteFaults(h.report.Faults)
 	o.notePromises(w, run)

@@ -60,7 +60,11 @@ type Failure struct {
 
 	start   error
 	outcome *trial.Outcome
+	logged  []string
 }
+
+// Logged returns the expected log patterns that all of its runs matched. They are not stored.
+func (f *Failure) Logged() []string { return f.logged }
 
 // Outcome returns the run of a violation in real time. It is nil for all other failures, and for those
 // that were read from a file.

@@ -203,6 +203,7 @@ func (t *Tally) addFailure(f Failure) {
 		same.Runs += f.Runs
 		same.Expected = same.Expected && f.Expected
 		same.Signature = shared(same.Signature, f.Signature)
+		same.logged = shared(same.logged, f.logged)
 	}
 }
 

@@ -73,7 +73,7 @@ func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report
 			return fmt.Errorf("repeating the failure of a hunt (%s): %w", &hunted, err)
 		}
 		r := n.classify(ctx, planner.Run{Spec: s}, hunted.Outcome(), nil)
-		r.Findings, r.Cell.Group = hunted.Findings, stage.Name
+		r.Findings, r.Cell.Group, r.Logged = hunted.Findings, stage.Name, hunted.Logged()
 		if hunted.Path != "" {
 			r.Dir, err = results.Open(hunted.Path)
 			n.saveErr = cmp.Or(n.saveErr, err)

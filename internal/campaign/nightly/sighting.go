@@ -59,7 +59,6 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		symptoms = append(symptoms, found.Symptom())
 	}
 	ingredients, cutsNetwork := ingredient.Of(&r.Spec), ingredient.CutsNetwork(&r.Spec)
-	logged := loggedPatterns(r)
 	for _, found := range r.Findings {
 		key := sightingKey{
 			symptom: found.Symptom(), series: r.Series, setting: n.cfg.rowOf(&r.Spec),
@@ -72,14 +71,14 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		if at < 0 {
 			at, first = len(n.sightings), true
 			n.sightings = append(n.sightings, &sighting{
-				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms), logged: slices.Clone(logged),
+				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms), logged: slices.Clone(r.Logged),
 				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: newFailure(r, found.Kind),
 				profile: ingredient.Profile{Maybe: ingredients}, settings: map[string]bool{key.setting: true},
 			})
 		}
 		s := n.sightings[at]
 		s.with = slices.DeleteFunc(s.with, func(k failure.Kind) bool { return !slices.Contains(symptoms, k) })
-		s.logged = slices.DeleteFunc(s.logged, func(pattern string) bool { return !slices.Contains(logged, pattern) })
+		s.logged = slices.DeleteFunc(s.logged, func(pattern string) bool { return !slices.Contains(r.Logged, pattern) })
 		s.kinds = appendNew(s.kinds, found.Kind)
 		s.runs = append(s.runs, n.counted)
 		if isOrdinary(r) {
@@ -90,19 +89,6 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		}
 	}
 	return first
-}
-
-// loggedPatterns returns the expected log patterns that a run matched.
-func loggedPatterns(r *planner.Result) (patterns []string) {
-	if r.Outcome == nil || r.Outcome.Run.Account == nil || r.Outcome.Run.Account.Logs == nil {
-		return nil
-	}
-	for _, m := range r.Outcome.Run.Account.Logs.Expect {
-		if m.Lines > 0 {
-			patterns = append(patterns, m.Pattern)
-		}
-	}
-	return patterns
 }
 
 // repeatable reports whether the sighting is a violation in a simulator.

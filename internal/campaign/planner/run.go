@@ -64,6 +64,8 @@ type Result struct {
 	Outcome *trial.Outcome
 	Err     error
 	Dir     *results.Dir
+	// Logged are the expected log patterns that the run matched.
+	Logged []string
 	// CPU is optional.
 	CPU time.Duration
 }
@@ -89,7 +91,10 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	if r.Entry != nil {
 		r.MarkAimed(&run, err)
 	}
-	return Result{Run: run, Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err}
+	return Result{
+		Run: run, Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err,
+		Logged: campaign.LoggedPatterns(out),
+	}
 }
 
 // MarkAimed moves the result of an aimed run or a probe to its extra series. err is the error that ended the run.
