@@ -3,6 +3,7 @@ package hunt
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -17,7 +18,9 @@ func (w *swarm) stepFaults(s *experiment.Spec, f *fittedScenario, chosen []nemes
 		s.SetDuration(max(catalogue.DurationFor(steps, f.Repeat), s.LeastDuration()))
 	}
 	list := catalogue.CompileWithin(steps, f.Repeat, s.During)
-	list[0].When.Patient = true
+	// A patient crash at a rare site would wait far beyond the moment that it is aimed at.
+	atSite := func(fault nemesis.Spec) bool { return fault.Traits().Any(harness.AtSite) }
+	list[0].When.Patient = !slices.ContainsFunc(list, atSite)
 	return list
 }
 

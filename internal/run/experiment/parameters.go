@@ -63,7 +63,7 @@ func (s *Spec) parameters() []parameter {
 		{"skew", Tuning, 5, number(&s.Skew, 0, 1, ""),
 			"share of the operations that go to one hot key; the rest is spread evenly"},
 		{"write-once", Tuning, 6, number(&s.WriteOnce, 0, 0.5, "").byDefault(defaultWriteOnce),
-			"share of the writes that go to keys which are written once and then left alone"},
+			"share of the writes that go to keys which are written once and then left alone, up to 0.5"},
 		{"cold-keys", Tuning, 7, plain(&s.ColdKeys),
 			"keep one register hot, write the others less often, and read back slow writes " +
 				"(default: on clusters outside sim, unless keys, skew or a simulated rate are changed)"},

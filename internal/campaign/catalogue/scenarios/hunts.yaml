@@ -97,6 +97,7 @@
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
   worlds: [program]
   steps:
+    - await 20-writes
     - inject clock:timer-drift:-99%:part=lead
     - sleep 100ms
     - inject partition:one:part=lead as away
@@ -116,6 +117,7 @@
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
   worlds: [program]
   steps:
+    - await 30-writes # so that watchers have received events
     - inject partition:one:part=lead
     - await 30-writes
     - briefly kill:part=left
