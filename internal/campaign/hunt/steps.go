@@ -16,6 +16,7 @@ func (w *swarm) stepFaults(s *experiment.Spec, f *fittedScenario, chosen []nemes
 	steps := f.StepsWith(chosen)
 	if w.lengthens {
 		s.SetDuration(max(catalogue.DurationFor(steps, f.Repeat), s.LeastDuration()))
+		s.Recovery = max(s.Recovery, w.base.Recovery) // so that every client is served again
 	}
 	list := catalogue.CompileWithin(steps, f.Repeat, s.During)
 	// A patient crash at a rare site would wait far beyond the moment that it is aimed at.
