@@ -123,6 +123,7 @@ func (s *stepper) execute(ctx context.Context, e *episode, origin int64) {
 	e.longest = s.longestStep(e)
 	e.due.Store(e.started + int64(e.longest))
 	s.faults.apply(ctx, e)
+	s.awaitDiskCall(ctx, e)
 	e.proved.Store(true)
 	if found := e.election.Load(); found != nil && e.verified && e.Step.OnLeader {
 		s.leaders.target(found.leader, e.appliedAt, false)
@@ -136,6 +137,21 @@ func (s *stepper) execute(ctx context.Context, e *episode, origin int64) {
 	s.faults.verifyInForce(ctx, e)
 	s.faults.heal(ctx, e)
 	s.faults.rejoin(ctx, e)
+}
+
+// awaitDiskCall waits until a node's own call has met a failing or hanging disk, or the fault is released. The
+// verification of such a fault does not wait that long.
+func (s *stepper) awaitDiskCall(ctx context.Context, e *episode) {
+	const interval = 20 * time.Millisecond
+	if !e.verified || !e.Traits.Any(FailsDisk|HangsDisk) {
+		return
+	}
+	for !e.mayHeal.Load() && s.now() < e.due.Load() {
+		_, err := s.faults.verify(ctx, e, Fault.ProveInForce)
+		if err == nil || s.world.Sleep(ctx, interval) != nil {
+			return
+		}
+	}
 }
 
 // longestStep bounds how long a fault of a step is in force, and so its lease.

@@ -45,3 +45,11 @@ func TestStepsDoNotDependOnTheClaims(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, all.Run.History.Ops, one.Run.History.Ops)
 }
+
+func TestHitWaitsForACallToMeetTheDisk(t *testing.T) {
+	s := spec("abd", "disk:hang:part=lead@0s-2ms@until=hit@patient", 1)
+	s.Rate = 2
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	require.True(t, out.Run.History.Faults[0].Felt().OK, out.Story())
+}
