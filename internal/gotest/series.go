@@ -53,6 +53,9 @@ func (all *series) add(r planner.Result) {
 // runAll runs the regression cases and then the seeds, and passes or fails the test.
 func (k *test) runAll() {
 	k.Helper()
+	if k.opts.breaks == "" && k.base.SettingDefaults().Rate == 0 { // An expected violation may need the full load.
+		campaign.LightenLoad(&k.base, k.request().Pinned)
+	}
 	k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
 	var all series
 	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {

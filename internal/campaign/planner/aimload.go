@@ -25,6 +25,9 @@ func (a *aimer) load(e *catalogue.Entry, seed uint64) (Run, bool) {
 	if !a.pins("settle") { // the default may rest on the few keys of the ordinary load
 		s.Settle = experiment.AutoSettle
 	}
+	if !a.pins("burst") && !a.pins("rate") && e.Load["rate"] != nil {
+		s.Burst = 0
+	}
 	if !a.pins("cold-keys") {
 		s.ColdKeys = false
 	}
