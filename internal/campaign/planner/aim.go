@@ -13,7 +13,7 @@ import (
 )
 
 // The seeds of aimed runs are far from those of ordinary runs, and differ between requests with neighbouring seeds.
-const seedsPerRound, seedsPerEntry = 100_003, 1000
+const seedsPerRound, seedsPerEntry, seedsPerWalk = 100_003, 1000, 41
 
 // Aim returns the aimed runs of one round, counted from 0. The same request gives the same runs. The first round also
 // enters the scenarios that concern the request's claims and faults, and that its load rules out.
@@ -28,7 +28,7 @@ func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 		if e.Sites == "" {
 			runs = append(runs, fitted...)
 			for walk := 1; walk < e.Walks; walk++ {
-				runs = append(runs, a.fit(e, a.seed(i)+uint64(walk), "")...)
+				runs = append(runs, a.fit(e, a.seed(i)+uint64(walk*seedsPerWalk), "")...)
 			}
 			continue
 		}

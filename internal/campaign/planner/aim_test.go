@@ -26,7 +26,7 @@ import (
 func aimed(t *testing.T, r Request) []Run {
 	all := Abilities{Deletes: true, ExtraNodes: true}
 	all.Steps = map[catalogue.Procedure][]harness.Site{
-		catalogue.Compaction: {{Name: "after-rename/data/log"}},
+		catalogue.Compaction: {{Name: "after-rename/data/log"}, {Name: "after-create/data/N.snap"}},
 		catalogue.Recovery:   {{Name: "after-truncate/data/log"}},
 		catalogue.Failover:   {{Name: "after-create/data/vote"}},
 	}
@@ -174,4 +174,15 @@ func TestAClusterThatCannotGrowIsNamed(t *testing.T) {
 	r := Request{Spec: s}
 	require.False(t, probe(t, r, &l).ExtraNodes)
 	require.Regexp(t, "more nodes than N, because the cluster has a fixed size", l.Omissions())
+}
+
+func TestEveryEssentialFaultMustTakeEffect(t *testing.T) {
+	runs := aimed(t, Request{Spec: reference(experiment.Program, "partition,kill,power"), AnyFault: true})
+	run := runs[slices.IndexFunc(runs, func(r Run) bool { return r.Entry.Name == "failed-compaction" })]
+	require.Contains(t, run.Spec.Nemesis, "disk:full:all:files=*.snap@")
+	for _, fault := range []string{"disk:full", "kill"} {
+		result := ledger.Run{Unverified: []string{fault}}
+		run.MarkAimed(&result, nil)
+		require.Equal(t, fault+" did not take effect", result.Untested)
+	}
 }

@@ -32,6 +32,7 @@ type mix struct {
 func (a *aimer) chooseFaults(run *Run, promise checkers.Claim) (chosen mix, ok bool) {
 	try := func(faults, origins []nemesis.Spec) bool {
 		m := mix{faults: slices.Concat(chosen.faults, faults), origins: slices.Concat(chosen.origins, origins)}
+		m.essential = chosen.essential
 		ok := a.resolve(run, &m) && (promise == anyClaim || slices.Contains(m.promised, promise))
 		ok = ok && (run.Entry.HasSteps() || resolves(&m.spec)) // Steps have no times yet.
 		if ok {

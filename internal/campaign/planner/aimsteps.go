@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -31,7 +33,7 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 		for j := range step.Faults {
 			f := a.limited(step.Faults[(j+a.round)%len(step.Faults)])
 			if run.step != "" {
-				f.Options = strings.Replace(f.Options, "=*", "="+run.step, 1)
+				f.Options = atSite(f.Options, run.step)
 			}
 			if _, tried := known[f]; !tried {
 				known[f] = a.possible(run.Spec, f) && permit(f)
@@ -54,6 +56,17 @@ func (a *aimer) chooseSteps(run *Run, m *mix, permit func(nemesis.Spec) bool) bo
 	}
 	// Faults that are possible alone may together exceed the limit on faulty nodes.
 	return a.compile(run, &m.spec, slices.DeleteFunc(steps, func(s catalogue.Step) bool { return s.Optional }))
+}
+
+// numberInSite matches what stands for a number in the name of a site.
+var numberInSite = regexp.MustCompile(`\bN\b|N_|_N`)
+
+// atSite aims the options of a fault at a site, or at its file.
+func atSite(options, site string) string {
+	if strings.Contains(options, catalogue.AllFiles) {
+		site = numberInSite.ReplaceAllString(path.Base(site), "*")
+	}
+	return strings.Replace(options, "=*", "="+site, 1)
 }
 
 // withVariants replaces each kind of which the setting leaves out a variant by the variants of that kind.

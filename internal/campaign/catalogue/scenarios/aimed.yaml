@@ -17,6 +17,7 @@
 #   walks        The entry has this many runs with random steps; see walk.go.
 #   faults       One fault per row, for what steps cannot do. Without any of these three, a run has its request's faults.
 #   sites        A pattern. The entry has a run for each matching site, whose name replaces a pattern that is only *.
+#                In files=*, its file does.
 #   during       The procedure with those sites. A probe finds them, under the load of the first such entry.
 #   optional     A Go test in real time leaves the entry out.
 
@@ -620,8 +621,9 @@
   during: failover
   steps:
     - inject partition:part=lead as away
+    - briefly kill:part=lead or none # so that no connection delivers what it has missed
     - await 230-writes
-    - inject power:prefix:part=lead:site=* or kill:part=lead:site=*
+    - inject kill:part=lead:site=* or power:prefix:part=lead:site=*
     - heal away
     - await hit
     - heal
@@ -662,3 +664,172 @@
     - await read-back
   repeat: 3
   load: {rate: 40, keys: 2, reads: 0.7}
+
+- name: deposed-while-syncing
+  doc: The leader is replaced while it waits for its disk, so its successor overwrites entries that are not yet stable.
+  exposes: *everything
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  steps:
+    - inject disk:slow:part=lead:900ms
+    - sleep 100ms
+    - inject partition:one:part=lead or pause:part=lead as away
+    - await serving
+    - heal away
+    - sleep 1s
+    - heal
+    - briefly power:part=lead or none
+    - await agreed
+  repeat: 4
+  load: {rate: 20, burst: 3, keys: 6, clients: 48, reads: 0.4}
+
+- name: skewed-lease
+  doc: The leader's clock jumps back as it is cut off, so a lease that rests on that clock outlasts the election.
+  exposes: [linearizable]
+  shape: cluster
+  worlds: [program, docker, local]
+  optional: true
+  steps:
+    - inject partition:one:part=lead
+    - inject clock:jump:-5s:part=lead
+    - await 4-writes
+  repeat: 2
+  load: {rate: 60, keys: 3, clients: 96, reads: 0.6}
+
+- name: contested-elections
+  doc: All nodes restart on slow links, so that several are candidates at once, and votes arrive in later terms.
+  exposes: *everything
+  shape: cluster
+  worlds: [program]
+  optional: true
+  steps:
+    - inject link:delay:all:20ms:jitter=400ms
+    - briefly kill:all or power:all or none
+    - sleep 1s
+    - briefly kill:one or none
+    - sleep 2s
+    - heal
+    - await agreed
+  repeat: 4
+  load: {rate: 20, keys: 4, clients: 36, reads: 0.4}
+
+- <<: *unsynced-replacement
+  name: failed-compaction
+  doc: A compaction cannot write one of its new files. All nodes then restart.
+  sites: after-create/*
+  steps:
+    - await 20-writes
+    - inject disk:full:all:files=* or disk:eio:write:all:files=*
+    - await hit
+    - sleep 100ms
+    - heal
+    - briefly kill:all or power:all
+    - await read-back
+
+- <<: *unsynced-replacement
+  name: slow-compaction
+  doc: A compaction is so slow that many writes arrive meanwhile. All nodes restart soon after its end.
+  sites: after-create/*
+  steps:
+    - inject disk:hang:all:files=*
+    - await hit
+    - sleep 200ms
+    - heal
+    - sleep 150ms
+    - briefly kill:all or power:all
+    - await read-back
+
+- name: hung-writes
+  doc: Clients keep reading while every write waits for its disk. Power then fails.
+  exposes: [linearizable]
+  worlds: [program]
+  optional: true
+  steps:
+    - await 3-writes
+    - inject disk:hang:all
+    - await hit
+    - sleep 200ms
+    - inject power:all or kill:all
+    - heal
+    - await read-back
+  repeat: 3
+  load: {rate: 60, keys: 2, clients: 48, reads: 0.8}
+
+- name: skewed-restart
+  doc: A node restarts with a wrong clock, so whatever it derives from that clock may repeat or go back.
+  exposes: *everything
+  worlds: [program]
+  optional: true
+  steps:
+    - inject clock:jump:-5s:part=lead
+    - briefly kill:part=lead or power:part=lead
+    - sleep 1s
+    - heal
+    - await agreed
+    - inject clock:jump:5s:part=left or none
+    - briefly kill:part=left or none
+    - sleep 1s
+    - heal
+    - briefly kill:part=left or none
+    - await agreed
+  load: {rate: 40, keys: 6, reads: 0.4}
+
+- name: unacknowledged-leader
+  doc: The leader's writes arrive, and the replies do not. Its successor has them, and gets the repeated requests too.
+  exposes: [linearizable, no-lost-write]
+  shape: cluster
+  worlds: [program]
+  optional: true
+  steps:
+    - inject partition:deaf:part=lead
+    - await serving
+    - heal
+    - await 20-writes
+  repeat: 6
+  load: {rate: 60, keys: 3, clients: 48, reads: 0.6}
+
+- name: failover-after-catch-up
+  doc: The followers fall far behind in turn, and catch up. They then have to replace the leader.
+  exposes: [progresses]
+  shape: cluster
+  worlds: [program]
+  optional: true
+  steps:
+    - inject kill:part=left or power:part=left
+    - await 230-writes
+    - heal
+    - await agreed
+    - inject kill:part=right or power:part=right
+    - await 230-writes
+    - heal
+    - await agreed
+    - inject kill:part=lead or power:part=lead
+    - await serving
+    - sleep 5 timeouts
+  full-length: true
+  load: {rate: 20, burst: 15, keys: 20, reads: 0.2}
+
+- name: divergent-majority
+  doc: A former leader with many stranded writes, and a node with a few newer ones, have to serve without the third.
+  exposes: [progresses]
+  shape: cluster
+  worlds: [program]
+  optional: true
+  steps:
+    - await 100-writes # which show the usual latency
+    - inject kill:part=left-right or power:part=left-right as others
+    - sleep 200ms
+    - inject kill:part=lead or power:part=lead as lead
+    - sleep 200ms
+    - heal others
+    - await elected
+    - await serving
+    - inject kill:part=left or power:part=left
+    - briefly kill:part=right or power:part=right
+    - heal lead
+    - await serving
+    - sleep 5 timeouts
+  repeat: 2
+  full-length: true
+  load: {rate: 12, burst: 20, keys: 20, clients: 48, reads: 0.2}
