@@ -34,6 +34,7 @@ func checkListings(
 	}
 	h := withoutUnrecordedReads(in.History, opts)
 	var t tally
+	var returned excuse
 	first := &wrongListing{}
 	for _, k := range view.ByKey(h.Ops) {
 		c := causesOf(h, k)
@@ -53,8 +54,10 @@ func checkListings(
 				})
 			}
 		}
+		returned.note(c)
 	}
 	res := together(h, claim, []tally{t}, "read", held, "the history has no ok reads that could violate the claim")
+	returned.qualify(&res)
 	if view.SeveralValues(h) {
 		res.Rule = first.rule
 	}

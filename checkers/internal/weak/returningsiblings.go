@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -20,7 +22,11 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 			if source < 0 || !removedBefore(w) || !c.allPrecede(source, w) {
 				continue
 			}
-			if observer := c.confirmation(value, w, read); observer >= 0 && !c.mayBeStoredTwice(source, read) {
+			switch observer := c.confirmation(value, w, read); {
+			case observer < 0:
+			case c.mayBeStoredTwice(source, read):
+				c.excused = append(c.excused, source)
+			default:
 				text := c.h.ValueText(value)
 				return true, &wrongListing{
 					code: rule.anomaly, ops: []int{c.Index(source), c.Index(c.context[w]), c.Index(w), c.Index(observer)},
@@ -46,9 +52,6 @@ func (c *causes) mayBeStoredTwice(write, read int) bool {
 	const shortestTimeout = int64(time.Millisecond)
 	latency := func(o *history.Op) int64 { return c.h.RecordedTime(o.Return) - c.h.RecordedTime(o.Call) }
 	w := c.At(write)
-	overlaps := func(f history.Fault) bool {
-		return f.Start <= c.h.RecordedTime(w.Return) && c.h.RecordedTime(w.Call) <= f.End
-	}
 	var writes, muchFaster int
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
@@ -63,7 +66,41 @@ func (c *causes) mayBeStoredTwice(write, read int) bool {
 	}
 	slow := c.opTimeout > 0 && latency(w) >= c.opTimeout/20
 	unusual := latency(w) > shortestTimeout && 2*muchFaster >= writes
-	return slow || unusual || slices.ContainsFunc(c.h.Faults, overlaps)
+	return slow || unusual || c.overlapsFault(write)
+}
+
+func (c *causes) overlapsFault(op int) bool {
+	call, end := c.h.RecordedTime(c.At(op).Call), c.h.RecordedTime(c.At(op).Return)
+	return slices.ContainsFunc(c.h.Faults, func(f history.Fault) bool { return f.Start <= end && call <= f.End })
+}
+
+// excuse is a sibling that returned, and whose write may have been stored twice.
+type excuse struct {
+	write string
+	// doubtful means that only its latency suggests a retry, in a history whose timeouts are unknown.
+	doubtful bool
+}
+
+// note keeps the first doubtful excuse of some keys, or else the first of all.
+func (e *excuse) note(c *causes) {
+	for _, write := range c.excused {
+		doubtful := c.opTimeout == 0 && !c.overlapsFault(write)
+		if e.write == "" || (doubtful && !e.doubtful) {
+			*e = excuse{c.describe(write), doubtful}
+		}
+	}
+}
+
+// qualify adds the excuse to a result that would otherwise hold.
+func (e *excuse) qualify(res *verdict.Result) {
+	if e.write == "" || res.Verdict != verdict.Held {
+		return
+	}
+	res.Reason = fmt.Sprintf("the value of %s returned after its removal, which is correct only if the store "+
+		"retried that write and kept both copies", e.write)
+	if e.doubtful {
+		res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
+	}
 }
 
 // allPrecede reports whether a write and the earlier ones of its value precede an operation.

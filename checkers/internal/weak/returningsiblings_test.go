@@ -17,7 +17,7 @@ func TestOnlyARetriedWriteMayReturn(t *testing.T) {
 	}{
 		"fault during the delete": {millisecond, 3 * second, verdict.Broken},
 		"fault during the write":  {millisecond, second, verdict.Held},
-		"slow write":              {60 * millisecond, 3 * second, verdict.Held},
+		"slow write":              {60 * millisecond, 3 * second, verdict.Unknown},
 	} {
 		h := &history.History{Keys: []string{"k"}, Lists: []history.List{{1, 2}, {}, {2}}, Ops: []history.Op{
 			{F: history.Write, Arg: 1}, {F: history.Write, Arg: 2}, {F: history.ReadAll},

@@ -25,6 +25,7 @@ type causes struct {
 	reads     []int                   // the successful ones
 	replacers map[history.Value][]int // the writes and deletes whose context has a value
 	opTimeout int64                   // 0 if it is unknown
+	excused   []int                   // writes whose values have returned; see [causes.mayBeStoredTwice]
 	isList    bool                    // each addition needs its own copy
 
 	// Buffers of accounted.
