@@ -38,7 +38,8 @@ func (s Stamp) UnitGuessed(latency, length time.Duration) bool {
 	if !s.bare || isDate(float64(s.Time)) {
 		return false
 	}
-	tooFast := latency < 100*time.Microsecond || (latency < time.Millisecond && length < time.Second)
+	conventional := s.alias == nil && length >= time.Second // as in the histories of Jepsen and of assay
+	tooFast := latency < 100*time.Microsecond || (latency < time.Millisecond && !conventional)
 	return s.unit != time.Nanosecond || tooFast || isDate(1e3*float64(s.Time))
 }
 
