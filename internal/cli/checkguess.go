@@ -70,6 +70,8 @@ func (k *check) guess(name string, h *history.History) error {
 	switch {
 	case len(h.Txns) > 0:
 		model = verdict.ModelTxn
+	case checkers.SeveralValues(h):
+		return fmt.Errorf("%s has siblings, which need no --model: name the claims, as in --claims no-stale-read", name)
 	case h.Model == "" && !slices.Contains(verdict.Structures(), model):
 		return fmt.Errorf("%s: specify the data model with --model (%s), or the claims with --claims; the operations fit --model %s",
 			name, strings.Join(checkers.Models(), ", "), model)

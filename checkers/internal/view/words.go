@@ -76,13 +76,19 @@ func Span(ns int64) string { return textfmt.Span(time.Duration(ns)) }
 func Describe(h *history.History, i int) string {
 	o := &h.Ops[i]
 	what := optext.Noun(h, o)
-	switch {
-	case o.Outcome == history.Info:
-		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, Clock(h.RecordedTime(o.Call)))
-	case o.Outcome == history.Fail:
-		return fmt.Sprintf("process %d's failed %s (%s to %s)", o.Process, what, Clock(h.RecordedTime(o.Call)), Clock(h.RecordedTime(o.Return)))
+	at := func(t int64) string {
+		if h.Untimed {
+			return fmt.Sprint("event ", h.RecordedTime(t))
+		}
+		return Clock(h.RecordedTime(t))
 	}
-	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, Clock(h.RecordedTime(o.Call)), Clock(h.RecordedTime(o.Return)))
+	switch o.Outcome {
+	case history.Info:
+		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, at(o.Call))
+	case history.Fail:
+		return fmt.Sprintf("process %d's failed %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
+	}
+	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
 }
 
 // UnknownDurations returns why the times of a history cannot be compared with a bound, or "" if they can.

@@ -257,3 +257,7 @@ func hitsLeader(a *harness.Account, f *history.Fault) bool {
 		return known && slices.Contains(f.Nodes, *p.Leader) && p.Traits.Any(harness.Kills|harness.Pauses|harness.Partitions)
 	})
 }
+
+func hitsSite(a *harness.Account, f *history.Fault) bool {
+	return a != nil && a.Traits(f).Any(harness.AtSite)
+}

@@ -276,10 +276,12 @@ func (t *Telling) inForce(run *rundir.Run, from, to int64, most, decimals int) (
 	told = slices.Clone(all)
 	slices.SortStableFunc(told[min(most/2, len(told)):], func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
 	told = told[:min(most, len(told))]
-	for _, f := range slices.Backward(all) {
-		if hitsLeader(run.Account, f) {
-			told = append(slices.DeleteFunc(told, func(other *history.Fault) bool { return other == f }), f)
-			break
+	for _, decisive := range []func(*harness.Account, *history.Fault) bool{hitsLeader, hitsSite} {
+		for _, f := range slices.Backward(all) {
+			if decisive(run.Account, f) {
+				told = append(slices.DeleteFunc(told, func(other *history.Fault) bool { return other == f }), f)
+				break
+			}
 		}
 	}
 	var others []string

@@ -21,4 +21,4 @@ hunt:
   claims: [invariants]
   report:
     - 'one-leader: `the leader of term|\d:7000 and \S+:7000'
-    - timer-drift
+    - timers drift
