@@ -157,7 +157,7 @@
     - inject partition:one:part=left
     - await 40-writes
     - heal
-    - inject power:reorder:rare:part=left or power:rare:part=left or kill:rare:part=left
+    - inject power:reorder:part=left or power:reorder:rare:part=left or power:rare:part=left or kill:rare:part=left
     - await hit
   load: {nodes: [3], rate: [20], burst: [2], reads: [0.1]}
   repeat: 3
@@ -170,11 +170,13 @@
   steps:
     - inject partition:one:part=right or pause:part=right as behind
     - await 20-writes
+    - sleep 5s # so that the leader gives up its connection, and what is queued on it
     - inject pause:part=lead or kill:part=lead
     - briefly power:part=left or power:unsynced:part=left
     - heal behind
     - await 10-writes
-  load: {nodes: [3], rate: [6]}
+    - sleep 5s # so that the former leader is far behind when it returns
+  load: {nodes: [3], rate: [6], keys: [30]}
   repeat: 2
   optional: true
   weight: 3
