@@ -29,14 +29,16 @@ type Option func(*options)
 
 type options struct {
 	nemesis, setting string
-	nodes            int // 0 means the default
-	breaks           checkers.Claim
-	worlds           []string
-	scenarioFile     string
-	zones            string
-	checker          checkers.Engine
-	quorums          string
-	workload         string
+	// steadyLoad is set by the options whose author may have relied on the full load.
+	steadyLoad   bool
+	nodes        int // 0 means the default
+	breaks       checkers.Claim
+	worlds       []string
+	scenarioFile string
+	zones        string
+	checker      checkers.Engine
+	quorums      string
+	workload     string
 }
 
 func collect(opts []Option) (o options) {
@@ -152,6 +154,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	if err := o.chooseQuorums(&chosen); err != nil {
 		t.Fatal(err)
 	}
+	o.steadyLoad = o.nemesis != "" || o.breaks != ""
 	o.nemesis, o.setting = cmp.Or(given.nemesis, o.nemesis), cmp.Or(o.setting, chosen.DefaultSetting())
 	set, err := s.Setting(o.setting)
 	if err != nil {

@@ -53,7 +53,7 @@ func (all *series) add(r planner.Result) {
 // runAll runs the regression cases and then the seeds, and passes or fails the test.
 func (k *test) runAll() {
 	k.Helper()
-	if k.opts.breaks == "" && k.base.SettingDefaults().Rate == 0 { // An expected violation may need the full load.
+	if !k.opts.steadyLoad && k.base.SettingDefaults().Rate == 0 {
 		campaign.LightenLoad(&k.base, k.request().Pinned)
 	}
 	k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
