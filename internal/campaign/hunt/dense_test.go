@@ -134,3 +134,16 @@ func TestStallBoundFollowsTheFailoverUnlessItIsGiven(t *testing.T) {
 	h.swarm.boundStalls(&s)
 	require.Equal(t, 30*time.Second, s.RecoverWithin)
 }
+
+func TestStoreWithoutFailoverCanHold(t *testing.T) {
+	var r Report
+	r.Opening = []Scenario{{Name: "outage"}}
+	doubts := func(missedStep string) []string {
+		o := observation{ops: 1}
+		o.run.MissedStep = missedStep
+		require.Zero(t, o.scenarioRuns().Counted)
+		return r.scenarioDoubts(&Tally{Scenarios: map[string]ScenarioRuns{"outage": o.scenarioRuns()}})
+	}
+	require.Empty(t, doubts("no write was acknowledged"))
+	require.NotEmpty(t, doubts(""), "its fault had no effect")
+}

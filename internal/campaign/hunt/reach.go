@@ -23,9 +23,10 @@ type Scenario struct {
 type ScenarioRuns struct {
 	Runs    int `json:"runs"`
 	Counted int `json:"counted"`
-	// Ineffective runs tested enough, but the scenario's first fault did not take effect, or a step waited in vain.
-	// They are not among Counted.
+	// Ineffective runs tested enough, but the scenario's first fault did not take effect. They are not among Counted.
 	Ineffective int `json:"ineffective,omitempty"`
+	// Stalled runs waited in vain for the system to serve under a fault, as is correct for one without failover.
+	Stalled int `json:"stalled,omitempty"`
 	// Unstarted runs had a single node, which did not start.
 	Unstarted int `json:"unstarted,omitempty"`
 	// Why is the reason of the first run that did not count.
@@ -35,7 +36,7 @@ type ScenarioRuns struct {
 func (n ScenarioRuns) plus(later ScenarioRuns) ScenarioRuns {
 	return ScenarioRuns{
 		Runs: n.Runs + later.Runs, Counted: n.Counted + later.Counted, Ineffective: n.Ineffective + later.Ineffective,
-		Unstarted: n.Unstarted + later.Unstarted, Why: cmp.Or(n.Why, later.Why),
+		Unstarted: n.Unstarted + later.Unstarted, Stalled: n.Stalled + later.Stalled, Why: cmp.Or(n.Why, later.Why),
 	}
 }
 
@@ -44,10 +45,10 @@ func (o *observation) scenarioRuns() ScenarioRuns {
 	switch {
 	case o.unstarted:
 		return ScenarioRuns{Runs: 1, Unstarted: 1, Why: o.idle}
+	case !o.firstVerified && o.run.MissedStep != "":
+		return ScenarioRuns{Runs: 1, Stalled: 1, Why: o.run.MissedStep + " in time"}
 	case o.idle != "" || o.ops == 0:
 		return ScenarioRuns{Runs: 1, Why: o.idle}
-	case !o.firstVerified && o.run.MissedStep != "":
-		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: o.run.MissedStep + " in time"}
 	case !o.firstVerified:
 		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: "its first fault did not take effect"}
 	}
@@ -69,7 +70,8 @@ func (q *Question) opening() (names []string) {
 
 // inapplicable reports whether the runs show that their scenario does not apply.
 func (n ScenarioRuns) inapplicable() bool {
-	return n.Counted == 0 && n.Ineffective >= openingRounds || n.Runs > 0 && n.Unstarted == n.Runs
+	neverReached := n.Counted == 0 && n.Ineffective+n.Stalled >= openingRounds
+	return neverReached || (n.Runs > 0 && n.Unstarted == n.Runs)
 }
 
 // required returns the names of the scenarios without which the hunt is unknown.
@@ -87,7 +89,7 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	var untried []string
 	for _, name := range r.required() {
 		switch n := t.Scenarios[name]; {
-		case n.Counted > 0, n.inapplicable():
+		case n.Counted > 0, n.Stalled > 0, n.inapplicable():
 		case n.Runs == 0:
 			untried = append(untried, name)
 		default:
@@ -113,7 +115,7 @@ func (r *Report) describeScenarios(v *view.Hunt, t *Tally) {
 			inapplicable = append(inapplicable, s.Name+" ("+s.Inapplicable+")")
 		case n.Runs > 0 && n.Unstarted == n.Runs:
 			inapplicable = append(inapplicable, s.Name+" (the system does not start with one node)")
-		case n.Counted == 0 && n.Ineffective >= openingRounds:
+		case n.inapplicable():
 			inapplicable = append(inapplicable, s.Name+" (no run reached its situation: "+n.Why+")")
 		case n.Counted > 0:
 			reached = append(reached, view.Count{Name: s.Name, Runs: n.Counted})

@@ -154,7 +154,7 @@
   doc: A node that has fallen behind crashes while it catches up.
   worlds: [program]
   steps:
-    - inject partition:one:part=left
+    - inject partition:one:part=left or kill:part=left
     - await 40-writes
     - heal
     - inject power:reorder:part=left or power:reorder:rare:part=left or power:rare:part=left or kill:rare:part=left
