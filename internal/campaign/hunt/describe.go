@@ -45,7 +45,7 @@ func (r *Report) describe(p *Page) *view.Hunt {
 		v.Ledger = l
 	}
 	if r.evidence != nil && !v.Stopped {
-		v.Omissions = l.Omissions()
+		v.Omissions, v.Untested = l.Omissions(), l.Untested()
 	}
 	t.describeExpected(v)
 	t.describeClaims(v)

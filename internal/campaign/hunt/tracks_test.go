@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -69,6 +70,7 @@ func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 
 func TestDefaultHuntOfServersReachesEveryScenario(t *testing.T) {
 	h, _ := serverHunt(t, func(c *Config) { c.Base.Subject.Settings[0].System, c.Seeds = operated{}, 1 })
+	h.aimed = func() []planner.Run { return make([]planner.Run, 100) }
 	var reached []string
 	for number := range Usual(h.Base.Subject, experiment.Program).Seeds {
 		var from lead

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"strings"
+
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
@@ -30,6 +32,9 @@ func (h *Hunt) Summary(width int) string {
 		p.say(h.Uncounted.Title + ".")
 	}
 	p.say(h.Bound)
+	if h.Untested != nil {
+		p.say("Not tested: " + strings.Join(h.Untested, "; ") + ".")
+	}
 	return h.end(p, width)
 }
 
@@ -53,6 +58,7 @@ func (h *Hunt) Text(width int) string {
 		}
 	}
 	p.add(report.List{Intro: h.Uncounted.Title + ":", Items: report.Items(h.Uncounted.Items...)})
+	p.add(h.omissions()...)
 	return h.end(p, width)
 }
 
@@ -71,7 +77,6 @@ func (h *Hunt) omissions() (p blocks) {
 
 // end adds the verdict, and returns the text.
 func (h *Hunt) end(p blocks, width int) string {
-	p.add(h.omissions()...)
 	if h.Causes == nil && h.Doubts == nil {
 		p.say("HELD: " + h.Answer + ".")
 	}

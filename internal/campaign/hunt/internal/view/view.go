@@ -16,6 +16,8 @@ type Hunt struct {
 	Doubts []string
 	// Omissions are what the verdict does not cover, without a full stop.
 	Omissions []string
+	// Untested names them without their reasons, the largest first.
+	Untested []string
 	// Ledger provides the table of claims by faults. It is nil for a report of an earlier release.
 	Ledger *ledger.Ledger
 	// Remarks are the sentences that every form has. Method has those that the summary omits.
