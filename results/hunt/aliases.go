@@ -169,6 +169,7 @@ type Expected = hunt.Expected
 //	func (f *Failure) Err() error
 //	func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, o experiment.ShrinkOptions) (*results.Dir, *trial.Outcome, error)
 //	func (f *Failure) Key() ledger.Key
+//	func (f *Failure) Logged() []string
 //	func (f *Failure) Outcome() *trial.Outcome
 //	func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error)
 //	func (f *Failure) String() string
@@ -314,6 +315,8 @@ type Scenario = hunt.Scenario
 //		Counted int `json:"counted"`
 //		// Ineffective runs tested enough, but the scenario's first fault did not take effect. They are not among Counted.
 //		Ineffective int `json:"ineffective,omitempty"`
+//		// Stalled runs waited in vain for the system to serve under a fault, as is correct for one without failover.
+//		Stalled int `json:"stalled,omitempty"`
 //		// Unstarted runs had a single node, which did not start.
 //		Unstarted int `json:"unstarted,omitempty"`
 //		// Why is the reason of the first run that did not count.

@@ -164,6 +164,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 	c.Base.Setting = "default"
 	change(&c)
 	h := hunterOf(t, c)
+	h.aimed = noAimedRuns // whose probes would build the server
 	var runs []experiment.Spec
 	for _, w := range h.swarms {
 		w.survey = survey{func() []string { return []string{"*.wal"} }, func() time.Duration { return time.Second }}
