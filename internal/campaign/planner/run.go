@@ -110,6 +110,7 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 	subjectLacksOperation := r.IsProbe() && errors.Is(err, clientcheck.ErrClient)
 	inapplicable := (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed
 	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })
+	missedFile := r.step != "" && missing >= 0 && slices.Contains(run.Unverified, "disk")
 	switch {
 	case inapplicable, r.Entry == sizeProbe && len(run.Findings) > 0:
 		run.Untested = run.Reason()
@@ -118,7 +119,7 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 		run.Untested = "the restarted node did not reach that step"
 	case r.Entry.During == catalogue.Failover && run.SitesUnreached:
 		run.Untested = "the former leader did not reach that step"
-	case r.step != "" && run.SitesUnreached:
+	case r.step != "" && run.SitesUnreached, missedFile:
 		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:
 		run.Untested = "no fault was seen to take effect"
