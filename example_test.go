@@ -48,6 +48,11 @@ func ExampleHunt() {
 	}
 }
 
+func ExampleMain_chaos() {
+	os.Args = strings.Fields("kvtest run --setting abd --nemesis partition,kill --seed 1")
+	assay.Main(sut.Subject())
+}
+
 func ExampleMain_nightly() {
 	os.Args = strings.Fields("kvtest nightly --world sim --setting abd --for 10s")
 	assay.Main(sut.Subject())
