@@ -1,6 +1,6 @@
 // Package claims lists claims and predicts them for a quorum setting.
 //
-// Deprecated: Use the packages [checkers] and [theory].
+// Deprecated: Use package [checkers]. The predictions are in [theory], which is outside the supported API.
 package claims
 
 import (

@@ -34,7 +34,7 @@ func (b *markdown) huntTotals(bugs []*Row) {
 	}
 	b.block("## Found by the default hunt")
 	b.huntTotal(inView, "tuning bug",
-		"The search was tuned on these of the bugs that run in the simulator, so expect less on an unknown server.")
+		"Only bugs that run in the simulator are counted. The search was tuned on these, so expect less on an unknown server.")
 	b.huntTotal(heldOut, "other bug", "The search was not tuned on them, but their titles were known.")
 	b.block("%s", huntMethod)
 }
