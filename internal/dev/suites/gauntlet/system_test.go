@@ -39,6 +39,9 @@ type system struct{ director *director }
 
 func (system) Name() string { return "gauntlet" }
 
+// ClientsFailOver declares that every client uses the primary, whichever node it was opened for.
+func (system) ClientsFailOver() bool { return true }
+
 func (system) Program() program.Program {
 	return program.Program{Package: serverPackage, Dir: os.Getenv(sourceVariable)}
 }
