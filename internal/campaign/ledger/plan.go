@@ -47,6 +47,24 @@ func (l *Ledger) Plan(s Series, p Plan) {
 	}
 }
 
+// Obstruct enters why a scope gets no further run. Series that already have an obstacle keep it.
+func (l *Ledger) Obstruct(scope Scope, obstacle string) {
+	for s, c := range l.Counts {
+		if s.Scope == scope && c.Obstacle == "" {
+			l.Plan(s, Plan{Obstacle: obstacle})
+		}
+	}
+}
+
+const abortObstacle = "an error ended the runs"
+
+// Abort enters that the remaining runs are missing because of an error, and not for lack of time.
+func (l *Ledger) Abort() {
+	for s := range l.Counts {
+		l.Obstruct(s.Scope, abortObstacle)
+	}
+}
+
 // An Omission is some series that lack evidence for the same reason.
 type Omission struct {
 	World           string
@@ -122,6 +140,12 @@ func (l *Ledger) unstarted() map[Scope]bool {
 func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 	var byScope []Omission
 	unstarted := l.unstarted()
+	aborted := map[Scope]string{}
+	for s, c := range l.Counts {
+		if c.Obstacle == abortObstacle {
+			aborted[s.Scope] = abortObstacle
+		}
+	}
 	for _, s := range l.Counts.Keys() {
 		c := l.Counts[s]
 		if !selected(s, c) {
@@ -140,7 +164,7 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 			o.Names = []string{"further seeds"}
 		}
 		if unstarted[s.Scope] && s.Topic == Runs {
-			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, ""
+			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, aborted[s.Scope]
 		}
 		if l.Interrupted {
 			o.Obstacle = cmp.Or(o.Obstacle, "of the interruption")

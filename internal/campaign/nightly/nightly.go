@@ -193,6 +193,8 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		if errors.Is(err, context.Canceled) {
 			n.ledger.Interrupt()
 			why = "it was " + results.Interrupted
+		} else {
+			n.ledger.Abort()
 		}
 		n.ledger.Gap("the nightly run was cut short: %s", why)
 	}
