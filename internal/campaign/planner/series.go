@@ -30,7 +30,8 @@ type scopeState struct {
 	can              Abilities
 	seen             map[runID]bool // probes and aimed runs
 	probing, running int
-	waitsInVain      int // see mostWaitsInVain
+	waitsInVain      int  // see mostWaitsInVain
+	served           bool // see [Series.abandonIfSilent]
 }
 
 // Add enters the obligations and the runs of a request. It may be called from [Request.Each].
@@ -109,6 +110,7 @@ func (s *Series) enter(p *Plan, run *Run, r Result) (proceed bool) {
 	}
 	s.Ledger.Add(r.Run)
 	p.learn(run, &r)
+	s.abandonIfSilent(p, run, &r)
 	proceed = p.Each(r)
 	if s.Done(p.scope()) { // A large matrix would spend its time on asking finished plans.
 		s.Abandon(p.scope())
