@@ -21,12 +21,17 @@ func dropDials(l *net.TCPListener, drop bool) {
 	_, counted := droppedDials(l)
 	control(l, func(fd uintptr) {
 		if drop && counted {
-			program := unix.SockFprog{Len: uint16(len(synFilter)), Filter: &synFilter[0]}
-			_ = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &program)
+			_ = attachFilter(fd) // Without it, a dial succeeds and its data waits.
 		} else {
 			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DETACH_FILTER, 0) // There may be none.
 		}
 	})
+}
+
+// attachFilter attaches synFilter to a socket. Some kernels permit that only to privileged processes.
+func attachFilter(fd uintptr) error {
+	program := unix.SockFprog{Len: uint16(len(synFilter)), Filter: &synFilter[0]}
+	return unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &program)
 }
 
 // droppedDials returns how many segments a listener has dropped.

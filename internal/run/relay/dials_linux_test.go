@@ -9,9 +9,19 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
 )
 
+func needSocketFilters(t *testing.T) {
+	listener, err := listenTCP("127.0.0.1:0")
+	require.NoError(t, err)
+	defer listener.Close()
+	control(listener, func(fd uintptr) { err = attachFilter(fd) })
+	need.Facility(t, "permission to filter a TCP socket", err)
+}
+
 func TestADialWaitsUnderAPartition(t *testing.T) {
+	needSocketFilters(t)
 	r, node := start(t)
 	require.NoError(t, r.Cut(t.Context(), "cut", []harness.Link{r.requests.link}, 0))
 	ctx, cancel := context.WithCancel(t.Context())
@@ -30,6 +40,7 @@ func TestADialWaitsUnderAPartition(t *testing.T) {
 }
 
 func TestAFirstDialIsCountedAndRefused(t *testing.T) {
+	needSocketFilters(t)
 	r, node := start(t)
 	setDown(t, r, node, true)
 	require.Zero(t, r.Requests())
