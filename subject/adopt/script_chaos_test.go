@@ -4,6 +4,8 @@ package adopt
 
 import (
 	"net"
+	"os"
+	"os/exec"
 	"testing"
 	"time"
 
@@ -40,6 +42,28 @@ func TestFaultsOfOneClientOnTheDefaultNetwork(t *testing.T) {
 		_, err := net.Dial("tcp", app.Addr)
 		require.ErrorContains(t, err, "refused")
 		restart()
+		require.NoError(t, ping(app.Addr, patience))
+	})
+}
+
+// The script runs in a child process, because the notice is printed.
+func TestAPartitionOfAllClientsSaysThatDialsSucceed(t *testing.T) {
+	t.Parallel()
+	const childVariable = "ASSAY_TEST_SCRIPT"
+	if os.Getenv(childVariable) == "" {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), childVariable+"=1")
+		out, err := child.CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		require.Contains(t, string(out), "connect timeouts were not tested")
+		return
+	}
+	redis := newRedis(t, localimage.Of(t, "redis-server"), unmodified, onNewNetwork(t))
+	assay.Script(t, Subject(t, Config{Port: 6379}, redis), func(c *assay.Cluster) {
+		app := c.Client(0, 6379)
+		heal := c.Isolate(0)
+		require.Error(t, ping(app.Addr, time.Second))
+		heal()
 		require.NoError(t, ping(app.Addr, patience))
 	})
 }

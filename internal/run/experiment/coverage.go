@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // coverage follows a script's steps, to find the faults that no operation overlapped or followed.
@@ -50,4 +51,15 @@ func (c *coverage) changesFaults(call int) bool {
 
 func (c *coverage) ended(call int) {
 	c.pending = slices.DeleteFunc(c.pending, func(s harness.Step) bool { return s.Call == call })
+}
+
+// notices returns what a finished script may seem to have tested, but has not.
+func (p *player) notices() (notices []string) {
+	if unused := p.coverage.unused; unused != nil {
+		notices = append(notices, "no operation of the script overlapped or followed "+textfmt.List(unused))
+	}
+	if why := p.whyDialsSucceeded(); why != "" {
+		notices = append(notices, "connect timeouts were not tested "+why)
+	}
+	return notices
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/linked"
@@ -14,6 +15,8 @@ import (
 type ownClients struct {
 	relays []*relay.Relay
 	direct uint64 // requests that the world counted while only the script was running
+	// allCutOff means that the world has cut all clients off from a node. Relays and mapped ports still accept dials.
+	allCutOff bool
 }
 
 // connect starts the relay of a [harness.StepConnect], and returns its address.
@@ -54,6 +57,18 @@ func (p *player) followNodes() error {
 		}
 	}
 	return nil
+}
+
+// whyDialsSucceeded names the partitions that did not make the dials of the test's own clients wait, or returns "".
+func (p *player) whyDialsSucceeded() string {
+	if slices.ContainsFunc(p.own.relays, (*relay.Relay).AdmittedDials) {
+		return "under partitions, because this platform cannot make a dial wait"
+	}
+	usesOwnClients := len(p.own.relays) > 0 || (!p.coverage.operated && p.own.requests() > 0)
+	if usesOwnClients && p.own.allCutOff {
+		return `under partition:clients, where a dial can succeed; Client.Inject("partition") makes it wait`
+	}
+	return ""
 }
 
 // watch counts the requests on the clients' links until the returned function is called.

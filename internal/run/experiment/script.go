@@ -11,7 +11,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -35,8 +34,10 @@ func ExecuteScript(ctx context.Context, s Spec, script harness.Script, o Options
 	}
 	o.player = newPlayer(r, &warmUp{run: r, script: script})
 	out, err := r.Execute(ctx, o)
-	if unused := o.player.coverage.unused; err == nil && unused != nil && o.Notice != nil {
-		o.Notice("no operation of the script overlapped or followed " + textfmt.List(unused))
+	if err == nil && o.Notice != nil {
+		for _, notice := range o.player.notices() {
+			o.Notice(notice)
+		}
 	}
 	return o.player.played(), out, err
 }

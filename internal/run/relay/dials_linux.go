@@ -2,36 +2,37 @@ package relay
 
 import (
 	"net"
+	"syscall"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// synFilter drops the segments that open a connection. It does not affect a connection that inherits it.
-var synFilter = []unix.SockFilter{
-	{Code: unix.BPF_LD | unix.BPF_B | unix.BPF_ABS, K: 13},         // the flags of the TCP header
-	{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: 2, Jf: 1}, // SYN
-	{Code: unix.BPF_RET | unix.BPF_K, K: 0},
-	{Code: unix.BPF_RET | unix.BPF_K, K: ^uint32(0)},
-}
+// maxTTL is above the TTL with which clients send, so a socket that requires it drops their segments.
+const maxTTL = 255
 
-// dropDials sets whether a listener ignores new connections. It has no effect unless the kernel can both filter and
-// count them, because the count verifies a partition.
-func dropDials(l *net.TCPListener, drop bool) {
-	_, counted := droppedDials(l)
+// dropDials sets whether a listener ignores new connections, and reports whether it now does. The kernel must also
+// count them, because the count verifies a partition. Unlike a socket filter, a minimum TTL needs no privilege.
+func dropDials(l *net.TCPListener, drop bool) (drops bool) {
+	if _, counted := droppedDials(l); !drop || !counted {
+		dropNothing(l)
+		return false
+	}
 	control(l, func(fd uintptr) {
-		if drop && counted {
-			_ = attachFilter(fd) // Without it, a dial succeeds and its data waits.
-		} else {
-			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DETACH_FILTER, 0) // There may be none.
+		defaultTTL, err := unix.GetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_TTL)
+		if err != nil || defaultTTL == maxTTL {
+			return
 		}
+		drops = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_MINTTL, maxTTL) == nil
 	})
+	return drops
 }
 
-// attachFilter attaches synFilter to a socket. Some kernels permit that only to privileged processes.
-func attachFilter(fd uintptr) error {
-	program := unix.SockFprog{Len: uint16(len(synFilter)), Filter: &synFilter[0]}
-	return unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &program)
+// dropNothing undoes dropDials for a listener, or for a connection that has inherited it during the handshake.
+func dropNothing(socket syscall.Conn) {
+	control(socket, func(fd uintptr) {
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_MINTTL, 0) // It fails only where it cannot be set.
+	})
 }
 
 // droppedDials returns how many segments a listener has dropped.
@@ -46,9 +47,9 @@ func droppedDials(l *net.TCPListener) (count uint32, ok bool) {
 	return count, ok
 }
 
-// control calls f unless the listener is nil or closed.
-func control(l *net.TCPListener, f func(fd uintptr)) {
-	if raw, err := l.SyscallConn(); err == nil {
+// control calls f unless the socket is nil or closed.
+func control(socket syscall.Conn, f func(fd uintptr)) {
+	if raw, err := socket.SyscallConn(); err == nil {
 		_ = raw.Control(f)
 	}
 }

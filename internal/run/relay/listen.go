@@ -9,7 +9,7 @@ import (
 
 func listenTCP(addr string) (*net.TCPListener, error) {
 	var config net.ListenConfig
-	config.SetMultipathTCP(false) // Such a socket accepts no filter.
+	config.SetMultipathTCP(false) // Such a socket accepts no minimum TTL.
 	listener, err := config.Listen(context.Background(), "tcp", addr)
 	tcp, _ := listener.(*net.TCPListener)
 	return tcp, err
@@ -45,6 +45,7 @@ func (r *Relay) accept(listener *net.TCPListener) {
 			if err != nil {
 				return
 			}
+			dropNothing(client)
 			r.tasks.Go(func() { r.serve(client) })
 		}
 	})
@@ -96,9 +97,15 @@ func (r *Relay) updateListener() (err error) {
 		}
 		r.accept(r.listener)
 	}
-	dropDials(r.listener, cut || down)
+	drops := dropDials(r.listener, cut || down)
+	if cut && !drops {
+		r.admittedDials.Store(true)
+	}
 	return nil
 }
+
+// AdmittedDials reports whether a dial could succeed under a partition, because this platform cannot make it wait.
+func (r *Relay) AdmittedDials() bool { return r.admittedDials.Load() }
 
 // countDials counts the dials that the listener has dropped as requests. The caller holds the lock.
 func (r *Relay) countDials() {

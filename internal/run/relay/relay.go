@@ -30,6 +30,8 @@ type Relay struct {
 	following sync.Mutex // keeps an earlier status of the node from replacing a later one
 	down      atomic.Bool
 
+	admittedDials atomic.Bool
+
 	mu                sync.Mutex
 	listener          *net.TCPListener // nil while connections are refused
 	dropped           uint32           // the dials of this listener that countDials has counted
