@@ -60,8 +60,10 @@ const abortObstacle = "an error ended the runs"
 
 // Abort enters that the remaining runs are missing because of an error, and not for lack of time.
 func (l *Ledger) Abort() {
-	for s := range l.Counts {
-		l.Obstruct(s.Scope, abortObstacle)
+	for s, c := range l.Counts {
+		if c.Obstacle == "" {
+			l.Plan(s, Plan{Obstacle: abortObstacle})
+		}
 	}
 }
 
