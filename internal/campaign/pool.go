@@ -3,7 +3,6 @@ package campaign
 import (
 	"cmp"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,28 +30,6 @@ func PoolFor(world string, jobs int) Pool {
 		jobs = cmp.Or(jobs, 1)
 	}
 	return Pool{Jobs: cmp.Or(jobs, mostClusters), Gate: workpool.ByLoad()}
-}
-
-// The default load of tests, hunts and nightly runs in real time. Two cores sustain it on several clusters, and the
-// bursts put operations in flight at every node when a fault begins or ends.
-const lightRate, lightBurst = 100, 4
-
-// lightSimulatedRate is lower, because simulated programs have more faults per second, and so more bursts.
-const lightSimulatedRate = 40
-
-// LightenLoad applies that load to servers, unless the user or the subject has set a rate.
-func LightenLoad(s *experiment.Spec, pinned []string) {
-	world := experiment.WorldNamed(s.World)
-	if world.StateMachines || slices.Contains(pinned, "rate") || s.Rate != world.Campaign.Rate {
-		return
-	}
-	s.Rate = lightRate
-	if world.Simulated {
-		s.Rate = lightSimulatedRate
-	}
-	if !slices.Contains(pinned, "burst") {
-		s.Burst = lightBurst
-	}
 }
 
 func remoteEngine() bool {

@@ -112,6 +112,9 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	if use.Dir == "" {
 		remedy = "omit this fault if the system keeps its data in memory"
 	}
+	if use.Unread == nil && use.Links == nil {
+		remedy += ", or raise the rate if the node buffers its writes"
+	}
 	if name := d.removedUnread(use); name != "" {
 		remedy = fmt.Sprintf("a power loss undid the directory entry of %q: if that file holds data, "+
 			"the node must sync it and its directory; otherwise %s", name, remedy)

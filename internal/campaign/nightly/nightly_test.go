@@ -426,13 +426,3 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	require.Len(t, known, failures)
 	require.Equal(t, []string{"2026-11-25", "2026-11-26"}, []string{known[0].First, known[0].Last})
 }
-
-func TestOnlyABufferingSettingKeepsTheFullLoad(t *testing.T) {
-	cfg := config(t)
-	cfg.Subject, cfg.Worlds, cfg.DockerNemesis = sut.Subject(), []string{experiment.Docker}, "all"
-	n := newNight(cfg)
-	for _, name := range cfg.Subject.Names() {
-		full := n.realTimeSpec(name).Rate == n.realTimeBase.Rate
-		require.Equal(t, name == "abd-nofsync", full, name)
-	}
-}

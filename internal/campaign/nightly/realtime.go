@@ -59,21 +59,9 @@ func (n *night) realTimeSpec(setting string) experiment.Spec {
 	n.cfg.choose(&s, setting)
 	s.Nemesis = n.cfg.DockerNemesis
 	pinned := n.cfg.override(&s)
-	if !buffersWrites(s) {
-		campaign.LightenLoad(&s, pinned)
-	}
+	campaign.LightenLoad(&s, pinned)
 	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
 	return s
-}
-
-// buffersWrites reports whether a setting keeps acknowledged writes only as long as its processes live. A light load
-// may not fill its buffers between two restarts, and a power loss would then reach no data.
-func buffersWrites(s experiment.Spec) bool {
-	keepsWritesUnder := func(faults string) bool {
-		s.Nemesis = faults
-		return planner.Promises(&s)(checkers.NoLostWrites)
-	}
-	return keepsWritesUnder("partition") && !keepsWritesUnder("kill")
 }
 
 // measureRates counts a run for the failures that its cell had before. A later nightly run needs their
