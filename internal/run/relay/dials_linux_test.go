@@ -45,7 +45,9 @@ func TestAConnectionDoesNotInheritAPartition(t *testing.T) {
 	r, node := start(t)
 	require.NoError(t, r.Cut(t.Context(), "cut", []harness.Link{r.requests.link}, 0))
 	setTTL := func(ttl int) func(uintptr) {
-		return func(fd uintptr) { require.NoError(t, syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, syscall.IP_TTL, ttl)) }
+		return func(fd uintptr) {
+			require.NoError(t, syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, syscall.IP_TTL, ttl))
+		}
 	}
 	dialer := net.Dialer{Control: func(_, _ string, c syscall.RawConn) error { return c.Control(setTTL(maxTTL)) }}
 	client, err := dialer.Dial("tcp", r.Address())
