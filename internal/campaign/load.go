@@ -35,10 +35,15 @@ func LightenLoad(s *experiment.Spec, pinned []string) {
 // buffersWrites reports whether a setting keeps acknowledged writes only as long as its processes live. A light load
 // may not fill its buffers between two restarts, and a power loss would then reach no data.
 func buffersWrites(s experiment.Spec) bool {
-	keepsWritesUnder := func(faults string) bool {
+	promises := func(claim checkers.Claim, faults string) bool {
 		s.Nemesis = faults
 		d, err := s.Deployed()
-		return err == nil && d.Expect(checkers.NoLostWrites).Holds
+		return err == nil && d.Expect(claim).Holds
 	}
-	return keepsWritesUnder("partition") && !keepsWritesUnder("kill")
+	for _, claim := range []checkers.Claim{checkers.NoLostWrites, checkers.FreshReads, checkers.Linearizable} {
+		if promises(claim, "partition") && !promises(claim, "kill") {
+			return true
+		}
+	}
+	return false
 }

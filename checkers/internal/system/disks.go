@@ -65,8 +65,8 @@ func (d *diskEvidence) unreachedOnDataNodes(f *history.Fault) string {
 			return ""
 		}
 		use := &d.in.Account.Disks[i]
-		if traits.Any(harness.LosesUnsynced) && use.Dir == "" && use.Untouched {
-			return "" // A simulated node without files has lost all that it had.
+		if traits.Any(harness.LosesUnsynced) && d.exposedToPower(use) {
+			return ""
 		}
 		why, known := d.missed[n]
 		if !known {
@@ -79,6 +79,15 @@ func (d *diskEvidence) unreachedOnDataNodes(f *history.Fault) string {
 		first = cmp.Or(first, why)
 	}
 	return first
+}
+
+// exposedToPower reports whether a simulated node has no files, or has written enough in however few writes, as a
+// buffered log does. A simulated power loss affects the whole disk, so the data cannot be in another directory.
+func (d *diskEvidence) exposedToPower(use *harness.DiskUse) bool {
+	if use.Dir != "" {
+		return false
+	}
+	return use.Untouched || use.Bytes >= uint64(bytesPerWrite*d.acknowledged(use))
 }
 
 // judge compares what a node wrote to its files with the writes that were acknowledged meanwhile.
@@ -113,7 +122,7 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 		remedy = "omit this fault if the system keeps its data in memory"
 	}
 	if use.Unread == nil && use.Links == nil {
-		remedy += ", or raise the rate if the node buffers its writes"
+		remedy += ", or raise the key rate, or --rate, if the node buffers its writes"
 	}
 	if name := d.removedUnread(use); name != "" {
 		remedy = fmt.Sprintf("a power loss undid the directory entry of %q: if that file holds data, "+

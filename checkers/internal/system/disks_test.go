@@ -85,3 +85,16 @@ func TestAdviceNamesAnUnreadFileThatAFaultRemoved(t *testing.T) {
 		require.Equal(t, named, strings.Contains(why, "must sync it"), "%+v: %s", lost, why)
 	}
 }
+
+func TestOneFlushSufficesOnlyOnASimulatedDisk(t *testing.T) {
+	h := new(history.History)
+	for range 400 {
+		h.Ops = append(h.Ops, history.Op{F: history.Write, Outcome: history.OK})
+	}
+	d := diskEvidence{in: verdict.Input{History: h, Account: &harness.Account{Nodes: 1, Clients: 1}}}
+	require.True(t, d.exposedToPower(&harness.DiskUse{Writes: 1, Bytes: 4096}))
+	require.False(t, d.exposedToPower(&harness.DiskUse{Writes: 1, Bytes: 100}))
+	inDirectory := &harness.DiskUse{Dir: "/data", Writes: 1, Bytes: 4096}
+	require.False(t, d.exposedToPower(inDirectory))
+	require.Contains(t, d.judge(inDirectory), "buffers its writes")
+}

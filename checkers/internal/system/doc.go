@@ -54,7 +54,8 @@
 // required, unless the load was smaller.
 //
 // A node that acknowledged nothing is held to an equal share of all writes, excluding times when it was
-// down, starting or not a member. In a simulated world, power also counts on a node without files.
+// down, starting or not a member. In a simulated world, power also counts on a node without files,
+// and needs no minimum number of file writes.
 // account.json has the figures under disks.
 //
 // # Logs and invariants
