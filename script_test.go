@@ -194,7 +194,7 @@ var scriptCases = map[string]scriptCase{
 		put(t, c)
 		_, _ = c.Node(2).Get("k")
 	}},
-	"unused fault": {passes: true, want: "no operation of the script overlapped or followed pause:n1",
+	"unused fault": {passes: true, want: "the script sent no request during or after pause:n1",
 		script: func(t *testing.T, c *assay.Cluster) {
 			put(t, c)
 			c.Pause(1)

@@ -56,7 +56,7 @@ func (c *coverage) ended(call int) {
 // notices returns what a finished script may seem to have tested, but has not.
 func (p *player) notices() (notices []string) {
 	if unused := p.coverage.unused; unused != nil {
-		notices = append(notices, "no operation of the script overlapped or followed "+textfmt.List(unused))
+		notices = append(notices, "the script sent no request during or after "+textfmt.List(unused))
 	}
 	if why := p.whyDialsSucceeded(); why != "" {
 		notices = append(notices, "connect timeouts were not tested "+why)

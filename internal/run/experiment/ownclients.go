@@ -9,14 +9,26 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/relay"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // ownClients are the clients that a test brings to a script. Their traffic is the only sign of their work.
 type ownClients struct {
 	relays []*relay.Relay
 	direct uint64 // requests that the world counted while only the script was running
-	// allCutOff means that the world has cut all clients off from a node. Relays and mapped ports still accept dials.
-	allCutOff bool
+	// cutOnlyData is a partition of clients under which relays and mapped ports still accept dials, or "".
+	cutOnlyData string
+}
+
+func (o *ownClients) noteFault(step *harness.Step, f nemesis.Spec) {
+	if !f.StrikesClients() || !f.Traits().Any(harness.Partitions) {
+		return
+	}
+	if f.Has("replies") {
+		o.cutOnlyData = "partition:replies"
+	} else if step.Client == 0 {
+		o.cutOnlyData = "partition:clients"
+	}
 }
 
 // connect starts the relay of a [harness.StepConnect], and returns its address.
@@ -65,8 +77,8 @@ func (p *player) whyDialsSucceeded() string {
 		return "under partitions, because this platform cannot make a dial wait"
 	}
 	usesOwnClients := len(p.own.relays) > 0 || (!p.coverage.operated && p.own.requests() > 0)
-	if usesOwnClients && p.own.allCutOff {
-		return `under partition:clients, where a dial can succeed; Client.Inject("partition") makes it wait`
+	if usesOwnClients && p.own.cutOnlyData != "" {
+		return "under " + p.own.cutOnlyData + `, where a dial can succeed; Client.Inject("partition") makes it wait`
 	}
 	return ""
 }

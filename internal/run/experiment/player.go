@@ -146,9 +146,7 @@ func (p *player) acceptFault(step *harness.Step) error {
 		return err
 	}
 	*p = extended
-	if step.Client == 0 && f.Has("clients") && f.Traits().Any(harness.Partitions) {
-		p.own.allCutOff = true
-	}
+	p.own.noteFault(step, f)
 	episode, err := p.sequence.Next(f)
 	step.Episode = &episode
 	if 0 < step.Client && step.Client <= len(p.own.relays) {
