@@ -65,15 +65,15 @@ func (d *diskEvidence) unreachedOnDataNodes(f *history.Fault) string {
 			return ""
 		}
 		use := &d.in.Account.Disks[i]
-		if traits.Any(harness.LosesUnsynced) && d.exposedToPower(use) {
-			return ""
-		}
 		why, known := d.missed[n]
 		if !known {
 			why = d.judge(use)
 			d.missed[n] = why
 		}
 		if why == "" {
+			return ""
+		}
+		if traits.Any(harness.LosesUnsynced) && d.exposedToPower(use) {
 			return ""
 		}
 		first = cmp.Or(first, why)
