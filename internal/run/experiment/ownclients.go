@@ -76,8 +76,8 @@ func (p *player) whyDialsSucceeded() string {
 	if slices.ContainsFunc(p.own.relays, (*relay.Relay).AdmittedDials) {
 		return "under partitions, because this platform cannot make a dial wait"
 	}
-	usesOwnClients := len(p.own.relays) > 0 || (!p.coverage.operated && p.own.requests() > 0)
-	if usesOwnClients && p.own.cutOnlyData != "" {
+	// Any script in a real world may use a mapped port, whose traffic cannot be told from that of our clients.
+	if !p.run.world.Simulated && p.own.cutOnlyData != "" {
 		return "under " + p.own.cutOnlyData + `, where a dial can succeed; Client.Inject("partition") makes it wait`
 	}
 	return ""
