@@ -41,6 +41,7 @@ var releases = []release{
 	{commit: "eb4bcba4", example: "hotkey", tests: "TestHotKey", subject: "http"},
 	{commit: "cf050338", example: "chaos", tests: "TestMajority|TestStaleRead", subject: "quorum"},
 	{commit: "aa05659e", example: "chaos", tests: "TestClockSkew|TestNewThenOld|TestSloppyQuorum", subject: "http"},
+	{commit: "b726dfa3", example: "simulated", tests: "TestHoldsWithoutFaults|TestHuntFindsAFlaw", subject: "quorum"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is

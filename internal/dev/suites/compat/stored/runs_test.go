@@ -152,6 +152,22 @@ func TestHistoryFiles(t *testing.T) {
 	})
 }
 
+func TestHistoriesWithUncertainTimes(t *testing.T) {
+	for _, r := range releases[6:] {
+		dir := filepath.Join(unpack(t, r), "histories")
+		for _, name := range []string{"untimed", "unitless"} {
+			require.EqualValues(t, 3, read(t, dir, name+".assay")[len(history.Magic)])
+
+			for _, file := range []string{name + ".assay", name + ".jsonl"} {
+				h := imported(t, dir, file)
+				require.Len(t, h.Ops, 1, file)
+				require.Equal(t, name == "untimed", h.Untimed, file)
+				require.Equal(t, name == "unitless", h.UnitGuessed, file)
+			}
+		}
+	}
+}
+
 func TestLaterVersionsAreRefused(t *testing.T) {
 	dir := unpack(t, releases[1])
 	const schema, later = `"schema": 1`, `"schema": 99`

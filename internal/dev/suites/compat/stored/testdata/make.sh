@@ -30,6 +30,15 @@ run members abd --nodes 4 --n 3 --nemesis join,leave,slowdisk,bitflip --duration
 
 mkdir histories
 for format in assay jsonl edn; do assay convert -q runs/broken "histories/broken.$format"; done
+# Since release 7, a history without times, or without their unit, has version 3.
+cat >"$tmp/unitless.jsonl" <<EOF
+{"process": 0, "type": "invoke", "f": "write", "value": 1, "time": 1000000}
+{"process": 0, "type": "ok", "f": "write", "value": 1, "time": 1300000}
+EOF
+sed 's/, "time": [0-9]*//' "$tmp/unitless.jsonl" >"$tmp/untimed.jsonl"
+for name in unitless untimed; do
+	for format in assay jsonl; do assay convert -q "$tmp/$name.jsonl" "histories/$name.$format"; done
+done
 
 judged assay matrix -q ${setting}s one-one,abd --nemesis none,partition --nodes 3 --runs 2 --duration 2s \
 	--claims linearizable --prices=false --out '' --save matrix
