@@ -49,6 +49,7 @@ func TestFaultsOfOneClientOnTheDefaultNetwork(t *testing.T) {
 // The script runs in a child process, because the notice is printed.
 func TestAPartitionOfAllClientsSaysThatDialsSucceed(t *testing.T) {
 	t.Parallel()
+	image := localimage.Of(t, "redis-server") // The parent must skip whenever the child would.
 	const childVariable = "ASSAY_TEST_SCRIPT"
 	if os.Getenv(childVariable) == "" {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
@@ -58,7 +59,7 @@ func TestAPartitionOfAllClientsSaysThatDialsSucceed(t *testing.T) {
 		require.Contains(t, string(out), "connect timeouts were not tested")
 		return
 	}
-	redis := newRedis(t, localimage.Of(t, "redis-server"), unmodified, onNewNetwork(t))
+	redis := newRedis(t, image, unmodified, onNewNetwork(t))
 	assay.Script(t, Subject(t, Config{Port: 6379}, redis), func(c *assay.Cluster) {
 		app := c.Client(0, 6379)
 		heal := c.Isolate(0)

@@ -26,6 +26,7 @@ const recorder = `PATH=/nonexistent only=(all) ASSAY_TEST_SIZE=
 exec 3>&1 >/dev/null
 go() { (IFS=$'\t'; echo "${ASSAY_TEST_SIZE:-quick}$IFS$*" >&3); }
 .ci/vm() { go test "$@"; }
+.ci/bare() { "$@"; }
 env() { while [[ $1 == *=* ]]; do [[ $1 != ASSAY_TEST_SIZE=* ]] || local "$1"; shift; done; "$@"; }
 date() { echo 1; }
 step() { shift; ("$@"); }

@@ -22,13 +22,15 @@ func init() { _ = os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true") }
 // Of returns the name of an image that has a program of this machine. It skips the test if that is not installed.
 func Of(t testing.TB, program string) string {
 	t.Helper()
-	need.Program(t, program)
 	return From(t, images.Source{Programs: []string{program}})
 }
 
-// From returns the name of an image that has some files of this machine.
+// From returns the name of an image that has some files of this machine. It skips the test if a program is missing.
 func From(t testing.TB, source images.Source) string {
 	t.Helper()
+	for _, program := range source.Programs {
+		need.Program(t, program)
+	}
 	need.Linux(t)
 	need.Engine(t)
 	root, err := source.Image(t.Context(), runtime.GOARCH)

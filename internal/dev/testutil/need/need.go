@@ -26,23 +26,6 @@ func Facility(t testing.TB, name string, missing error) {
 	}
 }
 
-// Program returns the path of an installed program, or of the first alternative that is installed.
-func Program(t testing.TB, name string, alternatives ...string) string {
-	t.Helper()
-	path, missing := exec.LookPath(name)
-	if missing == nil {
-		return path
-	}
-	for _, alternative := range alternatives {
-		path, err := exec.LookPath(alternative)
-		if err == nil {
-			return path
-		}
-	}
-	Facility(t, name, missing)
-	return ""
-}
-
 // Linux requires that the test itself runs on Linux.
 func Linux(t testing.TB) {
 	t.Helper()

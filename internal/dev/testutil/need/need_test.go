@@ -3,6 +3,7 @@ package need
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,6 +22,7 @@ func (r *recorder) Fatalf(format string, args ...any) {
 
 func TestOnlyOurVariableForbidsSkipping(t *testing.T) {
 	t.Setenv("CI", "true")
+	t.Setenv(skippedVariable, "")
 	self, err := os.Executable()
 	require.NoError(t, err)
 	for strict, want := range map[string]string{"": "skip", "1": "fail"} {
@@ -31,4 +33,15 @@ func TestOnlyOurVariableForbidsSkipping(t *testing.T) {
 		Program(r, "assay-absent")
 		require.Regexp(t, "^"+want+": needs assay-absent.*not found", r.end)
 	}
+}
+
+func TestHiddenProgramIsRecorded(t *testing.T) {
+	list := filepath.Join(t.TempDir(), "skipped")
+	t.Setenv(Variable, "1")
+	t.Setenv(skippedVariable, list)
+	t.Run("subtest", func(t *testing.T) { Program(t, "/assay-absent/*/server") })
+
+	recorded, err := os.ReadFile(list)
+	require.NoError(t, err)
+	require.Equal(t, t.Name()+"\t"+packageDir+"\n", string(recorded))
 }
