@@ -16,6 +16,7 @@ import (
 	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
+	"github.com/assay-chaos/assay/internal/base/testcache"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
@@ -158,6 +159,7 @@ func (cfg *Config) containers() []nodespec.Container {
 // Start builds the programs, boots the nodes, and returns when all are ready. After a fault of the
 // first start it also returns if one is not; see [harness.BootInterrupter].
 func Start(ctx context.Context, cfg Config) (*World, error) {
+	testcache.Disable()
 	cfg.StartTimeout = cmp.Or(cfg.StartTimeout, harness.DefaultStartTimeout)
 	programs, err := BuildFor(ctx, cfg)
 	if err != nil {

@@ -3,6 +3,7 @@ package gotest
 import (
 	"cmp"
 	"testing"
+	"time"
 
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -42,15 +43,8 @@ func (k *test) brief() bool { return !experiment.Simulated(k.base.World) && k.fl
 // budget returns [planner.Series.Admits] for the flags of the test.
 func (k *test) budget() func(*planner.Run) bool {
 	started := 0
-	chosen := k.flags.runs != 0 || k.flags.during != 0
 	return func(run *planner.Run) bool {
-		aimed := run.Entry != nil
-		switch {
-		case run.Priority == planner.Needed:
-		case run.Priority == planner.Further && budgetclock.Since(k.began) >= k.flags.during,
-			aimed && k.flags.runs == 1,
-			aimed && run.Entry.Optional && k.brief(),
-			k.short() && started >= k.runs && (aimed || !chosen):
+		if run.Priority != planner.Needed && !k.wants(run, started) {
 			return false
 		}
 		if !run.IsProbe() {
@@ -58,6 +52,31 @@ func (k *test) budget() func(*planner.Run) bool {
 		}
 		return true
 	}
+}
+
+// wants reports whether the flags and the timeout permit a run that the verdict does not need, after so many others.
+func (k *test) wants(run *planner.Run, started int) bool {
+	aimed := run.Entry != nil
+	if aimed && (k.flags.runs == 1 || (run.Entry.Optional && k.brief())) {
+		return false
+	}
+
+	chosen := k.flags.runs != 0 || k.flags.during != 0
+	inShort := started < k.runs || (chosen && !aimed) || k.opts.breaks != ""
+	if k.short() && !inShort {
+		return false
+	}
+
+	length := campaign.NominalTime(&run.Spec)
+	if run.Priority == planner.Further {
+		return k.searchesOn(length)
+	}
+	return inShort || k.deadline.admitsOptional(length, k.flags.during != 0)
+}
+
+// searchesOn reports whether -assay.for and the timeout leave time for a run of a nominal length.
+func (k *test) searchesOn(length time.Duration) bool {
+	return budgetclock.Since(k.began) < k.flags.during && k.deadline.admitsOptional(length, true)
 }
 
 // jobs returns how many runs the test makes at a time.

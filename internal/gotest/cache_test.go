@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/store/sut"
 )
 
-func TestGoDoesNotCacheATestOfRealServers(t *testing.T) {
+func TestGoDoesNotCacheATestOfServers(t *testing.T) {
 	const variable = "ASSAY_TEST_CACHED_WORLD"
 	if world := os.Getenv(variable); world != "" {
 		given.world = world
@@ -23,7 +23,7 @@ func TestGoDoesNotCacheATestOfRealServers(t *testing.T) {
 	}
 	testsize.Long(t)
 	args := append([]string{"test", "-run", t.Name(), "."}, sources.Running().Flags()...)
-	for world, cached := range map[string]bool{"sim": true, "local": false} {
+	for world, cached := range map[string]bool{"sim": true, "program": false, "local": false} {
 		t.Setenv(variable, world)
 		require.NoError(t, exec.Command("go", args...).Run())
 		second, err := exec.Command("go", args...).CombinedOutput()

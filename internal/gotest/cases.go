@@ -200,7 +200,8 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) (fixed bool) {
 		k.Logf("%s: %s", c.File, change)
 	}
 	if errors.Is(last.err, errNoTime) {
-		k.skipIfCut(0)
+		k.planned += 2 * evidence.Needed
+		k.failIfLate()
 	}
 	if last.err != nil {
 		k.saveFailedStart(last.err) // the error names the directory from now on

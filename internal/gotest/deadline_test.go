@@ -1,69 +1,64 @@
 package gotest
 
 import (
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
-// admitted imitates a test that wants so many runs, and returns how many it got.
-func admitted(d *deadline, runs int, each time.Duration) (done int) {
-	for ; done < runs && d.admits(each/2); done++ {
+// admitted imitates a test, and returns how many runs it got.
+func admitted(d *deadline, required, optional int, each time.Duration) (done int) {
+	charge := d.meter()
+	for ; done < required+optional; done++ {
+		if (done >= required && !d.admitsOptional(each/2, false)) || !d.admits(each/2) {
+			break
+		}
 		time.Sleep(each)
 		d.observe(each/2, each)
+		charge()
 	}
 	return done
 }
 
-func deadlineAfter(start time.Time, timeout time.Duration) *deadline {
-	return &deadline{end: start.Add(timeout), timeout: timeout, reserve: timeout / 10}
+func deadlineAfter(elapsed, timeout time.Duration) *deadline {
+	return &deadline{end: time.Now().Add(timeout - elapsed), timeout: timeout, spent: new(atomic.Int64)}
 }
 
-// The ordinary runs of these packages alone take 95 % of the timeout.
-func TestPackageThatFittedItsTimeoutStillFits(t *testing.T) {
-	const timeout, aimedRuns = 10 * time.Minute, 20
+func TestOptionalRunsTakeAQuarterOfTheTimeout(t *testing.T) {
+	const timeout = 10 * time.Minute
+	const required = timeout * 7 / 10
 	for _, c := range []struct{ tests, runs int }{{10, 1}, {10, 3}, {200, 3}, {30, 20}, {500, 20}} {
 		synctest.Test(t, func(t *testing.T) {
-			start, each := time.Now(), timeout*95/100/time.Duration(c.tests*c.runs)
+			start := time.Now()
+			var spent atomic.Int64
 			for range c.tests {
-				admitted(deadlineAfter(start, timeout), c.runs+aimedRuns, each)
+				d := deadlineAfter(time.Since(start), timeout)
+				d.spent = &spent
+				require.GreaterOrEqual(t, admitted(d, c.runs, 50, required/time.Duration(c.tests*c.runs)), c.runs)
 			}
-			require.Less(t, time.Since(start), timeout, c)
+			require.Greater(t, time.Since(start), required, c)
+			require.LessOrEqual(t, time.Since(start), required+timeout/4, c)
 		})
 	}
 }
 
-func TestOnlyTheDeadlineCutsATest(t *testing.T) {
+func TestRequiredRunsMayUseTheWholeTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		afterSlowNeighbour := func(timeout time.Duration) *deadline {
-			return deadlineAfter(time.Now().Add(-301*time.Second), timeout)
-		}
-		d := afterSlowNeighbour(10 * time.Minute)
-		require.Equal(t, 30, admitted(d, 30, 5*time.Second))
-		require.Zero(t, d.needed(30, 0))
+		const elapsed = 6 * time.Minute
+		d := deadlineAfter(elapsed, 10*time.Minute)
+		require.True(t, d.admitsOptional(0, true), "with -assay.for")
+		require.Equal(t, 3, admitted(d, 3, 30, time.Second))
+		require.False(t, d.missed)
 
-		d = afterSlowNeighbour(10 * time.Minute)
-		require.Equal(t, 11, admitted(d, 30, 20*time.Second))
+		d = deadlineAfter(elapsed, 10*time.Minute)
+		require.Equal(t, 11, admitted(d, 30, 0, 20*time.Second))
+		require.True(t, d.missed)
 		require.Less(t, d.limit(time.Hour), time.Until(d.end))
-		d = afterSlowNeighbour(d.needed(30, 10*time.Second))
-		require.Equal(t, 30, admitted(d, 30, 20*time.Second), "with the timeout that it asked for")
-	})
-}
 
-func TestCutTestIsSkipped(t *testing.T) {
-	var cut *testing.T
-	t.Run("cut", func(t *testing.T) {
-		cut = t
-		k, _ := begin(t, sut.Subject(), "register", []Option{In("abd")})
-		defer k.progress.stop()
-		k.deadline = deadlineAfter(time.Now().Add(-time.Minute), time.Minute)
-		require.NoError(t, k.prepare(experiment.Sim, "register"))
-		k.runAll()
+		d = deadlineAfter(elapsed, d.needed(30, 10*time.Second))
+		require.Equal(t, 30, admitted(d, 30, 0, 20*time.Second), "with the timeout that it asked for")
 	})
-	require.True(t, cut.Skipped())
 }

@@ -10,15 +10,18 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// Untimed prepares a test in the sim world whose result does not depend on the clock. cut imitates the deadline.
-func Untimed(t *testing.T, s *subject.Subject, opts ...Option) (run, cut func()) {
+// Untimed prepares a test in the sim world whose result does not depend on the clock.
+func Untimed(t *testing.T, s *subject.Subject, opts ...Option) (run func()) {
 	k, _ := begin(t, s, "register", opts)
 	k.progress.stop()
 	require.NoError(t, k.prepare(experiment.Sim, "register"))
-	k.shrink, k.deadline = time.Hour, new(deadline)
-	return k.runAll, func() {
-		k.deadline.mu.Lock()
-		defer k.deadline.mu.Unlock()
-		k.deadline.cut = true
-	}
+	k.shrink = time.Hour
+	k.deadline.timeout = 0
+	return k.runAll
+}
+
+// LeaveTime makes every further test of this process begin near the end of a long timeout.
+func LeaveTime(left time.Duration) {
+	const timeout = 100 * time.Hour
+	deadlineOf = func(*testing.T) *deadline { return deadlineAfter(timeout-left, timeout) }
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
+	"github.com/assay-chaos/assay/internal/base/testcache"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/linked"
@@ -95,7 +96,7 @@ type test struct {
 	flags    *flags
 	base     experiment.Spec // shared by all runs, except for the seed
 	runs     int
-	planned  int           // runs of all kinds, approximately
+	planned  int           // required runs, approximately
 	hunts    bool          // a run depends on those before it
 	shrink   time.Duration // bounds the search for a smaller run
 	began    time.Time
@@ -168,8 +169,11 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
 	k := test{T: t, subject: s, call: name, opts: o, flags: &given, progress: showProgress(t), deadline: deadlineOf(t)}
-	if slices.ContainsFunc(worlds, func(world string) bool { return !experiment.Simulated(world) }) {
-		k.preventCaching()
+	k.warnBeforeTimeout()
+
+	// Only state machines are part of the test binary, and a file may be outside the module.
+	if !slices.Equal(worlds, []string{experiment.Sim}) || o.scenarioFile != "" {
+		testcache.Disable()
 	}
 	return k, worlds
 }

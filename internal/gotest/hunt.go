@@ -36,7 +36,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		k.knownCases()
 	}
 	if !k.deadline.admits(campaign.NominalTime(&k.base)) {
-		k.skipIfCut(0)
+		k.failIfLate()
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -54,7 +54,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		t.Fatalf("assay: %s", advice(err))
 	}
 	if r.Interrupted && len(r.Total().Failures) == 0 {
-		k.skipIfCut(runs)
+		k.failIfLate()
 	}
 	k.hunted(r)
 }

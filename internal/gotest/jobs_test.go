@@ -16,7 +16,7 @@ var timed = regexp.MustCompile(`(?m)^( *assay: \[|--- ).*\n`)
 
 func TestResultsDoNotDependOnJobs(t *testing.T) {
 	if setting := os.Getenv(storeIs); setting != "" {
-		run, _ := gotest.Untimed(t, store(t, setting), gotest.Nemesis("clock"))
+		run := gotest.Untimed(t, store(t, setting), gotest.Nemesis("clock"))
 		run()
 		return
 	}

@@ -96,14 +96,18 @@ func (k *scriptTest) runSeeds() {
 	var all series
 	var l ledger.Ledger
 	var last scriptRun
-	for i := 0; i < k.runs || budgetclock.Since(k.began) < k.flags.during; i++ {
+	for i := 0; i < k.runs || k.searchesOn(0); i++ {
 		if !k.deadline.admits(0) { // only its steps know how long a script takes
-			k.skipIfCut(i)
+			k.failIfLate()
 		}
 		s := k.base
 		s.Seed += uint64(i)
 		k.progress.set("running the script with seed %d in the %s world", s.Seed, s.World)
+		began := time.Now()
 		last = k.runScript(s)
+		if i > 0 { // The first run includes the builds.
+			k.deadline.observe(0, time.Since(began))
+		}
 		last.Run = campaign.Classify(k.Context(), &last.Spec, last.Outcome, last.Err, nil)
 		last.Number = i
 		if k.Skipped() {
@@ -138,6 +142,7 @@ func (k *scriptTest) runSeeds() {
 			wrapEach([]string{all.undecided.Untested}), last.calls)
 	}
 	k.requireHeld(&l, &all)
+	k.reportCut()
 	if k.flags.details {
 		k.summarize(&l, &all)
 		return

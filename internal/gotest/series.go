@@ -56,13 +56,17 @@ func (k *test) runAll() {
 	if !k.opts.steadyLoad && k.base.SettingDefaults().Rate == 0 {
 		campaign.LightenLoad(&k.base, k.request().Pinned)
 	}
-	k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
+	if k.opts.breaks != "" {
+		k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
+	}
 	var all series
 	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
 		all.cases = k.knownCases()
 	}
 	request, l := k.request(), new(ledger.Ledger)
+	charge := k.deadline.meter()
 	request.Each = func(r planner.Result) bool {
+		charge()
 		all.add(r)
 		if all.failing == nil {
 			return true
@@ -78,15 +82,19 @@ func (k *test) runAll() {
 	plan := runs.Add(request)
 	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
 	runs.Run(k.Context())
+	if k.deadline.cut && k.flags.runs == 0 {
+		// As with -short, one undecided run among so few must not fail the test.
+		plan.Flexible = true
+		runs.Run(k.Context())
+	}
 	runs.Conclude(k.Context())
 	if all.failing != nil {
 		k.reportFailures(all.failing)
 		return
 	}
-	if tally.Tolerated(plan.OrdinaryRuns().Undecided, plan.Runs) { // Otherwise the whole plan would fail too.
-		k.skipIfCut(l.Total().Runs)
-	}
+	k.failIfLate()
 	k.requireHeld(l, &all)
+	k.reportCut()
 	k.summarize(l, &all)
 }
 

@@ -1,14 +1,12 @@
 package gotest_test
 
 import (
-	"context"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
@@ -109,34 +107,6 @@ func TestShortOmitsAimedRuns(t *testing.T) {
 	require.True(t, passed, out)
 	require.Regexp(t, `Not tested: the aimed runs .*, because of -short`, out)
 	require.Contains(t, out, "and 1 aimed run\n")
-}
-
-// observed is a store that reports when a client is opened.
-type observed struct {
-	*sut.System
-	opening func()
-}
-
-func (o observed) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
-	o.opening()
-	return o.System.Open(ctx, w, node)
-}
-
-// The test is cut during its first run, which has too few operations to be decided.
-func TestCutTestFailsIfItCanNoLongerHold(t *testing.T) {
-	if os.Getenv(storeIs) != "" {
-		var run, cut func()
-		s := store(t, "abd")
-		s.Settings[0].System = observed{s.Settings[0].System.(*sut.System), func() { cut() }}
-		run, cut = gotest.Untimed(t, s, gotest.Nemesis("kill"))
-		run()
-		return
-	}
-	for runs, want := range map[string]string{"3": "could not be decided", "20": "skipped after 1 run"} {
-		out, passed := child(t, t.Name(), t.TempDir(), "abd", "-assay.rate=1", "-assay.runs="+runs)
-		require.Contains(t, out, want)
-		require.Equal(t, runs == "20", passed, out)
-	}
 }
 
 func TestAPassIsBrief(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/testcache"
 )
 
 // World is a cluster of containers. It implements [harness.World].
@@ -55,6 +56,7 @@ var _ harness.World = (*World)(nil)
 // Start opens a runtime and starts a cluster on it, as the world with the given name. It returns when
 // every node is ready. The cluster runs until Close is called or ctx is done.
 func Start(ctx context.Context, name string, cfg Config, open backend.Open) (*World, error) {
+	testcache.Disable()
 	if err := cfg.validate(name); err != nil {
 		return nil, err
 	}
