@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -287,6 +286,10 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
+	body, err = decodeBody(body, resp.Header.Get("Content-Encoding"))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", request, err)
+	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
 	if c.api.Error != "" && meaning == Done {
 		message, _ := jsonfield.Text(body, c.api.Error, true) // a success need not be JSON
@@ -406,25 +409,9 @@ func (c *client) values(a *answer) ([]string, error) {
 		return nil, a.err()
 	case c.api.Siblings != "" && len(c.api.SiblingStatus) == 0:
 		return c.siblings(a)
-	case c.overlooksSibling(a):
-		return nil, a.mistake("a read returned several values, and the path of the value selects only the first: " +
-			"set the driver's option siblings to the path of all, or to none")
 	}
 	value, err := c.value(a, c.api.Value)
 	return []string{value}, err
-}
-
-var firstIndex = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
-
-// overlooksSibling reports whether a client with contexts reads the first of several values. Its next write would
-// replace values that the history does not show.
-func (c *client) overlooksSibling(a *answer) bool {
-	if c.api.NoSiblings || (c.api.ContextField == "" && c.api.ContextHeader == "") {
-		return false
-	}
-	path := firstIndex.ReplaceAllString(c.api.Value, "${1}1${2}")
-	second, _ := jsonfield.Text(a.body, path, true)
-	return path != c.api.Value && path != c.api.ContextField && second != ""
 }
 
 func (c *client) siblings(a *answer) ([]string, error) {

@@ -65,6 +65,7 @@ type API struct {
 	// SiblingStatus, if set, lists the only statuses that come with Siblings. Other answers have one Value.
 	SiblingStatus []int
 	// NoSiblings declares that an array from which Value selects the first element has no siblings.
+	// It does not change what the client does.
 	NoSiblings bool
 
 	// Value is where the answer to a read has the value: the name of a field of a

@@ -67,10 +67,11 @@ func TestSiblingsAreNotOverlooked(t *testing.T) {
 	require.ErrorIs(t, err, replylog.ErrClient)
 
 	cluster, _ = serve(t, 200, `{"all": [1, 2], "clock": 1}`)
-	for siblings, want := range map[string]error{"": replylog.ErrClient, "none": nil} {
-		first := Driver{Value: "all.0", Write: withClocks.Write, ContextField: "clock", Siblings: siblings}
-		require.ErrorIs(t, open(t, first, cluster).Invoke(t.Context(), "k", &history.Op{F: history.Read}), want)
-	}
+	newest := Driver{Value: "all.0", Write: withClocks.Write, ContextField: "clock"} // The array may list versions.
+	require.NoError(t, open(t, newest, cluster).Invoke(t.Context(), "k", &history.Op{F: history.Read}))
+	described, err := newest.Describe()
+	require.NoError(t, err)
+	require.Contains(t, described.Warning, "cannot detect a lost sibling")
 
 	for path, warns := range map[string]bool{"all.0.v": true, "[0]": true, "v0": false, "row.10": false} {
 		for _, siblings := range []string{"", "none"} {
