@@ -9,11 +9,15 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-func TestAnExceptionWithoutEffectIsRefused(t *testing.T) {
-	var set Setting
-	require.NoError(t, set.checkExcept(Promise{Claim: checkers.NoCrash, Except: "clock,partition,disk"}))
-	require.ErrorContains(t, set.checkExcept(Promise{Claim: checkers.NoCrash, Except: "clock,power"}), "remove power")
-	require.ErrorContains(t, set.checkExcept(Promise{Claim: checkers.Tested, Except: "clock"}), "no exceptions")
+func TestAnExceptionWithoutEffectGetsAWarning(t *testing.T) {
+	warning := func(claim checkers.Claim, except string) string {
+		set := Setting{Promises: []Promise{{Claim: claim, Except: except}}}
+		return set.In(Deployment{}).Warning
+	}
+	require.Empty(t, warning(checkers.NoCrash, "clock,partition,disk"))
+	require.Empty(t, warning(checkers.Linearizable, "power"))
+	require.Contains(t, warning(checkers.NoCrash, "clock,power"), "no-crash is also checked under power")
+	require.Contains(t, warning(checkers.Tested, "clock"), "tested is also checked under clock")
 }
 
 func TestAnExceptedTargetCoversEveryVariant(t *testing.T) {

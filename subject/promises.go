@@ -2,7 +2,6 @@ package subject
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -121,24 +120,22 @@ const (
 		harness.RollsBack | harness.LimitsMemory | harness.LimitsDescriptors
 )
 
-// checkExcept returns an error if the exceptions of a promise are invalid, or would have no effect.
-func (set *Setting) checkExcept(p Promise) error {
-	if err := set.checkFaults(p.Except); err != nil {
-		return err
-	}
-	except, _ := set.parseFaults(p.Except) // it is valid
-	claim, _ := checkers.Define(p.Claim)
-	for _, f := range except {
-		switch {
-		case claim.Always == "":
-		case p.Claim != checkers.NoCrash:
-			return errors.New("every run checks that claim, so it can have no exceptions: remove them")
-		case !f.Traits().Any(skewing | isolating | depriving):
-			return fmt.Errorf("a node may stop itself only under clock faults, partitions, disk errors and resource "+
-				"limits: remove %s, or list it as not-applicable (in Go, Unfelt)", f)
+// needlessException returns a warning about the first exception that has no effect, or "".
+func (set *Setting) needlessException() string {
+	for _, p := range set.Promises {
+		if claim, _ := checkers.Define(p.Claim); claim.Always == "" {
+			continue
+		}
+
+		except, _ := set.parseFaults(p.Except) // Validate reports the error.
+		for _, f := range except {
+			if p.Claim != checkers.NoCrash || !f.Traits().Any(skewing|isolating|depriving) {
+				return fmt.Sprintf("setting %s: %s is also checked under %s: remove that exception, "+
+					"or list the fault as not-applicable (in Go, Unfelt)", set.Name, p.Claim, f)
+			}
 		}
 	}
-	return nil
+	return ""
 }
 
 // forbiddenFences returns [Deployed.ForbiddenFences] for the faults of a run.

@@ -21,6 +21,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
@@ -225,6 +226,8 @@ type Deployed struct {
 	Partial bool
 	// ForbiddenFences lists the conditions under which a node must not stop itself. A promise of no-crash sets it.
 	ForbiddenFences []harness.Fence
+	// Warning describes a part of the setting that has no effect, if there is one.
+	Warning string
 	// Wrong reports an invalid configuration, such as inconsistent numbers.
 	Wrong error
 	// Unfit reports that the workload is unsupported, or that a fault does not apply. A matrix omits
@@ -315,21 +318,12 @@ func (s *Subject) Validate() error {
 					set.Name, s.Name, c, checkers.ListClaims(checkers.Claims()))
 			}
 		}
-		for i, p := range set.Promises {
-			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
-				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, "+
-					"with all excluded faults in its except", set.Name, s.Name, p.Claim)
-			}
+		for _, p := range set.Promises {
 			if _, known := checkers.Define(p.Claim); !known {
 				return fmt.Errorf("setting %s of subject %s promises %q, which is not a claim; the claims are: %s",
 					set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
 			}
-			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
-				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: "+
-					"add one that can to the subject's Workloads", set.Name, s.Name, p.Claim,
-					strings.Join(s.workloads(), ", "))
-			}
-			if err := set.checkExcept(p); err != nil {
+			if err := set.checkFaults(p.Except); err != nil {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w",
 					set.Name, s.Name, p.Claim, p.Except, err)
 			}
@@ -346,7 +340,29 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("subject %s, Grid: %w", s.Name, err)
 		}
 	}
-	return s.validateOptions()
+	if err := s.validateOptions(); err != nil {
+		return err
+	}
+	return refusal.OfNewRuns(s.findMistake())
+}
+
+// findMistake has the checks without which a run is still possible. Every new check of an existing field belongs here,
+// so that it does not apply to stored runs.
+func (s *Subject) findMistake() error {
+	for _, set := range s.Settings {
+		for i, p := range set.Promises {
+			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
+				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, "+
+					"with all excluded faults in its except", set.Name, s.Name, p.Claim)
+			}
+			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
+				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: "+
+					"add one that can to the subject's Workloads", set.Name, s.Name, p.Claim,
+					strings.Join(s.workloads(), ", "))
+			}
+		}
+	}
+	return nil
 }
 
 // missing reports whether there is no System: nil, a nil pointer, or a struct that embeds
@@ -467,7 +483,8 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	out := Deployed{
 		System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native,
 		Survives: set.survives(d), Wrong: wrong, ForbiddenFences: set.forbiddenFences(d.Faults),
-		N: layout.N, R: layout.R, W: layout.W, Nodes: layout.nodes,
+		Warning: set.needlessException(),
+		N:       layout.N, R: layout.R, W: layout.W, Nodes: layout.nodes,
 	}
 	out.Expect = func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -44,6 +45,8 @@ type Spec struct {
 	ClientsEnv []string
 	// MaxValueSize is the size of the largest value that the system accepts, or 0; see [harness.SizeLimited].
 	MaxValueSize int
+	// Stored means that the spec is that of a stored run, so New accepts options that are refused only for new runs.
+	Stored bool `json:"-"`
 }
 
 // A Role is a group of nodes that run the same software in the same way.
@@ -124,7 +127,7 @@ func New(spec Spec) (harness.System, error) {
 		return nil, errors.New("there is no driver")
 	}
 	info, err := spec.Driver.Describe()
-	if err != nil {
+	if refusal.Applies(err, spec.Stored) {
 		return nil, err
 	}
 	s := &system{spec: spec, info: info}

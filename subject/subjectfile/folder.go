@@ -55,13 +55,16 @@ func newFolder(path string, text []byte) (*folder, error) {
 	return f, err
 }
 
+// isCopy reports whether the folder is the one that a run directory keeps.
+func (f *folder) isCopy() bool { return len(f.dirs) > 1 }
+
 // locate returns the absolute path of a file or directory that the subject file names.
 func (f *folder) locate(name string) (string, error) {
 	dirs := f.dirs
 	switch clean := filepath.Clean(name); {
 	case filepath.IsAbs(name):
 		dirs = []string{""}
-	case len(dirs) > 1 && (clean == "." || !filepath.IsLocal(clean)):
+	case f.isCopy() && (clean == "." || !filepath.IsLocal(clean)):
 		dirs = dirs[1:] // these exist beside a copy too, but mean something else
 	}
 	for _, dir := range dirs {

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -110,12 +111,15 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 			}
 		}
 	}
-	if err := cmp.Or(l.doc.CheckVars(used), l.declareOptions(s, assembled)); err != nil {
+	if err := refusal.OfNewRuns(l.doc.CheckVars(used)); refusal.Applies(err, l.folder.isCopy()) {
+		return nil, err
+	}
+	if err := l.declareOptions(s, assembled); err != nil {
 		return nil, err
 	}
 	l.secrets = append(l.secrets, findSecrets(slices.Collect(maps.Keys(texts)))...)
 	s.Doc = cmp.Or(s.Doc, "the system of the subject file")
-	if err := s.Validate(); err != nil {
+	if err := s.Validate(); refusal.Applies(err, l.folder.isCopy()) {
 		return nil, l.doc.At(0, err)
 	}
 	return s, nil
@@ -145,7 +149,7 @@ func (l *loader) setting(
 
 func (l *loader) host() assemble.Host {
 	return assemble.Host{Getenv: os.LookupEnv, Locate: l.folder.locate, Read: l.folder.read, Build: l.folder.build,
-		Budget: &l.budget}
+		Budget: &l.budget, Stored: l.folder.isCopy()}
 }
 
 // system returns a setting's complete configuration.

@@ -23,6 +23,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/http"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/internal/base/refusal"
 )
 
 // Driver holds the options. Read, Write and either Value or Siblings are required.
@@ -158,13 +159,22 @@ func (d Driver) operations() (all []operation) {
 // Describe implements [driver.Driver]. It also checks the options against the .proto files, if there are any.
 func (d Driver) Describe() (driver.Info, error) {
 	h, err := d.http()
-	if err == nil && d.hasSchema() {
-		_, err = d.checkedSchema()
-	}
 	if err != nil {
 		return driver.Info{}, fmt.Errorf("grpc driver: %w", err)
 	}
-	return h.Describe()
+
+	var misfit error
+	if d.hasSchema() {
+		if _, err := d.checkedSchema(); err != nil {
+			misfit = fmt.Errorf("grpc driver: %w", err)
+		}
+	}
+
+	info, err := h.Describe()
+	if err != nil {
+		return info, cmp.Or(misfit, err)
+	}
+	return info, refusal.OfNewRuns(misfit)
 }
 
 // Ready implements [driver.Driver].

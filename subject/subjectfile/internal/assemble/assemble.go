@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/cluster"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -36,6 +37,8 @@ type Host struct {
 	// Lenient skips the files and environment variables that the machine lacks. The setting can then be
 	// listed and searched for passwords, but must not run.
 	Lenient bool
+	// Stored means that the file belongs to a stored run; see package refusal.
+	Stored bool
 }
 
 // Build is a located Dockerfile.
@@ -113,7 +116,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		return Result{}, err
 	}
 	info, err := options.Describe()
-	if err != nil {
+	if refusal.Applies(err, host.Stored) {
 		return Result{}, &Error{Line: system.Driver.Line, Err: err}
 	}
 	ofVars := len(a.texts)
@@ -121,6 +124,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if err != nil {
 		return Result{}, err
 	}
+	spec.Stored = host.Stored
 	a.inferTopology(a.texts[ofVars:], &info)
 	spec.Name, spec.Driver = subjectName, options
 	if subjectName == driverName {
