@@ -148,6 +148,9 @@ func (w *World) Close(context.Context) error {
 	return nil
 }
 
+// PeakMemory estimates how many bytes the nodes and the clients have needed at most. Call it after Close.
+func (w *World) PeakMemory() int64 { return w.cluster.PeakMemory() }
+
 func (w *World) shut() {
 	w.finishSnapshots()
 	w.loop.Close()

@@ -3,6 +3,8 @@ package workpool
 import (
 	"cmp"
 	"io/fs"
+	"math"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,13 +34,37 @@ func (c cgroup) usage(host usage) usage {
 	if seconds > 0 && c.quota() > 0 {
 		u.busy = seconds * ticksPerSecond
 	}
-	limit := cmp.Or(c.field("memory.max", 0), c.field("memory/memory.limit_in_bytes", 0))
+	limit := c.memoryLimitOf(".")
 	if limit > 0 {
 		used := cmp.Or(c.field("memory.current", 0), c.field("memory/memory.usage_in_bytes", 0))
 		cache := cmp.Or(c.named("memory.stat", "inactive_file"), c.named("memory/memory.stat", "total_inactive_file"))
 		u.available = max(0, limit-used+cache) / 1024
 	}
 	return u
+}
+
+// memoryLimit returns the lowest limit in bytes of a process's group and its ancestors, or infinity. The membership has
+// the form of /proc/self/cgroup.
+func (c cgroup) memoryLimit(membership string) float64 {
+	lowest := math.Inf(1)
+	for line := range strings.Lines(membership) {
+		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
+		if len(fields) < 3 || (fields[1] != "" && fields[1] != "memory") {
+			continue
+		}
+
+		dir := "."
+		for name := range strings.SplitSeq(fields[2], "/") { // The first name is empty, and stands for the root.
+			dir = path.Join(dir, name)
+			lowest = min(lowest, cmp.Or(c.memoryLimitOf(dir), lowest))
+		}
+	}
+	return lowest
+}
+
+// memoryLimitOf returns the limit of one group in bytes, or 0.
+func (c cgroup) memoryLimitOf(dir string) float64 {
+	return cmp.Or(c.field(path.Join(dir, "memory.max"), 0), c.field(path.Join("memory", dir, "memory.limit_in_bytes"), 0))
 }
 
 // field returns the number at a position in a file.

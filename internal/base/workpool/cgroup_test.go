@@ -66,6 +66,7 @@ func FuzzCgroup(f *testing.F) {
 	f.Add("50000 100000", "usage_usec 7\ninactive_file")
 	f.Fuzz(func(t *testing.T, limit, stat string) {
 		c := group(limit, stat)
+		require.Positive(t, c.memoryLimit("0::/"+stat))
 		u := c.usage(host)
 		require.GreaterOrEqual(t, min(c.quota(), u.busy, u.available), 0.0)
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -116,9 +117,13 @@ func (s *Spec) mostOps() float64 {
 	return ops
 }
 
-// FitsMemory returns an error if this many concurrent runs would exhaust the machine's memory.
+// FitsMemory returns an error if this many concurrent runs would exhaust the memory of the machine or the container.
 func (s *Spec) FitsMemory(runs int) error {
-	need, have := s.Memory()*float64(runs), float64(rangecheck.Memory())
+	need := s.Memory() * float64(runs)
+	have := float64(workpool.Memory())
+	if s.stored || s.Rate == 0 { // Checking a run, or one without a rate, may need far less than the estimate.
+		have = float64(rangecheck.Memory())
+	}
 	if need <= have {
 		return nil
 	}
@@ -127,7 +132,7 @@ func (s *Spec) FitsMemory(runs int) error {
 	if runs > 1 {
 		at = fmt.Sprintf(", %d of them at a time", runs)
 	}
-	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.0f GiB of memory, but this machine has %.0f: "+
+	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.1f GiB of memory, but this machine has %.1f: "+
 		"use a shorter --duration, a lower --rate, fewer --keys, or --max-ops",
 		s.mostOps(), s.Keys, at, need/gib, have/gib)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -161,4 +162,17 @@ func TestPromisesAreOfWhatCanBeDrawn(t *testing.T) {
 			require.False(t, d.Expect(checkers.Available).Holds)
 		}
 	}
+}
+
+func TestAContainersMemoryLimitsOnlyNewRuns(t *testing.T) {
+	s := spec("abd", "none", 1)
+	s.SetDuration(time.Second)
+	record := executed(t, s).Record()
+
+	actual := workpool.Memory
+	defer func() { workpool.Memory = actual }()
+	workpool.Memory = func() int64 { return 1 << 10 }
+	require.ErrorContains(t, s.Validate(), "GiB of memory")
+	_, err := experiment.FromRecord(record, subjects)
+	require.NoError(t, err)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -180,6 +181,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if logf := o.Logf; logf != nil {
 		o.Logf = func(format string, args ...any) { logf("%s", secrets.Text(fmt.Sprintf(format, args...))) }
 	}
+	r.warnOnce(&o)
 	if r.world.Compiled {
 		if record.Programs, err = r.build(ctx, &o); err != nil {
 			return nil, secrets.Error(err)
@@ -188,6 +190,14 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	preflight, err := r.checkClient(ctx, &test, &o)
 	if err != nil {
 		return nil, secrets.Error(err)
+	}
+	var world harness.World
+	if r.world.Compiled && o.player == nil {
+		release, err := r.takeMemory(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { release(world) }()
 	}
 	if o.InGoTest && r.world.Simulated && o.player == nil { // a script may wait for another test
 		release, err := workpool.TakeProcessor(ctx)
@@ -214,7 +224,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		o.Progress = reportingSteady(ctx, o.Progress)
 	}
 	options := trial.Options{
-		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
+		Start: func(ctx context.Context) (_ harness.World, err error) {
+			world, err = r.world.start(r, ctx, start)
+			return world, err
+		},
 		Claims:   record.Claims,
 		Unasked:  r.spec.Claims == nil,
 		Judge:    judge,
@@ -246,6 +259,18 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		defer o.player.own.close()
 	}
 	return trial.Run(ctx, test, options)
+}
+
+// warned has the warnings about settings that this process has printed.
+var warned sync.Map
+
+func (r *Run) warnOnce(o *Options) {
+	if r.deployed.Warning == "" || o.Logf == nil {
+		return
+	}
+	if _, printed := warned.LoadOrStore(r.deployed.Warning, true); !printed {
+		o.Logf("%s", r.deployed.Warning)
+	}
 }
 
 // reportingSteady wraps a progress function, which may be nil, to notify the run's pool when the load begins.

@@ -5,3 +5,10 @@ var (
 	ShrinkAsPrograms = programEffort.shrink
 	ShrinkRecipe     = realEffort.shrink
 )
+
+// Footprint returns the measured bytes per node of a setting.
+func Footprint(subject, setting string) int64 {
+	footprints.Lock()
+	defer footprints.Unlock()
+	return footprints.perNode[[2]string{subject, setting}]
+}

@@ -52,6 +52,7 @@ func TestProgramsAreRecorded(t *testing.T) {
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
 	require.Equal(t, checkers.Held, out.Result(checkers.Linearizable).Verdict, out.Story())
+	require.Greater(t, experiment.Footprint("kv", "only"), int64(1<<20), "the run measures its programs")
 
 	record := out.Record()
 	again, err := experiment.FromRecord(record, []*subject.Subject{of})

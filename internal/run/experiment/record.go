@@ -71,6 +71,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
+	s.stored = true
 	s.unpaced = !t.PaceStuck && s.needsPacing()
 	s.failovers = newFailoverLog()
 	if t.World != Program {
@@ -125,5 +126,6 @@ func FromFailure(t results.Test, of *subject.Subject) (Spec, error) {
 	t.Programs = results.Programs{}
 	s, err := FromRecord(t, []*subject.Subject{of})
 	s.fixedPhases = false
+	s.stored = false
 	return s.WithWaits(), err
 }

@@ -51,6 +51,8 @@ type Spec struct {
 	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did
 	// then: no phase is extended, and definite errors do not reopen a client.
 	fixedPhases bool
+	// stored marks the spec of a stored run, and its variations.
+	stored bool
 	// unpaced marks a stored plan without PaceStuck, which must keep its history.
 	unpaced bool
 	// failovers is shared by the copies of a spec from [Default] or [FromRecord]. A campaign should therefore derive

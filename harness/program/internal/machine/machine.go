@@ -40,6 +40,8 @@ type Machine struct {
 	ops     ops
 	felt    harness.Felt
 
+	peakMemory int64 // in bytes, of the processes that have ended
+
 	exitStack stacks.Stack // of the latest process, for Config.Files
 
 	clocks skew.Clocks

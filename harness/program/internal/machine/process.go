@@ -171,6 +171,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	p.fuel = instance.ExportedGlobal(wasm.Fuel).(api.MutableGlobal)
 	p.fuel.Set(p.c.fuel)
 	defer p.unmapAll()
+	defer p.notePeakMemory()
 	if p.meter.Meter != nil {
 		p.startMeter()
 		defer p.stopMeter()

@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/tetratelabs/wazero/experimental"
+
+	"github.com/assay-chaos/assay/internal/base/workpool"
 )
 
 // recycler gives processes the memory of earlier ones. Runs follow each other, with the
@@ -16,7 +18,7 @@ type recycler struct {
 }
 
 // maxKept is how much memory that no process has is kept, of one program.
-const maxKept = 2<<30 - 1
+func maxKept() int { return int(min(2<<30-1, workpool.Memory()/8)) }
 
 // largeGrowth is a step by which memory grows for a mapping or a buffer, most of which is never touched.
 const largeGrowth = 32 << 20
@@ -76,7 +78,7 @@ func (m *recycled) Free() {
 	r := m.home
 	r.Lock()
 	defer r.Unlock()
-	if m.all = m.all[:0]; !m.sparse && m.used <= maxKept-r.kept {
+	if m.all = m.all[:0]; !m.sparse && m.used <= maxKept()-r.kept {
 		r.free, r.kept = append(r.free, m), r.kept+m.used
 	} else {
 		m.giveBack()
