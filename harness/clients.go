@@ -49,6 +49,7 @@ type slot struct {
 	err      error      // of op, once it has completed
 	id       int        // op's ID in the recorder
 	route    uint64     // op's gen.Op.Route
+	offered  int32      // the key that the generator chose for op
 	extra    *extraRead // nil if op is the generator's
 
 	transcriber atomic.Pointer[transcriber] // of the latest operation that the worker started

@@ -64,6 +64,12 @@ func (c Condition) Validate() error {
 // mostAwaitedWrites bounds the wait for a fault that only a rare event triggers.
 const mostAwaitedWrites = 350
 
+// A wait for several writes lasts up to usualWrites, and up to slowWrites while more are being acknowledged.
+const (
+	usualWrites = 5 * time.Second
+	slowWrites  = 30 * time.Second
+)
+
 // await waits for a condition, and notes if it was not met in time.
 func (s *stepper) await(ctx context.Context, c Condition) {
 	switch c {
@@ -94,13 +100,14 @@ func (s *stepper) await(ctx context.Context, c Condition) {
 
 func (s *stepper) awaitService(ctx context.Context) bool {
 	rejoining := func(e *episode) bool { return e.mayHeal.Load() && !e.done.Load() }
-	if !s.disabled() { // A node may need its peers to become ready. Test.StartTimeout bounds this wait.
+	if !s.anyFaultActive() { // A node may need its peers to become ready. Test.StartTimeout bounds this wait.
 		s.thinned(ctx, history.Never, func() bool { return !slices.ContainsFunc(s.episodes.all(), rejoining) })
 	}
 	return s.awaitWrites(ctx, 1)
 }
 
-// awaitWrites requires one write, and then waits for the others for as long as the rate of the load permits.
+// awaitWrites requires one write, and then waits for the others for as long as the system makes progress. It
+// reports whether there was one.
 func (s *stepper) awaitWrites(ctx context.Context, writes int) bool {
 	s.traffic.count(s.now())
 	s.bursts.begin(s.now())
@@ -108,9 +115,27 @@ func (s *stepper) awaitWrites(ctx context.Context, writes int) bool {
 	if !s.expect(s.poll(ctx, func() bool { return reached(1) }), "no write was acknowledged") {
 		return false
 	}
-	const longest = 5 * time.Second
-	for end := s.now() + int64(longest); !reached(writes) && s.now() < end && s.pause(ctx); {
+
+	began := s.now()
+	for !reached(writes) && s.now() < began+int64(usualWrites) && s.pause(ctx) {
 		s.bursts.begin(s.now())
+	}
+
+	longest := slowWrites
+	if s.patient {
+		longest = 3 * slowWrites
+	}
+	for !s.test.ShortWaits && !reached(writes) {
+		count := s.traffic.acknowledged()
+		shortfall := fmt.Sprintf("only %d of %d writes were acknowledged", count, writes)
+		if s.now() >= began+int64(longest) { // The system serves, so the later steps are still useful.
+			s.missed.CompareAndSwap(nil, &shortfall)
+			break
+		}
+		s.bursts.begin(s.now())
+		if !s.expect(s.poll(ctx, func() bool { return reached(count + 1) }), shortfall) {
+			break
+		}
 	}
 	return true
 }

@@ -52,7 +52,7 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 			d.record.Failed, d.record.Own = step.Failed, step.Own
 			d.proceed(ctx, 0, func() bool { return len(d.calls) == 0 })
 			if d.hasRegisters() { // a later write would hide what the faults did to a key
-				d.load.replaced = map[int32]int32{}
+				d.load.freshKeys = true
 			}
 			d.healAll(ctx)
 			return d.err

@@ -139,6 +139,9 @@ type Test struct {
 	// KeepClients disables reopening a client after [Definite] errors. It is needed to replay runs
 	// saved by earlier versions.
 	KeepClients bool
+	// ShortWaits lets the load end during an outage, and ends a step's wait for a number of writes after 5 s. It is
+	// needed to replay runs saved by earlier versions.
+	ShortWaits bool
 	// Settle limits how long replicas may take to converge after the clients stop. The final replica
 	// states are read when all replicas agree and have every acknowledged register write, or when
 	// Settle expires.

@@ -43,8 +43,7 @@ type load struct {
 
 	scripted  bool // a script is running
 	suspended bool // the script wants no operations from the generator
-	// replaced maps a substitute key to the generator's. It is nil unless the load must leave its earlier keys alone.
-	replaced map[int32]int32
+	freshKeys bool // the load must leave its earlier keys alone
 
 	places   []int // the workers' nodes
 	balanced int32 // the number of membership changes when places was last balanced
@@ -156,8 +155,11 @@ func (l *load) offer(now int64) (next int64, err error) {
 		if err := l.checkInstant(now); err != nil {
 			return 0, err
 		}
-		op.Key = l.substitute(op.Key)
 		l.place(op.Worker)
+		s := &l.clients.slots[op.Worker]
+		s.offered = op.Key
+		op.Key = l.substitute(op.Key)
+		op.Key = l.recovery.keyFor(op, s.node)
 		l.idle.Remove(op.Worker)
 		l.clients.invoke(op, l.drawOptions(op.F, now), now)
 	}
@@ -166,12 +168,10 @@ func (l *load) offer(now int64) (next int64, err error) {
 
 // substitute returns the key to use in place of the generator's.
 func (l *load) substitute(key int32) int32 {
-	if l.replaced == nil {
+	if !l.freshKeys {
 		return key
 	}
-	fresh := l.addKey(l.test.Workload.Keys[key] + "-recovery")
-	l.replaced[fresh] = key
-	return fresh
+	return l.addKey(l.test.Workload.Keys[key] + "-recovery")
 }
 
 func (l *load) genContext(now int64) gen.Context {
@@ -278,9 +278,9 @@ func (l *load) update(worker int) (err error) {
 	}()
 	s := &l.clients.slots[worker]
 	op := &s.op
-	if key, ok := l.replaced[op.Key]; ok {
+	if op.Key != s.offered {
 		offered := *op
-		offered.Key = key
+		offered.Key = s.offered
 		op = &offered
 	}
 	l.gen = l.gen.Update(l.genContext(s.op.Return),
@@ -333,14 +333,21 @@ func (l *load) tick(ctx context.Context) error {
 // history.
 func (l *load) drain(ctx context.Context) error {
 	// The clients' own time limits end the operations, even if the run was interrupted.
-	ctx = context.WithoutCancel(ctx)
+	if err := l.awaitInFlight(context.WithoutCancel(ctx)); err != nil {
+		return err
+	}
+	l.clients.abandon()
+	return nil
+}
+
+// awaitInFlight waits until the operations in flight have completed, or have exceeded their timeout by drainGrace.
+func (l *load) awaitInFlight(ctx context.Context) error {
 	end := l.now() + int64(l.test.OpTimeout+drainGrace)
 	for l.clients.inFlight > 0 && l.now() < end {
 		if err := l.collect(ctx, end); err != nil {
 			return err
 		}
 	}
-	l.clients.abandon()
 	return nil
 }
 

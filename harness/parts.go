@@ -5,6 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/uptime"
 )
 
 // run orders the phases of a run. Its parts own all other state.
@@ -96,7 +97,10 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		invariants: invariants, outage: outage, quiet: quiet,
 		rejections: &rejections{env: env, episodes: episodes, wasServed: map[requestKind]bool{}},
 	}
-	recovery := &recovery{env: env, roster: roster, delay: delay, bursts: bursts, ready: ready, patience: t.Recovery}
+	recovery := &recovery{
+		env: env, roster: roster, delay: delay, bursts: bursts, ready: ready, patience: t.Recovery,
+		activity: activity, services: uptime.NewTracker(int64(t.RecoverWithin)),
+	}
 	conns := &connector{env: env, epochs: epochs}
 	clients := &clients{
 		env: env, roster: roster, leaders: leaders, sampler: sampler, quiet: quiet, stopping: stopping,

@@ -7,16 +7,21 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/uptime"
 )
 
 // recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
 // member serves every kind of operation, and transactions that write commit.
 type recovery struct {
 	*env
-	roster *roster
-	delay  *planDelay
-	bursts *bursts
-	ready  *readiness
+	roster   *roster
+	delay    *planDelay
+	bursts   *bursts
+	ready    *readiness
+	activity *faultActivity
+
+	services   *uptime.Tracker
+	confirming bool // see run.confirmService
 
 	kinds    []history.F   // that were invoked in the run
 	writers  []int         // nodes that committed a writing transaction before the faults
@@ -39,7 +44,7 @@ type probeKey struct {
 // commitsAt returns the key of the probe for the transactions that write, at a node or at anyNode.
 func commitsAt(node int) probeKey { return probeKey{node: node} }
 
-const anyNode = -2
+const anyNode = uptime.AnyNode
 
 // probe tracks the calls of one function at one node since the recovery phase began.
 type probe struct {
@@ -70,6 +75,9 @@ func (t *Test) shortestRecovery() time.Duration {
 // open starts to follow a recovery phase that begins at the given time.
 func (v *recovery) open(begin int64) {
 	v.begin, v.end = begin, begin+int64(v.test.Recovery)
+	for _, o := range v.services.Open { // These stay open, but a fault may have intervened.
+		o.From = history.Never
+	}
 	if v.test.RecoverWithin > 0 {
 		v.probes, v.answered, v.hangs = map[probeKey]*probe{}, map[int]bool{}, map[probeKey]*hang{}
 	}
@@ -115,6 +123,10 @@ func (v *recovery) invoked(op *history.Op, txn history.Txn) {
 // completed notes the outcome of a call. After an outage the load goes on for half of the planned
 // phase, because other claims need operations on the recovered system.
 func (v *recovery) completed(op *history.Op, txn history.Txn, planned time.Duration) {
+	if v.test.Script == nil || v.probes != nil { // The load cannot repeat a script's operations.
+		faulty := v.activity.inForce.Load() > 0 || op.Call < v.activity.lastHealed.Load()
+		v.services.Note(0, op, txn, faulty)
+	}
 	if op.Return < int64(v.test.Before) && op.Served() && txn.Writes() && !slices.Contains(v.writers, int(op.Node)) {
 		v.writers = append(v.writers, int(op.Node))
 	}
@@ -174,7 +186,7 @@ func (v *recovery) noteHang(op *history.Op) {
 }
 
 // awaitsHang reports whether a function may hang at a node, and its calls do not yet show that for the whole bound.
-// Simulated runs are many, and stored ones must replay, so they wait only after several timeouts.
+// The histories of stored runs depend on these thresholds. [run.confirmService] waits for the outages that they miss.
 func (v *recovery) awaitsHang(k probeKey) bool {
 	h := v.hangs[k]
 	const refusals = 10 // more than conflicts usually cause

@@ -365,13 +365,27 @@ func (r *run) recover(ctx context.Context) error {
 	v.open(r.phase(history.PhaseRecovery))
 	defer v.close()
 	err := r.load.run(ctx, v.end, nil)
-	recovered := func() bool { return v.recovered(r.load.genDone) && !v.awaitsCall(r.clients.slots) }
-	if err != nil || r.test.RecoverWithin <= 0 || r.stopping.stopped || recovered() {
+	if err != nil || r.test.RecoverWithin <= 0 || r.stopping.stopped {
 		return err
+	}
+
+	err = r.extendRecovery(ctx)
+	if err != nil || r.test.ShortWaits || r.stopping.stopped || v.unserved {
+		return err
+	}
+	return r.confirmService(ctx)
+}
+
+// extendRecovery continues the load until every member has served every kind of operation once.
+func (r *run) extendRecovery(ctx context.Context) error {
+	v := r.recovery
+	recovered := func() bool { return v.recovered(r.load.genDone) && !v.awaitsCall(r.clients.slots) }
+	if recovered() {
+		return nil
 	}
 	v.retireDamaged(ctx)
 	r.failFast.schedule(v.end)
-	err = r.load.run(ctx, v.end, func() bool {
+	err := r.load.run(ctx, v.end, func() bool {
 		return recovered() || (v.waiting && r.failFast.ends(ctx, WaitRecovery, false))
 	})
 	v.noteUnserved()

@@ -18,6 +18,7 @@ type stepper struct {
 
 	patient bool
 	stuck   bool          // a wait has failed without any fault
+	stalled bool          // some wait has failed
 	latest  *episode      // that was injected, or nil
 	leader  *election     // that the latest aim has found, or nil
 	slowest time.Duration // of the waits that succeeded
@@ -183,8 +184,8 @@ func (s *stepper) inForce(traits Traits) (faults []Fault) {
 	return faults
 }
 
-// disabled reports whether a fault may keep a correct system from serving.
-func (s *stepper) disabled() bool { return s.inForce(^Traits(0)) != nil }
+// anyFaultActive reports whether a fault may keep a correct system from serving.
+func (s *stepper) anyFaultActive() bool { return s.inForce(^Traits(0)) != nil }
 
 // spared returns the members whose processes no fault has stopped.
 func (s *stepper) spared() []int {
@@ -198,9 +199,9 @@ func (s *stepper) spared() []int {
 // patience returns the bound of a wait; see [Waits.Patient].
 func (s *stepper) patience() time.Duration {
 	switch {
-	case !s.disabled():
+	case !s.anyFaultActive():
 		return s.test.RecoverWithin + 4*s.test.OpTimeout
-	case s.missed.Load() != nil: // The system does not serve under these faults.
+	case s.stalled: // The system does not serve under these faults.
 		return s.test.OpTimeout
 	}
 	return s.reaction()
@@ -240,7 +241,8 @@ func (s *stepper) thinned(ctx context.Context, end int64, met func() bool) bool 
 func (s *stepper) expect(met bool, otherwise string) bool {
 	if !met {
 		s.missed.CompareAndSwap(nil, &otherwise)
-		s.stuck = !s.disabled()
+		s.stalled = true
+		s.stuck = !s.anyFaultActive()
 	}
 	return met
 }

@@ -146,6 +146,9 @@ type Plan struct {
 	// PaceStuck is set in test.json if the run is brief or changes the membership, except by earlier versions; see
 	// harness.Test. A specification need not set it.
 	PaceStuck bool `json:"pace_stuck,omitempty"`
+	// FullWaits is set in test.json, except by earlier versions; see harness.Test.ShortWaits. A specification need
+	// not set it.
+	FullWaits bool `json:"full_waits,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.

@@ -47,7 +47,7 @@ func TestAHangIsNotChance(t *testing.T) {
 
 func TestANodeThatHangsAfterItHasRecovered(t *testing.T) {
 	const second = int64(1e9)
-	for end, want := range map[int64]verdict.Verdict{9: verdict.Held, 14: verdict.Broken} {
+	for end, want := range map[int64]verdict.Verdict{2: verdict.Held, 9: verdict.Unknown, 14: verdict.Broken} {
 		r := recovery{h: &history.History{}, nodes: []int{0}, bound: 10 * second, end: end * second, minTries: 3}
 		r.kinds = []history.F{history.Read}
 		for i := range end {

@@ -18,7 +18,7 @@ import (
 
 // RecoveryOptions bound the recovery.
 type RecoveryOptions struct {
-	// Within is how long after the start of the recovery phase every node
+	// Within is how long after the healing of the last fault every node
 	// must serve again. When zero it is the bound in the run's account, or
 	// [harness.DefaultRecoverWithin]. It is never shortened: if the clients stop
 	// before it and a node has not served, the verdict is unknown.
@@ -36,6 +36,7 @@ type RecoveryOptions struct {
 // healed: at each member that serves clients, whether they asked it or
 // not, an operation of each kind that the history has is ok within the bound.
 // Transactions that write must also commit; see [recovery.services].
+// No outage since the last fault, even of one key, may reach the bound; see [recovery.judgeOutages].
 // Where calls keep failing at the nodes that do serve, as under contention, it takes more
 // failures to accuse a node: so many that chance does not explain them.
 func RecoversWith(opts RecoveryOptions) verdict.Checker {
@@ -79,7 +80,10 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		}
 		r := recovery{h: h, nodes: servingIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
 		r.overloads, r.kinds = overloadsOf(in), workloadKinds(in)
+		r.lead = max(r.start-healedAt(in), 0)
+		r.unread = unreadKeys(in)
 		for i := range h.Faults {
+			r.damaged = r.damaged || in.Account.Traits(&h.Faults[i]).Any(damagesRecords)
 			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
 				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
 			}
@@ -101,12 +105,18 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 	}
 }
 
+// damagesRecords are the faults after which a correct node may refuse single keys.
+const damagesRecords = harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack | harness.IgnoresSyncs
+
 type recovery struct {
 	h                 *history.History
 	nodes             []int       // that must serve, ascending
 	kinds             []history.F // that they must serve
 	start, end, bound int64
 	calm              int64 // from when no fault lingers
+	lead              int64 // by how much the last healing precedes start
+	damaged           bool  // see damagesRecords
+	unread            []unreadKey
 	minTries          int
 	overloads         overloads
 }
@@ -237,7 +247,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	}
 	res = r.judgeKinds(res, all, got)
 	if res.Verdict == verdict.Held || res.Code == code.NoEvidence {
-		res = r.judgeRelapses(res, all, got)
+		res = r.judgeOutages(res, all)
 	}
 	return res
 }
@@ -283,7 +293,7 @@ func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serv
 		kind, name := k.names()
 		usuallyFailing, period := failing[k.f.ReadOnly()], "after recovery"
 		if k.commits {
-			usuallyFailing = func() float64 { return r.conflictRate(k, r.start) }
+			usuallyFailing = func() float64 { return r.conflictRate(k) }
 			period = "without faults"
 		}
 		switch {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/uptime"
 )
 
 // A serviceKind is a class of operations that must succeed again after healing.
@@ -17,7 +18,7 @@ type serviceKind struct {
 	commits bool
 }
 
-const anyNode = -2
+const anyNode = uptime.AnyNode
 
 func serviceOf(o *history.Op) serviceKind { return serviceKind{node: int(max(o.Node, -1)), f: o.F} }
 
@@ -83,18 +84,17 @@ func (r recovery) firstFault() int64 {
 }
 
 // conflictRate estimates how often the operations of a service fail in a working system, as under contention. It
-// counts those at all nodes, before the faults and between healing and a time.
-func (r recovery) conflictRate(k serviceKind, until int64) float64 {
+// counts those at all nodes, before the faults.
+func (r recovery) conflictRate(k serviceKind) float64 {
 	k.node = anyNode
 	firstFault := r.firstFault()
 	a := AvailabilityOf(r.h, func(o *history.Op) bool {
-		healed := o.Call >= r.start && o.Return < until
-		return (o.Return < firstFault || healed) && k.includes(r.h, o)
+		return o.Return < firstFault && k.includes(r.h, o)
 	})
 	return float64(a.Fail+a.Info+1) / float64(a.Total()+1) // few calls do not show that none fails
 }
 
 // onlyConflicts reports whether ordinary conflicts are a likely reason why a single node has not committed.
 func (r recovery) onlyConflicts(k serviceKind, s *seen) bool {
-	return k.commits && k.node != anyNode && math.Pow(r.conflictRate(k, r.start), float64(s.tries)) > 0.05
+	return k.commits && k.node != anyNode && math.Pow(r.conflictRate(k), float64(s.tries)) > 0.05
 }

@@ -73,6 +73,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	s.stored = true
 	s.unpaced = !t.PaceStuck && s.needsPacing()
+	s.shortWaits = !t.FullWaits && Simulated(t.World)
 	s.failovers = newFailoverLog()
 	if t.World != Program {
 		s.clientChecks = new(clientLog)

@@ -55,6 +55,8 @@ type Spec struct {
 	stored bool
 	// unpaced marks a stored plan without PaceStuck, which must keep its history.
 	unpaced bool
+	// shortWaits marks a stored plan without FullWaits, for the same reason.
+	shortWaits bool
 	// failovers is shared by the copies of a spec from [Default] or [FromRecord]. A campaign should therefore derive
 	// its runs from one spec.
 	failovers *failoverLog

@@ -73,6 +73,7 @@ func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
 		filled.Settle = filled.autoSettle()
 	}
 	filled.PaceStuck = !s.unpaced && s.needsPacing()
+	filled.FullWaits = !s.shortWaits
 	return filled
 }
 
@@ -101,6 +102,7 @@ func (r *Run) setWaits(t *harness.Test) {
 	s := &r.spec
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	t.PaceStuck = s.PaceStuck
+	t.ShortWaits = s.shortWaits
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 	}

@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"internal/base"},
 	{"internal/domain", "internal/campaign/tally", "internal/campaign/confidence"},
 	{"harness/history", "store"},
-	{"harness/watch"},
+	{"harness/watch", "internal/domain/uptime"},
 	{"internal/domain/watchop"},
 	{"internal/domain/etcdreport"},
 	{"internal/domain/optext"},

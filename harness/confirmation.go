@@ -1,0 +1,90 @@
+package harness
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/uptime"
+)
+
+// This file keeps a run from ending during an outage, which could be either a passing failure or a violation.
+
+// confirmService ends the recovery phase. It waits for the calls in flight, and continues the load until every open
+// outage has ended, or one has lasted for Test.RecoverWithin.
+func (r *run) confirmService(ctx context.Context) error {
+	v := r.recovery
+	v.end = r.now()
+	r.failFast.schedule(v.end)
+	over := func() bool {
+		v.waiting = !r.load.genDone && v.awaitsOutage()
+		return !v.waiting || r.failFast.ends(ctx, WaitRecovery, false)
+	}
+
+	for {
+		if err := r.load.awaitInFlight(ctx); err != nil || r.stopping.stopped || over() {
+			return err
+		}
+		v.confirming = true
+		v.retireDamaged(ctx)
+		if err := r.load.run(ctx, r.now(), over); err != nil {
+			return err
+		}
+	}
+}
+
+// awaitsOutage reports whether more load can decide an open outage. It sets v.unserved once one has reached the bound.
+func (v *recovery) awaitsOutage() bool {
+	const byChance = 1e-12 // less than the checker needs, because its estimate may differ
+	decided := func(o *uptime.Outage) bool {
+		return v.requires(o.Service) && o.Calls >= 3 && v.services.ReachesLimit(o) && v.services.Chance(o) <= byChance
+	}
+	v.unserved = slices.ContainsFunc(v.services.Open, decided)
+
+	// An unreliable system may always have some outage.
+	last := v.end + int64(2*v.test.RecoverWithin+4*v.test.OpTimeout)
+	return !v.unserved && v.now() < last && slices.ContainsFunc(v.services.Open, v.awaits)
+}
+
+// requires reports whether the claim recovers needs a service.
+func (v *recovery) requires(id uptime.Service) bool {
+	if id.Node == uptime.AnyNode {
+		return true
+	}
+	if id.Access == uptime.Writing && (len(v.writers) < 2 || !slices.Contains(v.writers, id.Node)) {
+		return false
+	}
+	return slices.Contains(v.roster.serving(), id.Node) && !slices.Contains(v.retired, id.Node)
+}
+
+// awaits reports whether the run continues for an outage. An isolated failure counts only if it precedes the
+// confirmation, because the further load may have failures of its own.
+func (v *recovery) awaits(o *uptime.Outage) bool {
+	if !v.requires(o.Service) {
+		return false
+	}
+	patience := int64(v.patience + 4*v.test.OpTimeout)
+	if o.Key != uptime.AnyKey && !movable(o.F) { // The load may have left the key for good.
+		unlikelyConflicts := o.Calls >= 10 || (o.Calls >= 3 && o.Until-o.To >= int64(v.test.OpTimeout))
+		return unlikelyConflicts && v.now()-o.Until < patience
+	}
+	return v.services.Persistent(o) || (o.From <= v.end && v.now()-max(o.Until, v.end) < patience)
+}
+
+// movable reports whether an operation stays valid with a different key.
+func movable(f history.F) bool { return f != history.Transact && f != history.Transfer && !f.Open() }
+
+// keyFor returns the key for an operation at a node: one that has an open outage, or else the generator's. After a
+// failure the generator chooses again, which shows whether the node still serves other keys.
+func (v *recovery) keyFor(op gen.Op, node int) int32 {
+	if !v.confirming || !movable(op.F) || v.services.Failing(uptime.Service{Node: node, Key: uptime.AnyKey, F: op.F}) {
+		return op.Key
+	}
+	for _, o := range v.services.Open {
+		if o.Node == node && o.F == op.F && v.awaits(o) {
+			return o.Key
+		}
+	}
+	return op.Key
+}
