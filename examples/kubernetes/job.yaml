@@ -1,4 +1,9 @@
 # A hunt in 8 shards, as an Indexed Job (Kubernetes 1.31 or later). See docs/how-to/hunt.md.
+# The volume outlives the jobs, so each hunt needs a new SEED, which also names its directory. To start a hunt:
+#
+#   kubectl delete --ignore-not-found job/assay-hunt job/assay-merge configmap/assay-hunt
+#   kubectl create configmap assay-hunt --from-literal=SEED="$(date +%s)000000"
+#   kubectl apply -f job.yaml
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -40,7 +45,8 @@ spec:
       containers:
         - name: hunt
           image: registry.example.org/assay:1
-          args: [hunt, --runs=100000, --shards=8, --jobs=2, --out=/results/shards, --known=/results/known]
+          envFrom: [{configMapRef: {name: assay-hunt}}]
+          args: [hunt, --seed=$(SEED), --runs=100000, --shards=8, --jobs=2, --out=/results/$(SEED)/shards, --known=/results/known]
           resources:
             requests: {cpu: "2", memory: 1Gi}
           volumeMounts: [{name: results, mountPath: /results}]

@@ -71,6 +71,16 @@ func TestMergeReadsWhatShardsWrite(t *testing.T) {
 	require.Contains(t, hunt.Containers[0].Args, "--out="+merge.Containers[0].Args[1])
 }
 
+func TestEachHuntHasItsOwnSeedAndDirectory(t *testing.T) {
+	hunt := jobIn(t, "job.yaml").Template.Spec.Containers[0]
+	merge := jobIn(t, "merge.yaml").Template.Spec.Containers[0]
+	require.Subset(t, hunt.Args, []string{"--seed=$(SEED)", "--out=/results/$(SEED)/shards"})
+	require.Equal(t, hunt.EnvFrom, merge.EnvFrom)
+
+	create := "kubectl create configmap " + hunt.EnvFrom[0].ConfigMapRef.Name + " --from-literal=SEED="
+	require.Contains(t, documents(t, "job.yaml")[0], create)
+}
+
 func TestSlipsAreRefused(t *testing.T) {
 	for _, slip := range []string{"backoffLimitPerIndx", "backofflimitperindex", "parallelism"} {
 		wrong := strings.Replace(documents(t, "job.yaml")[1], "backoffLimitPerIndex", slip, 1)

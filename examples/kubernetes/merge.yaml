@@ -13,7 +13,8 @@ spec:
       containers:
         - name: merge
           image: registry.example.org/assay:1
-          args: [merge, /results/shards, --out=/results/merged, --known=/results/known]
+          envFrom: [{configMapRef: {name: assay-hunt}}]
+          args: [merge, /results/$(SEED)/shards, --out=/results/$(SEED)/merged, --known=/results/known]
           volumeMounts: [{name: results, mountPath: /results}]
       volumes:
         - name: results
