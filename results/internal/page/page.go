@@ -237,10 +237,23 @@ func Picture(w io.Writer, run *rundir.Run) error {
 			m.Space = pictures.DrawSpacetime(run, &t)
 		}
 	}
-	if err := pageTemplate().ExecuteTemplate(w, "picture", &m); err != nil {
+
+	var svg strings.Builder
+	if err := pageTemplate().ExecuteTemplate(&svg, "picture", &m); err != nil {
 		return fmt.Errorf("results: drawing the picture of the messages: %w", err)
 	}
-	return nil
+
+	_, err := io.WriteString(w, strings.Map(xmlCharacter, svg.String())) // Map also replaces invalid UTF-8.
+	return err
+}
+
+// xmlCharacter replaces the characters that HTML templates let through, but that XML forbids even if they are escaped.
+func xmlCharacter(r rune) rune {
+	control := r < ' ' && r != '\t' && r != '\n' && r != '\r'
+	if control || r == 0xFFFE || r == 0xFFFF {
+		return '\uFFFD'
+	}
+	return r
 }
 
 func (m *pageModel) setVerdict(run *rundir.Run) {
