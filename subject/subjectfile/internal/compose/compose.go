@@ -56,6 +56,8 @@ type Service struct {
 // profiles, and those that they depend on. The services in omit are left out, and nothing waits for
 // them. The error lists everything that cannot be converted.
 func Load(ctx context.Context, path string, only []string, omit ...string) (Project, error) {
+	defer formatWarnings(path)()
+
 	r := &reader{}
 	if err := r.load(ctx, path, only, omit); err != nil {
 		return Project{}, fmt.Errorf("%s: %w", path, err)
@@ -188,7 +190,7 @@ func (r *reader) read(path string) {
 // readEnv records a file of variables with all its secrets, whether or not a service uses them.
 func (r *reader) readEnv(path string) {
 	r.read(path)
-	variables, _ := dotenv.GetEnvFromFile(nil, []string{path}) // the library reports what matters
+	variables, _ := dotenv.GetEnvFromFile(types.NewMapping(os.Environ()), []string{path}) // the library reports what matters
 	for name, value := range variables {
 		r.noteVariable(name, value)
 	}
