@@ -181,10 +181,14 @@ func (f *Failure) describe(r *planner.Result) {
 	f.Command, f.Path = results.JoinCommand(r.Spec.Command()), ""
 	kinds := f.Test.Failures
 	at := slices.IndexFunc(r.Findings, func(x ledger.Finding) bool { return x.Claim == kinds[0].Claim })
-	if at >= 0 {
+	switch {
+	case at >= 0:
 		f.Reason = cmp.Or(string(kinds[0].Claim), "the run failed") + ": " + r.Findings[at].Reason
 		f.Description = rundir.Description{Sentence: r.Findings[at].Sentence}
-	} else {
+	case r.Err != nil:
+		cause, _, _ := strings.Cut(r.Err.Error(), "\n")
+		f.qualify("The run could not be repeated and saved (" + cause + ").")
+	default:
 		f.qualify("The saved repetition of the run did not fail in this way.")
 	}
 	if r.Dir == nil {

@@ -85,10 +85,25 @@ func (n *night) removeUnusedRuns() {
 
 // commitOf returns the git commit of a subject's file, or else of the working directory. It is "" outside a checkout.
 func commitOf(s *subject.Subject) string {
-	git := exec.Command("git", "describe", "--always", "--dirty", "--exclude=*", "--abbrev=12")
+	dir := ""
 	if flag := s.FileFlag(); len(flag) == 2 {
-		git.Dir = filepath.Dir(flag[1])
+		dir = filepath.Dir(flag[1])
 	}
+	commit := gitOutput(dir, "describe", "--always", "--exclude=*", "--abbrev=12")
+
+	// Nightly runs and CI caches rewrite a committed list of failures, which is no change to the store.
+	exceptList := ":(top,exclude,glob)**/" + campaign.ListFile
+	changes := gitOutput(dir, "status", "--porcelain", "--untracked-files=no", "--", ":/", exceptList)
+	if commit != "" && changes != "" {
+		return commit + "-dirty"
+	}
+	return commit
+}
+
+// gitOutput returns what a git command prints, which is nothing outside a checkout.
+func gitOutput(dir string, args ...string) string {
+	git := exec.Command("git", args...)
+	git.Dir = dir
 	out, _ := git.Output()
 	return strings.TrimSpace(string(out))
 }
