@@ -29,6 +29,10 @@ type script struct {
 	Stop    stop
 	StopRun int
 	Phase   phase
+	// Failure, if it has a Type, selects the faulty store instead of the one with defects.
+	Failure failure `json:",omitzero"`
+	// RunCost replaces runCost for the faulty store.
+	RunCost time.Duration `json:",omitzero"`
 }
 
 type stop string

@@ -22,6 +22,10 @@ import (
 const serverPackage = "github.com/assay-chaos/assay/internal/dev/suites/gauntlet/server"
 
 func newSubject(s script) *assay.Subject {
+	if s.Failure.Type != "" {
+		return newFaultySubject(s)
+	}
+
 	promises := []assay.Promise{{Claim: checkers.Linearizable, Except: s.Except}, {Claim: checkers.NoLostWrites},
 		{Claim: checkers.Converges}, {Claim: checkers.Recovers}}
 	if s.Except != "" { // Stale reads must break no other promise.
