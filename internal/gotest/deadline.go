@@ -51,6 +51,9 @@ var deadlineOf = func(t *testing.T) *deadline {
 // margin is the time that a test needs to report that it does not fit.
 func (d *deadline) margin() time.Duration { return min(time.Second, d.timeout/20) }
 
+// expired reports whether only the margin is left.
+func (d *deadline) expired() bool { return d.timeout > 0 && time.Until(d.end) < d.margin() }
+
 // admits reports whether a run of a nominal length can end in time. After one refusal, none may start.
 func (d *deadline) admits(length time.Duration) bool {
 	d.mu.Lock()
@@ -139,9 +142,14 @@ func (k *test) warnBeforeTimeout() {
 func (k *test) failIfLate() {
 	k.Helper()
 	if k.deadline.missed {
-		k.Fatalf("assay: the test's required runs would not end before the timeout: %s",
-			timeoutAdvice(k.deadline.needed(k.planned, campaign.NominalTime(&k.base))))
+		k.failForTime()
 	}
+}
+
+func (k *test) failForTime() {
+	k.Helper()
+	k.Fatalf("assay: the test's required runs would not end before the timeout: %s",
+		timeoutAdvice(k.deadline.needed(k.planned, campaign.NominalTime(&k.base))))
 }
 
 // reportCut qualifies a pass if the deadline has refused an optional run. No run may be in progress.

@@ -20,6 +20,15 @@ func Untimed(t *testing.T, s *subject.Subject, opts ...Option) (run func()) {
 	return k.runAll
 }
 
+// Overrun makes every further test of this process lack the time for a run, once it has begun.
+func Overrun() {
+	deadlineOf = func(*testing.T) *deadline {
+		d := deadlineAfter(0, time.Hour)
+		d.slowest = time.Hour
+		return d
+	}
+}
+
 // LeaveTime makes every further test of this process begin near the end of a long timeout.
 func LeaveTime(left time.Duration) {
 	const timeout = 100 * time.Hour

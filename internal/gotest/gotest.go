@@ -168,7 +168,11 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
-	k := test{T: t, subject: s, call: name, opts: o, flags: &given, progress: showProgress(t), deadline: deadlineOf(t)}
+	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t)}
+	if len(worlds) > 0 && k.deadline.expired() { // Even planning takes time, and many tests may follow.
+		k.failForTime()
+	}
+	k.progress = showProgress(t)
 	k.warnBeforeTimeout()
 
 	// Only state machines are part of the test binary, and a file may be outside the module.

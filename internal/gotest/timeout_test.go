@@ -14,9 +14,12 @@ import (
 
 func TestEveryEntryPointFailsWithoutTime(t *testing.T) {
 	if entry := os.Getenv(storeIs); entry != "" {
-		gotest.LeaveTime(0)
+		gotest.Overrun()
 		switch s := store(t, "abd"); entry {
 		case "test":
+			gotest.Run(t, s, "register")
+		case "expired":
+			gotest.LeaveTime(0)
 			gotest.Run(t, s, "register")
 		case "hunt":
 			gotest.Hunt(t, s, "register")
@@ -26,7 +29,7 @@ func TestEveryEntryPointFailsWithoutTime(t *testing.T) {
 		return
 	}
 
-	for _, entry := range []string{"test", "hunt", "script"} {
+	for _, entry := range []string{"test", "expired", "hunt", "script"} {
 		out, passed := child(t, t.Name(), t.TempDir(), entry, "-assay.world=sim")
 		require.False(t, passed, out)
 		require.Regexp(t, `required runs .* use -timeout \d+m`, out)
