@@ -187,17 +187,17 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 			return nil, secrets.Error(err)
 		}
 	}
-	preflight, err := r.checkClient(ctx, &test, &o)
-	if err != nil {
-		return nil, secrets.Error(err)
-	}
 	var world harness.World
-	if r.world.Compiled && o.player == nil {
+	if r.world.Compiled && o.player == nil { // The client check starts the servers too.
 		release, err := r.takeMemory(ctx)
 		if err != nil {
 			return nil, err
 		}
 		defer func() { release(world) }()
+	}
+	preflight, err := r.checkClient(ctx, &test, &o)
+	if err != nil {
+		return nil, secrets.Error(err)
 	}
 	if o.InGoTest && r.world.Simulated && o.player == nil { // a script may wait for another test
 		release, err := workpool.TakeProcessor(ctx)
