@@ -199,7 +199,7 @@ func TestCausalSchedules(t *testing.T) {
 }
 
 func causalRun(t *testing.T, cfg Config, seed uint64, damage int) (operations, siblings int) {
-	const clients, steps = 4, 600
+	const clients, steps = 4, 800
 	rng := rand.New(rand.NewPCG(seed, 3))
 	c, err := newCluster(cfg)
 	require.NoError(t, err)
@@ -222,9 +222,18 @@ func causalRun(t *testing.T, cfg Config, seed uint64, damage int) (operations, s
 		c.ask(m, q)
 	}
 	damaged := 0
+	dots := make(map[string]Dot) // by value
 	for range steps {
 		c.mono++
 		m := c.nodes[rng.IntN(len(c.nodes))]
+		for _, rec := range m.view {
+			for _, v := range rec.siblings().Values {
+				if d, known := dots[string(v.Value)]; known && d != v.Dot {
+					t.Fatalf("seed %d: the put of %s has two dots", seed, v.Value)
+				}
+				dots[string(v.Value)] = v.Dot
+			}
+		}
 		switch dice := rng.IntN(100); {
 		case dice < 12:
 			client := rng.IntN(clients)
@@ -252,7 +261,7 @@ func causalRun(t *testing.T, cfg Config, seed uint64, damage int) (operations, s
 					where[i] = nil
 				}
 			}
-		case dice >= 96 && dice < 96+damage:
+		case dice >= 96 && dice < 96+damage && rng.IntN(4) > 0:
 			m.damage(keys[rng.IntN(len(keys))])
 			damaged++
 		case dice < 98 && m.core == nil:

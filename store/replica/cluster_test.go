@@ -377,6 +377,9 @@ func (c *cluster) heldText(r Record) string {
 func (c *cluster) packetText(p packet) string {
 	m := p.m
 	s := fmt.Sprintf("n%d→n%d ", p.from, p.to)
+	if m.Type == MsgRecord && m.Round == roundMint {
+		return s + "offer " + m.Key
+	}
 	switch m.Type {
 	case MsgMint:
 		return s + fmt.Sprintf("mint %s %q, seen %s", m.Key, m.Record.Value, contextText(m.Record.Siblings.Context))

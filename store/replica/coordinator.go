@@ -132,7 +132,7 @@ func (r *Replica) onAnswer(from NodeID, m *Message) {
 	}
 	x := r.requests[m.ID]
 	r.markIf(x != nil && x.round == m.Round && x.answered.has(from), markAnswerRepeated)
-	if m.Type == MsgMinted && (x == nil || x.round != roundMint && x.mint != nil && x.mint.stamp != m.Record.Stamp) {
+	if m.Type == MsgMinted && x == nil {
 		r.forwardLateDot(from, m)
 		return
 	}
@@ -160,8 +160,11 @@ func (r *Replica) onAnswer(from NodeID, m *Message) {
 	case m.Type == MsgStored && x.round == roundStore:
 		x.answered.add(from)
 	case m.Type == MsgCrowded && x.round == roundMint && x.mint.asked.has(from):
-		x.refused.add(from)
-		x.mint.crowded.add(from)
+		r.failCrowded(x, from)
+		return
+	case m.Type == MsgRecord && x.round == roundMint && x.message.Type == MsgQuery:
+		r.acceptOffer(x, from, m.Record.Stamp)
+		return
 	case m.Type == MsgMinted && x.round == roundMint && x.mint.asked.has(from) && m.Record.Siblings != nil:
 		r.wasMinted(x, from, m)
 		return
@@ -179,7 +182,9 @@ func (r *Replica) advance(x *request) {
 	}
 	switch {
 	case x.round == roundMint:
-		r.minterRefused(x)
+		if x.mint.asked&^x.refused == 0 {
+			r.askMinter(x)
+		}
 	case x.round == roundQuery && x.replied:
 		r.repairRead(x)
 	case x.round == roundQuery && x.voters.enough(x.answered, x.r):
@@ -297,7 +302,7 @@ func (r *Replica) startRound(x *request, round uint8) {
 func (r *Replica) sendRound(x *request) {
 	left := x.voters.all() &^ (x.answered | x.refused)
 	if x.round == roundMint {
-		left = 0 // askMinter asks the replicas one at a time
+		left = 0 // askMinter chooses the replicas
 	}
 	for left != 0 {
 		// After its reply, a read waits for late answers but does not retransmit.

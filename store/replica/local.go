@@ -13,6 +13,10 @@ func (r *Replica) onQuery(from NodeID, m *Message) {
 		r.refuse(from, &answer)
 		return
 	}
+	if m.Round == roundMint {
+		r.offerDot(from, &answer, rec)
+		return
+	}
 	if !rec.IsZero() {
 		if r.inDoubt(m.Key) {
 			seq = r.write(m.Key, rec, rec)

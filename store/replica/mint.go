@@ -16,11 +16,13 @@ import (
 // the whole record. The coordinator then sends the record to the other replicas, which merge it. Fallbacks create no
 // dots, so a key's context does not grow with each fallback.
 //
-// The coordinator asks one replica: itself if possible, or else one that it does not suspect. Without an answer within
-// Retry it also asks the next, and uses the first answer. It waits half of Timeout for itself, because only its disk
-// can be slow. Both replicas may create a dot, which leaves two siblings with the same value; a client that has seen
-// only one replaces only that one. Retransmitted or duplicated messages create no second dot, because a replica
-// remembers the requests of its latest dots.
+// A put gets at most one dot. A second dot would be a second sibling with the same value, which could first appear
+// after a client had deleted the other. The coordinator therefore sends the value to only one replica, and the put
+// fails if that replica does. To find one that works, it first asks for offers: itself if it is a replica with a
+// working disk, and otherwise all replicas. It accepts the first offer.
+//
+// Retransmitted or duplicated messages create no second dot, because a replica remembers the requests of its latest
+// dots. A request echoes the offer, which shows whether the replica may have forgotten that request since.
 //
 // A delete creates no dot. Its tombstone is the client's context without a value, which removes exactly the values that
 // the client has seen.
@@ -29,16 +31,14 @@ import (
 const roundMint uint8 = 7
 
 // maxMinted is the number of recent dots whose requests a replica remembers.
-const maxMinted = 1 << 10
+const maxMinted = 1 << 14
 
 // minting is what a coordinator knows of a request with Causal stamps that
 // changes the key.
 type minting struct {
-	seen    Context // by the client
-	stamp   Stamp   // of the dot, once it is made
-	asked   nodeSet // in this epoch
-	crowded nodeSet // the asked replicas that have too many siblings
-	open    bool    // a replica was asked in an earlier epoch, and may have created a dot
+	seen  Context // by the client
+	stamp Stamp   // of the dot, once it is made
+	asked nodeSet // for an offer, or the one replica whose offer was accepted
 }
 
 // origin identifies a coordinator's request.
@@ -50,8 +50,8 @@ type origin struct {
 // minter maps recent requests to their dots, to recognize duplicates.
 type minter struct {
 	dots  map[origin]mintedDot
-	order []origin // a ring buffer whose oldest entry is at next
-	next  int
+	order []origin // a ring buffer
+	count uint64   // of the dots since the node started
 }
 
 type mintedDot struct {
@@ -59,14 +59,13 @@ type mintedDot struct {
 	failed bool // its write may have been lost
 }
 
-// find returns the dot of an earlier attempt at a request, if that put is part of the given record.
+// partOf reports whether the dot's put is part of a record.
 // After a failed write only the value proves that: the range of a later dot also covers a lost one.
-func (p *minter) find(o origin, held *Siblings) (Dot, bool) {
-	m, made := p.dots[o]
+func (m mintedDot) partOf(held *Siblings) bool {
 	if m.failed {
-		return m.dot, slices.ContainsFunc(held.Values, func(v Sibling) bool { return v.Dot == m.dot })
+		return slices.ContainsFunc(held.Values, func(v Sibling) bool { return v.Dot == m.dot })
 	}
-	return m.dot, made && held.Context.includes(m.dot)
+	return held.Context.includes(m.dot)
 }
 
 // writeFailed records that the dot of a request could not be made durable.
@@ -83,10 +82,11 @@ func (p *minter) remember(o origin, d Dot) {
 	if len(p.order) < maxMinted {
 		p.order = append(p.order, o)
 	} else {
-		delete(p.dots, p.order[p.next])
-		p.order[p.next] = o
-		p.next = (p.next + 1) % maxMinted
+		oldest := p.count % maxMinted
+		delete(p.dots, p.order[oldest])
+		p.order[oldest] = o
 	}
+	p.count++
 	p.dots[o] = mintedDot{dot: d}
 }
 
@@ -94,8 +94,8 @@ func (p *minter) remember(o origin, d Dot) {
 func (r *Replica) beginCausal(x *request, seen Context) {
 	x.mint = &minting{seen: seen}
 	if x.op == Put {
-		x.message.Type = MsgMint
-		x.message.Record = Record{Value: x.value, Siblings: &Siblings{Context: seen}}
+		x.message.Type = MsgQuery
+		x.message.TagOnly = true
 		r.startRound(x, roundMint)
 		return
 	}
@@ -108,68 +108,62 @@ func (r *Replica) beginCausal(x *request, seen Context) {
 	r.startStore(x, x.best, 0)
 }
 
-// askMinter asks one more replica for a dot, or all of them again. It ends the
-// request when all refuse. The request may be forgotten when it returns.
+// askMinter asks for offers, or for the dot once an offer was accepted. It ends the request if all of those replicas
+// have refused. The request may be forgotten when it returns.
 func (r *Replica) askMinter(x *request) {
-	p := x.mint
-	homes := r.placement.voters(x.message.Key).all() &^ x.refused
-	left := homes &^ p.asked
-	switch {
-	case homes == 0:
+	ask := r.placement.voters(x.message.Key).all() &^ x.refused
+	if x.message.Type == MsgMint {
+		ask &= x.mint.asked
+	} else if ask.has(r.cfg.ID) && !r.diskFailed {
+		ask = nodeSet(1) << r.cfg.ID
+	}
+	if ask == 0 {
 		r.fail(x, x.refused.len(), "refused")
 		return
-	case (p.asked &^ x.refused).has(r.cfg.ID) && r.now.Mono < x.deadline-r.cfg.Timeout/2:
-		return // keep waiting for the local disk
-	case left == 0:
-		for left = homes; left != 0; {
-			if to := left.pop(); to != r.cfg.ID { // the local answer is waiting for the disk
-				r.send(to, &x.message)
-			}
-		}
-		return
 	}
-	to := r.pickMinter(x.message.Key, left)
-	p.asked.add(to)
+
+	x.mint.asked = ask
 	m := x.message // x may be forgotten meanwhile
-	r.send(to, &m)
+	for ask != 0 {
+		r.send(ask.pop(), &m)
+	}
 }
 
-// pickMinter chooses one of the replicas that were not asked yet. Which it is
-// depends on the key, so that they share the work.
-func (r *Replica) pickMinter(key string, left nodeSet) NodeID {
-	if left.has(r.cfg.ID) {
-		return r.cfg.ID
+// offerDot answers a coordinator that is looking for a replica to create a dot.
+func (r *Replica) offerDot(to NodeID, answer *Message, rec Record) {
+	if r.diskFailed {
+		r.write(answer.Key, rec, rec) // tests whether the disk works again
 	}
-	var live nodeSet
-	for s := left; s != 0; {
-		if n := s.pop(); !r.suspected(n) {
-			live.add(n)
-		}
+
+	// The offer waits for pending writes, so that a replica with a slow or failed disk is not chosen.
+	var pending uint64
+	if to != r.cfg.ID || r.diskFailed {
+		pending = r.gate.last()
 	}
-	if live != 0 {
-		left = live
-	}
-	for n := KeyHash(key) % uint64(left.len()); n > 0; n-- {
-		left.pop()
-	}
-	return left.pop()
+	answer.Record.Stamp = Stamp{Boot: r.boot, Seq: r.minted.count}
+	r.sendDurable(pending, to, answer)
 }
 
-// minterRefused asks another replica once all asked replicas have refused. If one had too many siblings the put fails
-// instead, because a dot from another replica would add to them.
-func (r *Replica) minterRefused(x *request) {
-	p := x.mint
-	switch {
-	case p.asked&^x.refused != 0:
-	case p.crowded != 0:
-		// Another replica may accept a copy of the request, before a restart or after this refusal.
-		onlySelf := p.asked == nodeSet(1)<<r.cfg.ID
-		r.replyError(x, &Error{Code: CodeSiblings, Definite: onlySelf && !p.open,
-			Text: fmt.Sprintf("the key has too many siblings for another one: up to %d, with %d bytes together; "+
-				"read it, and put one value with the context of that read", MaxSiblings, MaxSiblingBytes)})
-	default:
-		r.askMinter(x)
-	}
+// acceptOffer sends the value of a put to the only replica that may create its dot.
+func (r *Replica) acceptOffer(x *request, from NodeID, offer Stamp) {
+	x.mint.asked = nodeSet(1) << from
+	x.message.Type = MsgMint
+	x.message.TagOnly = false
+	x.message.Record = Record{Stamp: offer, Value: x.value, Siblings: &Siblings{Context: x.mint.seen}}
+	r.startRound(x, roundMint)
+}
+
+// remembersSince reports whether the replica knows all requests for which it has created dots since an offer.
+// Coordinators of earlier releases ask for no offer.
+func (r *Replica) remembersSince(offer Stamp) bool {
+	return offer == Stamp{} || (offer.Boot == r.boot && r.minted.count-offer.Seq <= maxMinted)
+}
+
+// failCrowded ends a put whose replica has too many siblings. A remote replica may still accept a copy of the request.
+func (r *Replica) failCrowded(x *request, from NodeID) {
+	r.replyError(x, &Error{Code: CodeSiblings, Definite: from == r.cfg.ID,
+		Text: fmt.Sprintf("the key has too many siblings for another one: up to %d, with %d bytes together; "+
+			"read it, and put one value with the context of that read", MaxSiblings, MaxSiblingBytes)})
 }
 
 // wasMinted continues a put that has its dot, by storing the resulting record at W replicas.
@@ -189,8 +183,8 @@ func (r *Replica) wasMinted(x *request, from NodeID, m *Message) {
 	r.startStore(x, rec, holders)
 }
 
-// forwardLateDot sends the record of a replica whose dot arrived after another replica's, or after the
-// request had ended, to the other replicas. Without anti-entropy, nothing else would deliver that sibling.
+// forwardLateDot sends the record of a replica whose dot arrived after the request had ended to the other
+// replicas. Without anti-entropy, nothing else would deliver that sibling.
 func (r *Replica) forwardLateDot(from NodeID, m *Message) {
 	if r.cfg.AntiEntropy > 0 || m.Record.Siblings == nil || !r.placement.Holds(from, m.Key) {
 		return
@@ -236,7 +230,13 @@ func (r *Replica) onMint(from NodeID, m *Message) {
 	}
 	who := origin{node: from, boot: m.Boot, id: m.ID}
 	held := rec.siblings()
-	d, made := r.minted.find(who, held)
+	earlier, made := r.minted.dots[who]
+	if !r.remembersSince(m.Record.Stamp) || (made && !earlier.partOf(held)) {
+		r.refuse(from, &answer)
+		return
+	}
+
+	d := earlier.dot
 	if made {
 		if r.inDoubt(m.Key) {
 			seq = r.write(m.Key, rec, rec)

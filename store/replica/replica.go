@@ -40,6 +40,7 @@ type Replica struct {
 	mends        []*mend
 	hopelessKeys map[string]struct{}
 	minted       minter // of causal stamps
+	diskFailed   bool   // the latest write that ended was not made durable
 
 	repair     *repair    // nil without anti-entropy
 	handoff    *handoff   // nil where there can be no strays
@@ -168,6 +169,7 @@ func sooner(a, b time.Duration) time.Duration {
 func (r *Replica) Persisted(now Now, seq uint64) {
 	r.now = now
 	for seq = min(seq, r.last.Seq); r.gate.done < seq; {
+		r.diskFailed = false
 		waiting, _ := r.gate.pop()
 		for w := waiting; w != none; {
 			var to NodeID
@@ -190,6 +192,7 @@ func (r *Replica) Failed(now Now, seq uint64, err error) {
 	r.now = now
 	r.leaveBehind(seq)
 	for seq = min(seq, r.last.Seq); r.gate.done < seq; {
+		r.diskFailed = true
 		waiting, key := r.gate.pop()
 		if !r.gate.holds(key) { // a later pending write would supersede the failed one
 			r.doubtful[key] = struct{}{}

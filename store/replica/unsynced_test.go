@@ -34,10 +34,16 @@ func TestRepeatedPutAfterItsWriteFailed(t *testing.T) {
 			c.fail(m, survived)
 			c.reopen(m)
 			put(3, "c")
+			c.network = nil
 			put(2, "b")
 			c.sync(m)
-			require.Equal(t, MsgMinted, c.network[len(c.network)-1].m.Type)
-			require.ElementsMatch(t, []string{"a", "b", "c"}, valuesOf(m.disk["k"]))
+			answer, values := MsgRefuse, []string{"a", "c"}
+			if survived > 0 {
+				answer, values = MsgMinted, []string{"a", "b", "c"}
+			}
+			answered := func(p packet) bool { return p.m.ID == 2 && p.m.Type == answer }
+			require.True(t, slices.ContainsFunc(c.network, answered))
+			require.ElementsMatch(t, values, valuesOf(m.disk["k"]))
 		})
 	}
 }
