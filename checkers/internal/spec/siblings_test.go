@@ -107,9 +107,55 @@ func siblingMisses(due func(ops []history.Op, write, read int) bool) oracle {
 					return true
 				}
 			}
+			for _, del := range datatypeOps(in, history.OK, history.Delete) {
+				if due(in.History.Ops, del, read) && siblingIgnoresDelete(in, datatypeOutput(in, read), read, del) {
+					return true
+				}
+			}
 		}
 		return false
 	}
+}
+
+// siblingContext returns the last read of an operation's session, or -1.
+func siblingContext(in checkers.Input, op int) int {
+	for _, read := range slices.Backward(datatypeOps(in, history.OK, history.ReadAll)) {
+		if ownEarlier(in.History.Ops, read, op) {
+			return read
+		}
+	}
+	return -1
+}
+
+// siblingDeleted reports whether an operation deleted the only write of a value that a read can have seen.
+func siblingDeleted(in checkers.Input, v history.Value, read, op int) bool {
+	return in.History.Ops[op].F == history.Delete && slices.Contains(siblingRemovals(in, v), op) &&
+		len(datatypeSources(in, v, read)) == 1 && len(datatypeSources(in, v, siblingContext(in, op))) == 1
+}
+
+// siblingIgnoresDelete: a read has a deleted value, and the client of the delete had seen all other changes.
+func siblingIgnoresDelete(in checkers.Input, values history.List, read, del int) bool {
+	if !slices.ContainsFunc(values, func(v history.Value) bool { return siblingDeleted(in, v, read, del) }) {
+		return false
+	}
+
+	ops, context := in.History.Ops, siblingContext(in, del)
+	for i, o := range ops {
+		if i == del || o.F == history.ReadAll || o.Outcome == history.Fail || precedes(ops, read, i) {
+			continue
+		}
+		if o.F == history.Delete {
+			if !precedes(ops, del, i) && !precedes(ops, i, context) {
+				return false
+			}
+			continue
+		}
+		stored := o.Outcome == history.OK || slices.Contains(values, o.Arg)
+		if stored && siblingMissing(in, datatypeOutput(in, context), context, i) {
+			return false
+		}
+	}
+	return true
 }
 
 func siblingStaleRead(in checkers.Input) bool {
@@ -147,31 +193,35 @@ func siblingRemovals(in checkers.Input, v history.Value) (all []int) {
 	return all
 }
 
-// siblingReturns: a value is written, removed by f, missed and read, in that order, with no other removal in progress.
+// siblingReturns: a read has a value whose removal by f was observed.
 func siblingReturns(f history.F) oracle {
 	return func(in checkers.Input) bool {
-		ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
-		returns := func(v history.Value, observer, read int) bool {
+		return slices.ContainsFunc(datatypeOps(in, history.OK, history.ReadAll), func(read int) bool {
+			return siblingIsBack(in, f, datatypeOutput(in, read), read)
+		})
+	}
+}
+
+// siblingIsBack: a value is removed by f, missed and read, in that order. Unless its only write was deleted,
+// no write of it and no other removal may be in progress.
+func siblingIsBack(in checkers.Input, f history.F, values history.List, read int) bool {
+	ops := in.History.Ops
+	for _, observer := range datatypeOps(in, history.OK, history.ReadAll) {
+		for _, v := range values {
 			sources, removals := datatypeSources(in, v, read), siblingRemovals(in, v)
+			inProgress := func(w int) bool { return !precedes(ops, observer, w) && !precedes(ops, w, read) }
 			observed := func(w int) bool {
 				unfinished := func(source int) bool { return !precedes(ops, source, w) }
-				return ops[w].F == f && precedes(ops, w, observer) && !slices.ContainsFunc(sources, unfinished)
+				settled := !slices.ContainsFunc(sources, unfinished) && !slices.ContainsFunc(removals, inProgress)
+				return ops[w].F == f && precedes(ops, w, observer) && (settled || siblingDeleted(in, v, read, w))
 			}
-			inProgress := func(w int) bool { return !precedes(ops, observer, w) && !precedes(ops, w, read) }
-			return len(sources) > 0 && slices.ContainsFunc(removals, observed) && !slices.ContainsFunc(removals, inProgress)
-		}
-		for _, read := range reads {
-			for _, observer := range reads {
-				for _, v := range datatypeOutput(in, read) {
-					missed := precedes(ops, observer, read) && !slices.Contains(datatypeOutput(in, observer), v)
-					if missed && returns(v, observer, read) {
-						return true
-					}
-				}
+			missed := precedes(ops, observer, read) && !slices.Contains(datatypeOutput(in, observer), v)
+			if missed && len(sources) > 0 && slices.ContainsFunc(removals, observed) {
+				return true
 			}
 		}
-		return false
 	}
+	return false
 }
 
 // returningSiblings is the family in which one operation of the shortest comeback is replaced by any other.
@@ -200,7 +250,10 @@ func returningSiblings(d datatype) family {
 }
 
 func siblingLostWrite(in checkers.Input) bool {
-	return slices.ContainsFunc(datatypeOps(in, history.OK, history.Write, history.Add), func(write int) bool {
-		return siblingMissing(in, in.FinalReads[0][0].Values, len(in.History.Ops)-1, write)
-	})
+	final, end := in.FinalReads[0][0].Values, len(in.History.Ops)-1
+	missing := func(write int) bool { return siblingMissing(in, final, end, write) }
+	ignored := func(del int) bool { return siblingIgnoresDelete(in, final, end, del) }
+	return slices.ContainsFunc(datatypeOps(in, history.OK, history.Write, history.Add), missing) ||
+		slices.ContainsFunc(datatypeOps(in, history.OK, history.Delete), ignored) ||
+		siblingIsBack(in, history.Delete, final, end)
 }

@@ -105,6 +105,11 @@ func (e *ending) values() (all history.List) {
 	return all
 }
 
+// allHave reports whether every state lists a value.
+func (e *ending) allHave(v history.Value) bool {
+	return !slices.ContainsFunc(e.states, func(r harness.Replica) bool { return !slices.Contains(r.Values, v) })
+}
+
 // valueOf returns the single value of a state, history.Nil if the key is absent.
 func valueOf(r harness.Replica) history.Value {
 	if !r.Present {

@@ -75,8 +75,8 @@ func staleReads(r *register, selected func(*history.Op) bool) (t tally, maxAge i
 func freshListing(selected func(*history.Op) bool) listingRule {
 	rules := []listingRule{
 		onlyWritten,
-		includesWrites(code.StaleRead, func(write, read *history.Op) bool { return write.Return < read.Call }),
 		noResurrections.staysRemoved,
+		includesWrites(code.StaleRead, func(write, read *history.Op) bool { return write.Return < read.Call }),
 		noComebacks.staysRemoved,
 	}
 	return func(c *causes, read int) (bool, *wrongListing) {

@@ -34,14 +34,10 @@ func checkListings(
 	}
 	h := withoutUnrecordedReads(in.History, opts)
 	var t tally
-	var returned excuse
 	first := &wrongListing{}
 	for _, k := range view.ByKey(h.Ops) {
 		c := causesOf(h, k)
 		c.isList = opts.Model == verdict.ModelList
-		if in.Account != nil {
-			c.opTimeout = int64(in.Account.OpTimeout)
-		}
 		for _, read := range c.reads {
 			checked, v := rule(c, read)
 			if checked {
@@ -54,10 +50,8 @@ func checkListings(
 				})
 			}
 		}
-		returned.note(c)
 	}
 	res := together(h, claim, []tally{t}, "read", held, "the history has no ok reads that could violate the claim")
-	returned.qualify(&res)
 	if view.SeveralValues(h) {
 		res.Rule = first.rule
 	}
@@ -78,8 +72,8 @@ func onlyWritten(c *causes, read int) (bool, *wrongListing) {
 	return true, &v
 }
 
-// includesWrites returns the rule that a listing accounts for each acknowledged write that is due. A replaced value may
-// remain, because a client may replace less than it has read.
+// includesWrites returns the rule that a listing accounts for each acknowledged write and delete that is due. A value
+// that a write replaced may remain, because a client may replace less than it has read.
 func includesWrites(anomaly code.Code, due func(write, read *history.Op) bool) listingRule {
 	return func(c *causes, read int) (checked bool, _ *wrongListing) {
 		accounted := c.accounted(c.seenBy(read), c.At(read).Return)
@@ -100,7 +94,8 @@ func includesWrites(anomaly code.Code, due func(write, read *history.Op) bool) l
 				return true, c.missing(anomaly, read, w, "had completed "+view.Span(age)+" earlier")
 			}
 		}
-		return checked, nil
+		v := c.missedDelete(anomaly, read, due)
+		return checked || v != nil, v
 	}
 }
 

@@ -9,18 +9,19 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-func TestOnlyARetriedWriteMayReturn(t *testing.T) {
+func TestNothingExcusesAReturningSibling(t *testing.T) {
 	const second, millisecond = int64(1e9), int64(1e6)
 	for name, c := range map[string]struct {
 		latency, faultAt int64
 		want             verdict.Verdict
 	}{
-		"fault during the delete": {millisecond, 3 * second, verdict.Broken},
-		"fault during the write":  {millisecond, second, verdict.Held},
-		"slow write":              {60 * millisecond, 3 * second, verdict.Unknown},
+		"fault during the delete":        {millisecond, 3 * second, verdict.Broken},
+		"fault during the write":         {millisecond, second, verdict.Broken},
+		"slow write":                     {60 * millisecond, 3 * second, verdict.Broken},
+		"write that outlasts the delete": {9 * second, second, verdict.Broken},
 	} {
 		h := &history.History{Keys: []string{"k"}, Lists: []history.List{{1, 2}, {}, {2}}, Ops: []history.Op{
-			{F: history.Write, Arg: 1}, {F: history.Write, Arg: 2}, {F: history.ReadAll},
+			{F: history.Write, Arg: 1}, {F: history.Write, Arg: 2, Process: 1}, {F: history.ReadAll},
 			{F: history.Delete}, {F: history.ReadAll, Out: 1}, {F: history.ReadAll, Out: 2},
 		}}
 		for i := range h.Ops {
@@ -29,7 +30,7 @@ func TestOnlyARetriedWriteMayReturn(t *testing.T) {
 		}
 		h.Ops[1].Return = second + c.latency
 		h.Faults = []history.Fault{{Start: c.faultAt, End: c.faultAt + millisecond}}
-		r := FreshReadsWith(verdict.Options{})(verdict.Input{History: h}, verdict.Budget{})
+		r := NoResurrectionsWith(verdict.Options{})(verdict.Input{History: h}, verdict.Budget{})
 		require.Equal(t, c.want, r.Verdict, "%s: %s", name, r.Reason)
 	}
 }

@@ -24,8 +24,6 @@ type causes struct {
 	deletes   []int
 	reads     []int                   // the successful ones
 	replacers map[history.Value][]int // the writes and deletes whose context has a value
-	opTimeout int64                   // 0 if it is unknown
-	excused   []int                   // writes whose values have returned; see [causes.mayBeStoredTwice]
 	isList    bool                    // each addition needs its own copy
 
 	// Buffers of accounted.
@@ -186,6 +184,12 @@ func (d *durability) siblings(k view.KeyView, l *keyLoss) {
 			l.what = view.Describe(d.h, k.Index(i))
 			l.why = fmt.Sprintf("at the end the nodes have %s: neither that write nor one that replaced it",
 				d.h.ListText(final, d.h.ValueText))
+		}
+	}
+
+	for _, del := range c.deletes {
+		if c.At(del).Outcome == history.OK && len(c.seenBy(c.context[del])) > 0 && l.expect(1) {
+			c.checkDelete(del, visible, l)
 		}
 	}
 }

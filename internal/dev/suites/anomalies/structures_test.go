@@ -96,7 +96,7 @@ func missAddition(r *run, o *op) bool {
 }
 
 // readReplaced repeats a session's read of siblings after its write has replaced them. After a delete that
-// is no anomaly, because a client may replace less than it has read.
+// is an anomaly only if no other change conflicts with it.
 func readReplaced(r *run, o *op) bool {
 	seen := r.before(o, func(p *op) bool { return p.F == history.ReadAll && p.Process == o.Process })
 	if o.F != history.Write || len(r.list(seen)) == 0 {
