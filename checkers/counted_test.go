@@ -26,7 +26,7 @@ func TestCounted(t *testing.T) {
 		why  string
 	}{
 		{"all seen", []history.Op{add(2, 1, 2), add(3, 3, 4), read(5, 5, 6)}, Held, "1 read, all between"},
-		{"one lost", []history.Op{add(2, 1, 2), add(3, 3, 4), read(2, 5, 6)}, Broken, "between 5 and 5; at most 3 too low and 0 too high"},
+		{"one lost", []history.Op{add(2, 1, 2), add(3, 3, 4), read(2, 5, 6)}, Broken, "be 5; at most 3 too low and 0 too high"},
 		{"too high", []history.Op{add(2, 1, 2), read(3, 5, 6)}, Broken, "0 too low and 1 too high"},
 		{"not yet", []history.Op{add(2, 1, 5), read(0, 5, 6)}, Held, ""},
 		{"already", []history.Op{add(2, 6, 9), read(2, 5, 6)}, Held, ""},
@@ -35,7 +35,7 @@ func TestCounted(t *testing.T) {
 		{"unknown, not seen", []history.Op{as(add(2, 1, 2), history.Info), read(0, 5, 6)}, Held, ""},
 		{"failed", []history.Op{as(add(2, 1, 2), history.Fail), read(2, 5, 6)}, Broken, ""},
 		{"down, perhaps", []history.Op{add(5, 1, 2), as(add(-3, 3, 4), history.Info), read(2, 5, 6), read(5, 7, 8)}, Held, ""},
-		{"down too far", []history.Op{add(5, 1, 2), add(-3, 3, 4), read(1, 5, 6)}, Broken, "between 2 and 2"},
+		{"down too far", []history.Op{add(5, 1, 2), add(-3, 3, 4), read(1, 5, 6)}, Broken, "be 2"},
 		{"absent is 0", []history.Op{read(history.Nil, 1, 2)}, Held, ""},
 		{"nothing was read", []history.Op{add(1, 1, 2)}, Unknown, "no counter was read"},
 		{"of registers", []history.Op{{F: history.Write, Call: 1, Return: 2, Outcome: history.OK}}, Unknown, "is a write"},

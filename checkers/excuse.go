@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -24,7 +25,7 @@ func excuse(in Input, r Result) Result {
 		why = lostWorld(in, true)
 	default:
 		if why = lostWorld(in, false); why == "" {
-			why = notHealed(in)
+			why = notHealed(in, r)
 		}
 	}
 	if why != "" {
@@ -47,14 +48,26 @@ func lostWorld(in Input, fatal bool) string {
 	return ""
 }
 
-// notHealed describes the first fault whose healing was not verified. It ignores the histories of other
-// tools, which do not verify their faults.
-func notHealed(in Input) string {
-	for i := range in.History.Faults {
-		f := &in.History.Faults[i]
-		if none := (history.Proof{}); !f.Recovery.OK && (in.Account != nil || f.Recovery != none || f.Effect != none) {
+// notHealed describes the first fault whose healing was not verified. Other tools do not verify their faults, so
+// those count only if they were still active during the violation.
+func notHealed(in Input, r Result) string {
+	h := in.History
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		unreported := in.Account == nil && f.Recovery == history.Proof{} && f.Effect == history.Proof{}
+		if f.Recovery.OK || unreported {
+			continue
+		}
+		if in.Account != nil || f.Effect.OK || len(h.Phases) > 0 {
 			return fmt.Sprintf("the healing of fault %d (%s %s) was not verified: %s",
 				f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
+		}
+
+		// A wrong clock does not keep replicas from exchanging their data.
+		harmless := f.Kind == "clock" && r.Claim == Converges
+		overlaps := func(op int) bool { return f.Start <= h.Ops[op].Return && h.Ops[op].Call <= f.End }
+		if !harmless && (slices.ContainsFunc(r.Ops, overlaps) || (len(r.Ops) == 0 && f.End == history.Never)) {
+			return fmt.Sprintf("fault %d (%s) had not been healed", f.ID, f.Kind)
 		}
 	}
 	return ""

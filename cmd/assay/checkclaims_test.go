@@ -30,7 +30,7 @@ func TestCheckClaims(t *testing.T) {
 	require.Equal(t, `set.jsonl: broken
   no-lost-element     broken   Lost write: process 1 read [], but 1 had been added 3 ns earlier.
                                lost after: p50 1e-06, p95 1e-06, p99 1e-06, max 1e-06 ms, of 1
-  no-duplicate        held     1 element, none listed twice in one read
+  no-duplicate        held     1 element, none listed more often than it was added
   Why no-lost-element is broken, on key s
     1. 1–2 ns  process 0 added 1
     2. 5–6 ns  process 1 read [], although 1 had been added 3 ns earlier

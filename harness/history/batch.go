@@ -50,12 +50,37 @@ func (o *Op) FoundEmpty() bool {
 	return o.F.Removes() && (o.Outcome == OK && o.Out == Nil || o.Outcome == Fail && o.Out == Absent)
 }
 
-// Final reports whether a read or a transaction is a final one: the test waited for the system to converge
-// before it.
-func (o *Op) Final() bool { return o.Arg2 == 1 && (o.F == Read || o.F == ReadAll || o.F == Transact) }
+// finalPoll is the Arg2 of a final poll without a limit. A limit is subtracted from it.
+const (
+	finalPoll    = -maxParts - 1
+	largestLimit = 1 << 62
+)
 
-// SetFinal marks a read as final. The mark is stored in Arg2.
-func (o *Op) SetFinal() { o.Arg2 = 1 }
+// Final reports whether a read, a poll or a transaction is a final one: the test waited for the system to converge
+// before it.
+func (o *Op) Final() bool {
+	if o.F == Poll {
+		return o.Arg2 <= finalPoll
+	}
+	return o.Arg2 == 1 && (o.F == Read || o.F == ReadAll || o.F == Transact)
+}
+
+// SetFinal marks a read as final. The mark is stored in Arg2, so a poll must already have its limit.
+func (o *Op) SetFinal() {
+	if o.F == Poll {
+		o.Arg2 = finalPoll - min(o.Limit(), largestLimit)
+		return
+	}
+	o.Arg2 = 1
+}
+
+// Limit returns how many records a [Poll] asks for, or 0 if it accepts any number.
+func (o *Op) Limit() Value {
+	if o.Arg2 <= finalPoll {
+		return finalPoll - o.Arg2
+	}
+	return max(0, o.Arg2)
+}
 
 // keepsOut reports whether an operation that is not OK can have an output nevertheless.
 func (o *Op) keepsOut() bool {

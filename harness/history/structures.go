@@ -32,7 +32,7 @@ func (h *History) Polled(o *Op) (r Records, end bool) {
 	if o.Out >= 0 && int64(o.Out) < int64(len(h.Lists)) {
 		r = Records(h.Lists[o.Out])
 	}
-	return r, Value(r.Len()) < o.Arg2
+	return r, Value(r.Len()) < o.Limit()
 }
 
 // validArguments validates the arguments of an operation on a container, a log or a max-register.
@@ -40,7 +40,7 @@ func (h *History) validArguments(o *Op) error {
 	switch {
 	case o.F == Raise && len(h.Texts) > 0:
 		return fmt.Errorf("a %v needs numeric values, but the history has text values", o.F)
-	case o.F == Poll && (o.Arg < 0 || o.Arg2 < 0 && o.Part() == 0):
+	case o.F == Poll && (o.Arg < 0 || o.Arg2 < finalPoll-largestLimit):
 		return fmt.Errorf("polls %v records from offset %v; neither may be negative", o.Arg2, o.Arg)
 	case o.F == Poll:
 		return nil

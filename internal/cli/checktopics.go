@@ -18,8 +18,8 @@ const historiesTopic = `The command check detects these formats, also compressed
 
 FILE may also be a run directory, a directory of Jepsen's store, or a report of
 etcd's robustness tests. Claims about the final state of replicas need a run
-directory, but converges and, for registers, no-lost-write also accept reads
-that are marked :final? true.
+directory, but converges and no-lost-write also accept reads and polls that are
+marked :final? true, and no-lost-write accepts the drain of a queue.
 
 An unknown field that may be a time, a key or a process is an error. Assign it
 a role with --field NAME=ROLE, or skip it with --ignore-field NAME.

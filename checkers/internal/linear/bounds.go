@@ -52,7 +52,7 @@ func boundedCounter(h *history.History, v view.View, opts verdict.Options) Rulin
 		reads = append(reads, seenSum{o, int32(i), n})
 		low, high := s.Bounds(o)
 		if low, high = low+opts.CountsFrom(), high+opts.CountsFrom(); n < low || n > high {
-			l.broken(code.WrongCount, OutOfBounds, []int32{int32(i)}, "%s, but the value must be between %s and %s", l.tell(int32(i)), low, high)
+			l.broken(code.WrongCount, OutOfBounds, []int32{int32(i)}, "%s, but the value must be %s", l.tell(int32(i)), view.Range(low, high))
 		}
 	}
 	l.compared(&s, reads, remainder{rest: opts.CountsFrom(), read: NoOp}, "the counter")

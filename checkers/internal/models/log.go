@@ -24,7 +24,7 @@ func logModel() *Model {
 		return true, append(all, s.Out, s.Arg)
 	})
 	m.Convert = func(h *history.History, o *history.Op, _ verdict.Options) (Step, bool, error) {
-		s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: max(0, o.Arg2)}
+		s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: o.Limit()}
 		switch o.F {
 		case history.Send:
 			s.Out = o.Out

@@ -194,8 +194,8 @@ func (l *offsetLog) unsent(r *record, others []record) bool {
 // contiguous checks (3) of one poll, and notes its bounds for (4).
 func (l *offsetLog) contiguous(poll int32, seen history.Records, end bool) bool {
 	o := l.op(poll)
-	if o.Arg2 > 0 && history.Value(seen.Len()) > o.Arg2 {
-		return l.fail(code.NotLinearizable, []int32{poll}, "%s returned more than the %v records requested", l.describe(poll), o.Arg2)
+	if o.Limit() > 0 && history.Value(seen.Len()) > o.Limit() {
+		return l.fail(code.NotLinearizable, []int32{poll}, "%s returned more than the %v records requested", l.describe(poll), o.Limit())
 	}
 	at := l.seek(max(0, o.Arg))
 	for k := range seen.Len() {

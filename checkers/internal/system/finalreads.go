@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
-	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -52,6 +51,10 @@ func checkFinalReads(h *history.History, opts verdict.Options) verdict.Result {
 	if !fit {
 		return res
 	}
+	if slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == history.Poll }) {
+		return checkFinalPolls(h, res)
+	}
+
 	keys := finalStates(h, opts)
 	var unknown string
 	compared, changed := 0, false
@@ -73,6 +76,16 @@ func checkFinalReads(h *history.History, opts verdict.Options) verdict.Result {
 			unknown = cmp.Or(unknown, view.KeyText(h, key)+" "+why)
 		}
 	}
+	if !changed {
+		unknown = cmp.Or(unknown, nothingWritten)
+	}
+	return concludeFinalReads(h, res, compared, unknown)
+}
+
+const nothingWritten = "no write is known to have taken effect before the final reads"
+
+// concludeFinalReads sets the verdict, given the number of compared keys and the reason why evidence is missing.
+func concludeFinalReads(h *history.History, res verdict.Result, compared int, unknown string) verdict.Result {
 	switch {
 	case res.Violations > 0:
 		res.Verdict, res.Code = verdict.Broken, code.DivergedReplicas
@@ -82,8 +95,6 @@ func checkFinalReads(h *history.History, opts verdict.Options) verdict.Result {
 			view.Describe(h, res.Ops[0]), view.Describe(h, res.Ops[1]))
 	case unknown != "":
 		res.Code, res.Reason = code.NoEvidence, unknown
-	case !changed:
-		res.Code, res.Reason = code.NoEvidence, "no write is known to have taken effect before the final reads"
 	default:
 		res.Verdict, res.Rate = verdict.Held, verdict.RateOf(0, compared, "key")
 		res.Reason = textfmt.Plural(res.Checked, "final read") + " agree on " + textfmt.Plural(compared, "key")
@@ -91,12 +102,12 @@ func checkFinalReads(h *history.History, opts verdict.Options) verdict.Result {
 	return res
 }
 
-// lastReads returns the last read that counts of each reader, in the order of their calls.
+// lastReads returns the last read that counts of each replica, in the order of their calls.
 func (k *finalState) lastReads() (reads []finalRead) {
 	seen := make(map[reader]bool)
 	for _, r := range slices.Backward(k.reads) {
-		if r.answered && r.call > k.quiet && !seen[r.reader] {
-			seen[r.reader] = true
+		if r.answered && r.call > k.quiet && !seen[r.reader.replica()] {
+			seen[r.reader.replica()] = true
 			reads = append(reads, r)
 		}
 	}
@@ -114,58 +125,12 @@ func (k *finalState) divergence(h *history.History, reads []finalRead) []finalRe
 	for i := 1; i < len(reads); i++ {
 		a, b := reads[i-1], reads[i]
 		concurrent := h.Ops[a.op].Return >= b.call
-		explained := k.mayBecome(a, b) || (concurrent && k.mayBecome(b, a))
+		explained := k.mayBecome(h, a, b) || (concurrent && k.mayBecome(h, b, a))
 		if !explained {
 			return reads[i-1 : i+1]
 		}
 	}
 	return nil
-}
-
-// mayBecome reports whether writes of unknown outcome may turn the result of one read into that of
-// another. It returns true in doubt.
-func (k *finalState) mayBecome(from, to finalRead) bool {
-	if slices.Equal(from.values, to.values) {
-		return true
-	}
-	if from.counter && to.counter {
-		return k.mayCount(from.values[0], to.values[0])
-	}
-	added := make(map[history.Value]bool)
-	for _, w := range k.pending {
-		switch {
-		case (w.f == history.Write || to.collection) && k.tookEffect(w, min(from.call, to.call)):
-		case w.f == history.Add && (from.collection || to.collection):
-			added[w.value] = true
-		case w.f == history.Write && !to.collection:
-			if slices.Equal(to.values, listOf(w.value)) {
-				return true
-			}
-		default:
-			return true
-		}
-	}
-	kept := from.values
-	for _, v := range to.values {
-		if len(kept) > 0 && kept[0] == v {
-			kept = kept[1:]
-		} else if !added[v] {
-			return false
-		}
-	}
-	return len(kept) == 0
-}
-
-// mayCount is mayBecome for a counter.
-func (k *finalState) mayCount(from, to history.Value) bool {
-	var additions []int64
-	for _, w := range k.pending {
-		if w.f != history.Add {
-			return true
-		}
-		additions = append(additions, int64(w.value))
-	}
-	return eventual.Reachable(int64(from), int64(to), additions) != eventual.Impossible
 }
 
 // missingEvidence returns why the reads do not show that the key converged, or "" if they do.

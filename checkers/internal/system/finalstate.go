@@ -18,12 +18,16 @@ type finalState struct {
 	writes       map[history.Value]int   // how often each value may have been stored
 	firstRead    map[history.Value]int64 // when each value of a pending write was first returned
 	servers      []int                   // the nodes that served the key
+	siblings     bool
+	lastRead     map[int32]history.List // by process
 }
 
 // pendingWrite is a write of unknown outcome.
 type pendingWrite struct {
-	f     history.F // Write if it replaces the value, Add if it inserts an element
-	value history.Value
+	f        history.F // Write if it replaces the value, Add if it inserts an element
+	value    history.Value
+	op       *history.Op
+	replaces history.List // the siblings that its process had read
 }
 
 // finalRead is the result of a final read for one key. Equal states have equal values.
@@ -33,7 +37,6 @@ type finalRead struct {
 	reader     reader
 	answered   bool // it returned a readable value
 	collection bool
-	counter    bool // values has one number
 	values     history.List
 }
 
@@ -67,6 +70,7 @@ func finalStates(h *history.History, opts verdict.Options) map[int32]*finalState
 	if empty := slices.Index(h.Texts, ""); empty >= 0 && opts.Model == verdict.ModelKV {
 		absent = history.Value(empty)
 	}
+	siblings := view.SeveralValues(h)
 	keys := make(map[int32]*finalState)
 	for i := range h.Ops {
 		o := &h.Ops[i]
@@ -79,6 +83,8 @@ func finalStates(h *history.History, opts verdict.Options) map[int32]*finalState
 				k = &finalState{quiet: view.Beginning, elements: make(map[history.Value]bool)}
 				k.writes = map[history.Value]int{opts.Begins(): 1}
 				k.firstRead = make(map[history.Value]int64)
+				k.lastRead = make(map[int32]history.List)
+				k.siblings = siblings
 				keys[m.Key] = k
 			}
 			if o.Outcome == history.OK {
@@ -97,6 +103,9 @@ func finalStates(h *history.History, opts verdict.Options) map[int32]*finalState
 func (k *finalState) addResponse(o *history.Op, m history.Mop) {
 	if node := readerOf(o).node; node >= 0 && !slices.Contains(k.servers, node) {
 		k.servers = append(k.servers, node)
+	}
+	if m.F == history.ReadAll {
+		k.lastRead[o.Process] = m.List
 	}
 	if m.F == history.Read {
 		m.List = listOf(m.Value)
@@ -124,14 +133,18 @@ func (k *finalState) addWrite(o *history.Op, m history.Mop) {
 	if o.F == history.Transact && m.F == history.Append {
 		m.F = history.Add
 	}
-	if m.F == history.Add {
+	if m.F == history.Add || k.siblings {
 		k.elements[m.Value] = true
 	}
 	k.writes[m.Value]++
 	if o.Outcome == history.OK {
 		k.acknowledged = true
 	} else {
-		k.pending = append(k.pending, pendingWrite{m.F, m.Value})
+		w := pendingWrite{f: m.F, value: m.Value, op: o}
+		if m.F == history.Write {
+			w.replaces = k.lastRead[o.Process]
+		}
+		k.pending = append(k.pending, w)
 		k.firstRead[m.Value] = history.Never
 	}
 }
@@ -139,9 +152,8 @@ func (k *finalState) addWrite(o *history.Op, m history.Mop) {
 func newFinalRead(index int, o *history.Op, m history.Mop, opts verdict.Options) finalRead {
 	r := finalRead{op: index, call: o.Call, reader: readerOf(o), values: m.List}
 	counter := opts.Model == verdict.ModelCounter || slices.Contains(verdict.EventualCounters(), opts.Model)
-	r.counter = counter && m.F == history.Read
 	switch {
-	case r.counter && m.Value == history.Nil:
+	case counter && m.F == history.Read && m.Value == history.Nil:
 		r.values = history.List{0}
 	case m.F == history.Read:
 		r.values = listOf(m.Value)

@@ -102,3 +102,11 @@ func UnknownDurations(h *history.History) string {
 	}
 	return ""
 }
+
+// Range describes the numbers from low to high.
+func Range(low, high history.Value) string {
+	if low == high {
+		return low.String()
+	}
+	return fmt.Sprintf("between %s and %s", low, high)
+}

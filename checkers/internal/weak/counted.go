@@ -111,7 +111,7 @@ const (
 // describeSums states the condition that n, a wrong value of a counter, fails.
 func describeSums(n, low, high history.Value) string {
 	if n < low || n > high {
-		return fmt.Sprintf("between %s and %s", low, high)
+		return view.Range(low, high)
 	}
 	return fmt.Sprintf("the sum of all acknowledged additions and some pending ones, and no such sum is %s", n)
 }

@@ -13,7 +13,8 @@ import (
 // NoDuplicatesWith judges whether no operation took effect twice, where that can
 // be seen for certain:
 //
-//   - in a list (or a set that is told as one), an element stands in one read
+//   - in a set, one read lists an element twice;
+//   - in a list, an element stands in one read
 //     more often than it was added. Adds that failed do not count, those of
 //     unknown outcome count once each;
 //   - in a register, more compare-and-sets have replaced a value than writes of it had been called.
@@ -35,8 +36,10 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 		case ofDeliveries:
 			return together(h, verdict.NoDuplicates, tallyKeys(h, repeatedDeliveries), "element", "no duplicates", "no element was seen")
 		case ofCollections:
-			found := tallyKeys(h, seenTwice)
-			return together(h, verdict.NoDuplicates, found, "element", "none listed twice in one read", "no element was seen")
+			found := tallyKeys(h, func(h *history.History, k view.KeyView) tally {
+				return seenTwice(h, k, opts.Model == verdict.ModelSet)
+			})
+			return together(h, verdict.NoDuplicates, found, "element", "none listed more often than it was added", "no element was seen")
 		}
 		return view.Unsuitable(verdict.NoDuplicates, why)
 	}

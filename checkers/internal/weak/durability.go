@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/kafka"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
@@ -42,8 +43,13 @@ type DurabilityOptions struct {
 // What it means that a write is missing depends on the data type: see lostregisters.go,
 // loststructures.go, losttransfers.go and siblings.go.
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
-	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		res := FindLosses(in, opts, false).Result
+		if res.Code == code.NoEvidence && endsByConsuming(in) {
+			res = checkUndelivered(in.History, b)
+			res.Claim = verdict.NoLostWrites
+			return res
+		}
 		if res.Verdict == verdict.Held && in.Account != nil && allOverwritten(in.History) {
 			res.Verdict = verdict.Unknown
 			res.Code, res.Reason = code.NoEvidence, "every write acknowledged before the end of the faults was overwritten, so a loss would go undetected: use a higher --rate or --write-once"
@@ -56,6 +62,15 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 		}
 		return res
 	}
+}
+
+// endsByConsuming reports whether a history was imported, and its drains or Kafka consumers stand in for a read-back.
+func endsByConsuming(in verdict.Input) bool {
+	h := in.History
+	if in.Account != nil || in.FinalReads != nil || h == nil || len(h.Phases) > 0 {
+		return false
+	}
+	return kafka.Recorded(h) || slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F.Inserts() })
 }
 
 // allOverwritten reports whether a history of registers has faults, and no key whose last

@@ -63,8 +63,9 @@ func describePhantom(
 }
 
 // seenTwice checks no-duplicate on a set or list: a read that lists a value n > 1 times needs n additions
-// of it that did not fail and were called before the read returned. The tally counts values.
-func seenTwice(h *history.History, k view.KeyView) (t tally) {
+// of it that did not fail and were called before the read returned. A set never lists a value twice.
+// The tally counts values.
+func seenTwice(h *history.History, k view.KeyView, isSet bool) (t tally) {
 	type element struct {
 		read, copies int // the latest read that listed it, and how often
 		reported     bool
@@ -90,7 +91,7 @@ func seenTwice(h *history.History, k view.KeyView) (t tally) {
 				e.read, e.copies = i, 0
 			}
 			e.copies++
-			if e.copies == 1 || e.reported || added.explain(number, e.copies, o.Return) {
+			if e.copies == 1 || e.reported || (!isSet && added.explain(number, e.copies, o.Return)) {
 				continue
 			}
 			e.reported = true
@@ -98,6 +99,9 @@ func seenTwice(h *history.History, k view.KeyView) (t tally) {
 				adds := added.invoked(v, o.Return)
 				why := fmt.Sprintf("%s saw %s at least %s, but by then it was added %s",
 					view.Describe(h, k.Index(i)), h.ValueText(v), textfmt.Times(e.copies), textfmt.Times(len(adds)))
+				if len(adds) >= e.copies {
+					why = fmt.Sprintf("%s saw %s twice in a set", view.Describe(h, k.Index(i)), h.ValueText(v))
+				}
 				return code.Duplicate, view.Sorted(append(adds, k.Index(i))...), why
 			})
 		}

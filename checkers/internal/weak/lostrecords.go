@@ -145,7 +145,7 @@ func (r *knownRecord) polledBy(h *history.History, poll int) {
 // reachOf returns the highest offset that a poll covers.
 func reachOf(h *history.History, poll *history.Op) history.Value {
 	seen, end := h.Polled(poll)
-	if end {
+	if end || (poll.Final() && seen.Len() == 0) {
 		return math.MaxInt64
 	}
 	reach := history.Nil

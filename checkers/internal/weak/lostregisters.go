@@ -219,13 +219,13 @@ func (d *durability) markedReads(v view.View) (reads []sighting, silent int) {
 	asked, last := make(map[[2]int32]bool), make(map[[2]int32]*history.Op)
 	for i := range v.Len() {
 		if o := v.At(i); o.Final() {
-			asked[finalReader(o)] = true
+			asked[view.FinalReader(o)] = true
 			if _, saw := d.opts.Observes(o); saw {
-				last[finalReader(o)] = o
+				last[view.FinalReader(o)] = o
 			}
 		}
 	}
-	isLast := func(o *history.Op, _ sources) bool { return last[finalReader(o)] == o }
+	isLast := func(o *history.Op, _ sources) bool { return last[view.FinalReader(o)] == o }
 	return d.sightings(v, isLast), len(asked) - len(last)
 }
 

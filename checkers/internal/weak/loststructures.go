@@ -86,10 +86,16 @@ func (d *durability) collection(k view.KeyView, l *keyLoss) {
 	}
 }
 
+const offsetLost = "at the end its offset is empty or belongs to another send"
+
 // log: a send is lost unless a poll of the whole log has its value at its offset, or at any offset if
 // that is unknown. One record accounts for one send.
 func (d *durability) log(k view.KeyView, l *keyLoss) {
 	sends := opsOf(k, history.OK, history.Send)
+	if d.src == byMarks {
+		d.markedLog(k, sends, l)
+		return
+	}
 	if !l.expect(len(sends)) {
 		return
 	}
@@ -112,7 +118,7 @@ func (d *durability) log(k view.KeyView, l *keyLoss) {
 		case found[r]:
 			delete(found, r)
 		default:
-			l.miss(op, func() string { return "at the end its offset is empty or belongs to another send" })
+			l.miss(op, func() string { return offsetLost })
 		}
 	}
 	spare := make(map[history.Value]int)

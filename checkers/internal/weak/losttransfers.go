@@ -20,11 +20,12 @@ func (d *durability) bank(k view.KeyView, l *keyLoss) {
 	if mayOverwrite || !l.expect(len(done)) {
 		return
 	}
-	want := slices.Clone(d.opts.Balances)
+	initial := d.initialBalances(k)
+	want := slices.Clone(initial)
 	for _, op := range slices.Concat(done, open) {
 		from, to := d.h.Ops[op].Accounts()
 		if from < 0 || max(from, to) >= len(want) {
-			l.unfit = "the initial balances of the accounts are not known"
+			l.unfit = "the initial balances of the accounts are not known: begin with a read of all accounts"
 			return
 		}
 	}
@@ -39,7 +40,10 @@ func (d *durability) bank(k view.KeyView, l *keyLoss) {
 	for _, r := range l.end.states {
 		found := r.Values
 		if !r.Present {
-			found = d.opts.Balances
+			found = initial
+		}
+		if d.opts.Balances == nil {
+			found = padded(found, len(want))
 		}
 		switch reaches(want, transfers, found) {
 		case eventual.Possible:
@@ -64,6 +68,57 @@ func (d *durability) bank(k view.KeyView, l *keyLoss) {
 		why += fmt.Sprintf("; %s of unknown outcome cannot explain that", textfmt.Plural(len(open), "transfer"))
 	}
 	l.missSome(1, done, "transfer", why)
+}
+
+// initialBalances returns the configured balances, or else those of the last read before any transfer, or nil.
+func (d *durability) initialBalances(k view.KeyView) (initial history.List) {
+	if d.opts.Balances != nil {
+		return d.opts.Balances
+	}
+
+	firstTransfer := history.Never
+	accounts := 0
+	for i := k.Len() - 1; i >= 0; i-- {
+		o := k.At(i)
+		if o.F == history.Transfer && o.Outcome != history.Fail {
+			firstTransfer = o.Call
+			initial = nil
+		}
+		if o.F != history.ReadAll || o.Outcome != history.OK {
+			continue
+		}
+
+		balances := view.Accesses(d.h, o)[0].List
+		accounts = max(accounts, len(balances))
+		if len(initial) == 0 && o.Return < firstTransfer && models.InvalidBalance(balances, true) < 0 {
+			initial = balances
+		}
+	}
+	if len(initial) == 0 {
+		return nil
+	}
+	return padded(initial, accounts)
+}
+
+// padded returns the balances of at least n accounts. An omitted account has the balance 0.
+func padded(balances history.List, n int) history.List {
+	return slices.Concat(balances, make(history.List, max(0, n-len(balances))))
+}
+
+// MayTransfer reports whether some of the transfers may lead from one list of balances to another.
+func MayTransfer(from, to history.List, ops []*history.Op) bool {
+	const mostAccounts = 1 << 16 // bounds the memory of the search
+	accounts := max(len(from), len(to))
+	var open []transfer
+	for _, o := range ops {
+		t := transferOf(o)
+		if t.from < 0 || t.to > mostAccounts {
+			return true
+		}
+		accounts = max(accounts, t.to+1)
+		open = append(open, t)
+	}
+	return reaches(padded(from, accounts), open, padded(to, accounts)) != eventual.Impossible
 }
 
 // A transfer moves an amount, which may be negative, to an account whose number is not lower.

@@ -12,14 +12,6 @@ func hasMarks(h *history.History) bool {
 	return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Final() })
 }
 
-// finalReader identifies the node of a read. Its process stands in for an unknown node.
-func finalReader(o *history.Op) [2]int32 {
-	if o.Node >= 0 {
-		return [2]int32{int32(o.Node), none}
-	}
-	return [2]int32{none, o.Process}
-}
-
 // markedEnding returns each reader's last answer among the reads that are marked as final, in the form of
 // [verdict.Input.FinalReads], and those reads by key. Only an answer that follows all acknowledged writes counts.
 func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32][]int) {
@@ -36,13 +28,13 @@ func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32
 	reads = make(map[int32][]int)
 	byReader := make(map[[2]int32][]harness.Replica)
 	for i, o := range slices.Backward(h.Ops) {
-		if !o.Final() {
+		if !o.Final() || o.F == history.Poll {
 			continue
 		}
-		row := byReader[finalReader(&o)]
+		row := byReader[view.FinalReader(&o)]
 		if row == nil {
 			row = slices.Repeat([]harness.Replica{{Elsewhere: true}}, keys)
-			byReader[finalReader(&o)] = row
+			byReader[view.FinalReader(&o)] = row
 			rows = append(rows, row)
 		}
 		for _, m := range view.Accesses(h, &o) {
@@ -58,4 +50,35 @@ func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32
 		}
 	}
 	return rows, reads
+}
+
+// markedLog: a send is lost if the final polls of every reader cover its offset, and none returns it.
+func (d *durability) markedLog(k view.KeyView, sends []int, l *keyLoss) {
+	logs := view.FinalLogs(d.h, k)
+	l.acknowledged = len(sends)
+	l.end.conclusive = true
+	claimed := make(map[record]bool) // one record accounts for one send
+	for _, send := range sends {
+		r := record{d.h.Ops[send].Out, d.h.Ops[send].Arg}
+		proof := []int{send}
+		survived := false
+		for _, log := range logs {
+			poll, found := log.Find(r.offset, r.value)
+			proof = append(proof, poll)
+			survived = survived || found
+		}
+
+		switch {
+		case survived && !claimed[r]:
+			claimed[r] = true
+		case len(logs) == 0 || slices.Contains(proof, -1):
+			l.lacking = "some reader has no final poll that reaches " + view.Describe(d.h, send) +
+				": poll until the result is empty"
+		default:
+			l.miss(send, func() string { return offsetLost })
+			if l.missing == 1 {
+				l.proof = view.Sorted(proof...)
+			}
+		}
+	}
 }

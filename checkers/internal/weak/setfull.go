@@ -189,16 +189,12 @@ func decidingFates(h *history.History, k view.KeyView, isList bool) ([]elementFa
 	return all, reads
 }
 
-// lastFinalReads returns the positions in reads of the last final read of each process at each node.
+// lastFinalReads returns the positions in reads of the last final read of each reader.
 func lastFinalReads(h *history.History, reads []int) (positions []int) {
-	seen := make(map[[2]int]bool)
+	seen := make(map[[2]int32]bool)
 	for n, read := range reads {
 		o := &h.Ops[read]
-		node, known := o.Server()
-		if !known {
-			node = int(o.Node)
-		}
-		reader := [2]int{int(o.Process), node}
+		reader := view.FinalReader(o)
 		if o.Final() && !seen[reader] {
 			seen[reader] = true
 			positions = append(positions, n)

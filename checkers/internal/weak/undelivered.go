@@ -49,7 +49,7 @@ func checkUndelivered(h *history.History, b verdict.Budget) verdict.Result {
 	if res.Verdict != verdict.Broken && len(h.Phases) == 0 {
 		if n, first := leftInside(h); n > 0 {
 			res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
-			res.Reason = fmt.Sprintf("%s never removed, first %s, and no drain followed, so a loss would go undetected: end with a drain, or with a removal that returns nil or fails with the error :empty",
+			res.Reason = fmt.Sprintf("%s never removed, first %s, and no drain followed the last operation, so a loss would go undetected: end with a drain, or with a removal that returns nil or fails with the error :empty",
 				textfmt.Plural(n, "element"), view.Describe(h, first))
 		}
 	}
@@ -67,6 +67,10 @@ func leftInside(h *history.History) (n, first int) {
 		}
 		missing := removalsOf(k, nil).unmatched(h, insertions)
 		unknown := opsOf(k, history.Info, history.Dequeue, history.Pop)
+		if drain := drainOf(k); drain >= 0 && len(missing) > 0 && completedBefore(h.Ops, missing[len(missing)-1], drain) {
+			// A later removal cannot explain why the drain missed an element.
+			unknown = slices.DeleteFunc(unknown, func(op int) bool { return completedBefore(h.Ops, drain, op) })
+		}
 		if len(missing) > len(unknown) && n == 0 {
 			first = missing[0]
 		}

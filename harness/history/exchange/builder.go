@@ -41,6 +41,7 @@ type builder struct {
 	batches  batches
 	pairs    pairs
 	reads    reads
+	removals removals
 	ignored  ignoredValues
 	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
@@ -106,7 +107,7 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 	} else if err != io.EOF {
 		return nil, events.Line(), err
 	}
-	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind, b.requireValues} {
+	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind, b.refuseBatches, b.requireValues} {
 		if line, err := end(); err != nil {
 			return nil, line, err
 		}
@@ -246,7 +247,7 @@ func (b *builder) history() (*history.History, error) {
 	for _, t := range h.Txns {
 		b.readsOfLists(t)
 	}
-	h.Faults = append(h.Faults, faultsOf(b.nemeses, len(h.Faults))...)
+	h.Faults = append(h.Faults, faultsOf(b.nemeses, len(h.Faults), b.nodes.List)...)
 	if h.Model == "" {
 		h.Texts = b.values.List
 	}
@@ -535,7 +536,7 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 	case history.Transact:
 		return b.answer(*e, *p)
 	case history.Dequeue, history.Pop:
-		return b.value(e.Value)
+		return b.removed(e.Value)
 	case history.Acquire, history.Release:
 		if isFalse(e.Value) {
 			return history.Nil, fmt.Errorf("%s is ok, but its value is false: record a rejected operation as fail", p.f)

@@ -277,9 +277,12 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 		return err
 	}
 	lines := json.NewEncoder(b)
-	head := headLine{Type: "history", Version: formats.HistoryLines.Current, Model: h.Model,
+	head := headLine{Type: "history", Version: 1, Model: h.Model,
 		Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts,
 		Untimed: h.Untimed, UnitGuessed: h.UnitGuessed}
+	if h.UnitGuessed { // A reader of version 1 may ignore this field, and would then check time bounds.
+		head.Version = formats.HistoryLines.Current
+	}
 	if h.Cut != nil {
 		head.Cut = h.Cut.Error()
 	}

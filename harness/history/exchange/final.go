@@ -8,10 +8,10 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// markFinal marks a read or a transaction that an event calls final: by :final? true, as Maelstrom does, or by
+// markFinal marks a read, a poll or a transaction that an event calls final: by :final? true, as Maelstrom does, or by
 // the function :final-read.
 func markFinal(o *history.Op, e *foreign.Event) error {
-	if o.F != history.Read && o.F != history.ReadAll && o.F != history.Transact {
+	if o.F != history.Read && o.F != history.ReadAll && o.F != history.Poll && o.F != history.Transact {
 		return nil
 	}
 	if e.F == "final-read" {

@@ -243,7 +243,7 @@ func detectFormat(head []byte, fields *foreign.Fields) (f Format, line int, err 
 		return Assay, 1, nil
 	}
 	n, line, err := foreign.Detect(head, fields)
-	if n == foreign.JSON && (ofPorcupine(head) || ofPorcupineEvents(head)) {
+	if n == foreign.JSON && (ofPorcupine(head) || ofPorcupineEvents(head) || ofRenamedPorcupine(head, fields)) {
 		return Porcupine, line, nil
 	}
 	return Format(n), line, err

@@ -260,7 +260,7 @@ func TestImportHostile(t *testing.T) {
 		{"JSON: time goes back", `{"type":"invoke","process":0,"f":"read","time":5}` + "\n" + `{"type":"ok","process":0,"f":"read","time":4}`, 2, "time 4 is before"},
 		{"JSON: time here and there", `{"type":"invoke","process":0,"f":"read","time":5}` + "\n" + `{"type":"ok","process":0,"f":"read"}`, 2, "for all or for none"},
 		{"JSON: late header", jinv + `{"type":"history","version":1}`, 2, "first line"},
-		{"JSON: version", `{"type":"history","version":2}`, 1, "version 2"},
+		{"JSON: version", `{"type":"history","version":3}`, 1, "version 3"},
 		{"JSON: after the end", `{"type":"end","time":5}` + "\n" + jinv, 2, "after the end"},
 		{"JSON: phases backwards", `{"type":"phase","name":"a","start":5}` + "\n" + `{"type":"phase","name":"b","start":4}`, 2, `phase "b" starts before`},
 		{"JSON: seen of a write", jinv + `{"type":"fail","process":0,"f":"write","seen":3}`, 2, "only a failed cas"},

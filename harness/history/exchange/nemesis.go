@@ -135,7 +135,7 @@ func resolveStartStop(actions []action) {
 
 // faultsOf converts nemesis events to faults. Their proofs contain the reports and are not OK, because assay did not
 // verify them.
-func faultsOf(events []nemesisEvent, firstID int) []history.Fault {
+func faultsOf(events []nemesisEvent, firstID int, nodes []string) []history.Fault {
 	events = withoutFailed(events)
 	actions := make([]action, len(events))
 	for i := range events {
@@ -165,6 +165,11 @@ func faultsOf(events []nemesisEvent, firstID int) []history.Fault {
 				f.Effect = history.Proof{At: e.at, Evidence: evidence(e.value)}
 			}
 			hit[at] = append(hit[at], nodesIn(e.value)...)
+			for node, name := range nodes {
+				if slices.Contains(hit[at], name) && !slices.Contains(faults[at].Nodes, node) {
+					faults[at].Nodes = append(faults[at].Nodes, node)
+				}
+			}
 		case d.ends && running:
 			healed := nodesIn(e.value)
 			left := slices.DeleteFunc(slices.Clone(hit[at]), func(n string) bool { return slices.Contains(healed, n) })

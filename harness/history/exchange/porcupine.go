@@ -1,6 +1,8 @@
 package exchange
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -68,7 +70,7 @@ func readCalls(from foreign.Source, model string, fields *foreign.Fields) (calls
 		if model == "" && calls == nil && ofEtcd(field(d, "input")) {
 			model = etcdreport.Model
 		}
-		c, err := callOf(withoutIgnored(d, fields), model, fields)
+		c, err := callOf(withRoles(d, fields, outerNames), model, fields)
 		if err != nil {
 			return nil, d.Line, err
 		}
@@ -76,9 +78,18 @@ func readCalls(from foreign.Source, model string, fields *foreign.Fields) (calls
 	}
 }
 
-// withoutIgnored returns an object without the fields that the user has excluded.
-func withoutIgnored(d foreign.Datum, fields *foreign.Fields) foreign.Datum {
-	if d.Kind != foreign.KindMap || fields == nil || len(fields.Ignore) == 0 {
+// Porcupine's names for the roles of fields, in an operation and in its Input and Output.
+var (
+	outerNames = map[string]string{
+		"process": "clientid", "time": "call", "start": "call", "end": "return", "value": "input", "output": "output",
+	}
+	innerNames = map[string]string{"f": "op", "key": "key", "value": "value", "output": "value", "error": "error"}
+)
+
+// withRoles returns an object without the fields that the user has excluded. A field to which the user has given a role
+// gets the name of that role, unless the object already has such a field.
+func withRoles(d foreign.Datum, fields *foreign.Fields, names map[string]string) foreign.Datum {
+	if d.Kind != foreign.KindMap || fields == nil {
 		return d
 	}
 	var kept []foreign.Datum
@@ -88,17 +99,37 @@ func withoutIgnored(d foreign.Datum, fields *foreign.Fields) foreign.Datum {
 		}
 	}
 	d.Items = kept
+
+	for entry := range slices.Chunk(d.Items, 2) {
+		if name := names[fields.Role(entry[0].Text)]; name != "" && field(d, name).Kind == foreign.KindAbsent {
+			entry[0].Text = name
+		}
+	}
 	return d
 }
 
+// ofRenamedPorcupine reports whether a JSON file starts with a Porcupine operation once its fields have their roles.
+func ofRenamedPorcupine(head []byte, fields *foreign.Fields) bool {
+	first, err := foreign.Open(foreign.JSON, bufio.NewReader(bytes.NewReader(head)), nil).Next()
+	first = withRoles(first, fields, outerNames)
+	input := withRoles(field(first, "input"), fields, innerNames)
+	hasFunction := !field(withRoles(first, fields, innerNames), "f", "op", "type").IsNil()
+	return err == nil && !hasFunction && field(first, "call").Kind == foreign.KindInt && !field(input, "op").IsNil()
+}
+
 func callOf(d foreign.Datum, model string, fields *foreign.Fields) (c call, err error) {
+	names := innerNames
+	if model != "" {
+		names = nil // A custom model defines its own fields.
+	}
 	at, end := field(d, "call"), field(d, "return")
 	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num,
-		in: withoutIgnored(field(d, "input"), fields), out: withoutIgnored(field(d, "output"), fields),
+		in: withRoles(field(d, "input"), fields, names), out: withRoles(field(d, "output"), fields, names),
 		outcome: history.OK, model: model}
 	switch {
 	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
-		return c, errors.New("a Porcupine operation needs an Input, and integers as Call and Return")
+		return c, errors.New("a Porcupine operation needs an Input, and integers as Call and Return; " +
+			"if the times have other names, use --field NAME=start and --field NAME=end")
 	case !field(d, "key", "topic", "partition").IsNil():
 		return c, errors.New("the key of a Porcupine operation must be inside the Input")
 	case end.IsNil() || c.end == -1 && c.at >= 0 || c.end >= math.MaxInt64/2:

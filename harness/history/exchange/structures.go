@@ -117,6 +117,40 @@ func (b *builder) records(d foreign.Datum) (history.Value, error) {
 	return b.keepRecords(l), nil
 }
 
+// removals holds the shapes of the results of dequeues and pops.
+type removals struct {
+	single      bool            // one was not a collection
+	collections []foreign.Datum // the first distinct ones
+}
+
+// removed returns the output of a dequeue or a pop.
+func (b *builder) removed(d foreign.Datum) (history.Value, error) {
+	const samples = 16
+	r := &b.removals
+	if !d.Collection() {
+		r.single = r.single || !d.IsNil()
+	} else if len(r.collections) < samples && !slices.ContainsFunc(r.collections, d.Equal) {
+		r.collections = append(r.collections, d)
+	}
+	return b.value(d)
+}
+
+// refuseBatches rejects a history whose removals all return collections of the inserted values. To report those as
+// elements that were never inserted would be a false alarm. The returned line locates the error.
+func (b *builder) refuseBatches() (line int, err error) {
+	all := b.removals.collections
+	if b.removals.single || slices.ContainsFunc(all, b.wasWritten) {
+		return 0, nil
+	}
+	for _, d := range all {
+		if len(d.Items) == 0 || b.wrapsWritten(d) {
+			return d.Line, fmt.Errorf("a removal returned %v, but single elements were inserted: "+
+				"record one removal for each element and nil for none, or a drain if it empties the queue", d)
+		}
+	}
+	return 0, nil
+}
+
 // emptyErrors are the errors by which clients say that a removal found nothing, in lower case.
 var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty",
 	"stack empty", "empty stack", "stack is empty",
@@ -154,7 +188,7 @@ func (x *exporter) ofLog(o *history.Op, answered bool) foreign.Datum {
 	case o.F == history.Send:
 		return x.value(o.Arg)
 	case !answered:
-		return list(number(int64(o.Arg)), number(int64(o.Arg2)))
+		return list(number(int64(o.Arg)), number(int64(o.Limit())))
 	case o.Out == history.Nil:
 		return x.value(o.Out)
 	}

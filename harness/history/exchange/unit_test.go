@@ -18,6 +18,7 @@ func TestConversionKeepsAnUncertainUnit(t *testing.T) {
 		for _, format := range []Format{"assay", "jsonl"} {
 			var file bytes.Buffer
 			require.NoError(t, Export(&file, h, format))
+			require.Equal(t, want && format == "jsonl", strings.Contains(file.String(), `"version":2`))
 			converted, err := Importer{}.Import(&file, "out")
 			require.NoError(t, err)
 			require.Equal(t, want, converted.UnitGuessed, "%s as %s", field, format)

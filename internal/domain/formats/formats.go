@@ -19,7 +19,7 @@ type Format struct {
 var (
 	History      = Format{"binary history", "version", 1, 3}
 	HistoryHash  = Format{"history hash", "history_hash_version", 1, 2}
-	HistoryLines = Format{"JSON-lines history", "version", 1, 1}
+	HistoryLines = Format{"JSON-lines history", "version", 1, 2}
 
 	Test       = Format{"test", "schema", 1, 1}
 	Verdicts   = Format{"verdicts", "schema", 1, 1}

@@ -54,6 +54,7 @@ func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
 	c.bank = run.Reading.Model == checkers.ModelBank ||
 		run.Verdicts != nil && checkers.ResultOf(run.Verdicts.Results, checkers.Conserved).Verdict == checkers.Broken
+	c.ruled = slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == history.Raise })
 	if run.Reading.Initial != nil {
 		c.initial = *run.Reading.Initial
 	}
@@ -194,7 +195,8 @@ func (c *clauses) counts(key int32) bool {
 
 // count describes a counter read that contradicts the increments.
 func (c *clauses) count(o *history.Op) string {
-	least, most := history.Value(0), history.Value(0)
+	initial := c.reading.CountsFrom()
+	least, most := initial, initial
 	for i := range c.h.Ops {
 		p := &c.h.Ops[i]
 		if p.F != history.Add || p.Key != o.Key || p.Outcome == history.Fail || p.Call > o.Return {
@@ -210,15 +212,19 @@ func (c *clauses) count(o *history.Op) string {
 	}
 	seen := o.Out
 	if seen == history.Nil {
-		seen = 0
+		seen = initial
+	}
+	terms := "the additions"
+	if initial != 0 {
+		terms = "the initial value and the additions"
 	}
 	switch {
 	case least <= seen && seen <= most:
 		return ""
 	case least == most:
-		return fmt.Sprintf(", but the additions sum to %s", least)
+		return fmt.Sprintf(", but %s sum to %s", terms, least)
 	}
-	return fmt.Sprintf(", but the additions sum to between %s and %s", least, most)
+	return fmt.Sprintf(", but %s sum to between %s and %s", terms, least, most)
 }
 
 // list returns the elements that a read of a collection observed.

@@ -217,9 +217,9 @@ func (t *Telling) addEarlier(run *rundir.Run, s scene, lastStep int64, decimals 
 		t.faults = append(t.faults, f)
 		where := ""
 		if nodes := involved[f]; nodes != nil {
-			where = ", on " + nodesText(nodes)
-		} else if s.nodes != nil {
-			where = ", not on " + nodesText(s.nodes)
+			where = ", on " + namedNodesText(run.History, nodes)
+		} else if s.nodes != nil && (len(f.Nodes) > 0 || f.Partition != nil || len(f.Impaired) > 0) {
+			where = ", not on " + namedNodesText(run.History, s.nodes)
 		}
 		if line := t.faultLine(run, f, where, decimals); f.Start > lastStep {
 			t.Later = append(t.Later, line)

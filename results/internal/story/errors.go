@@ -109,10 +109,13 @@ func (g ErrorGroup) Where() string {
 	return strings.Join(parts, "; ")
 }
 
-func nodesText(nodes []int) string {
+func nodesText(nodes []int) string { return namedNodesText(new(history.History), nodes) }
+
+// namedNodesText lists nodes by the names that a history gives them, or else by their numbers.
+func namedNodesText(h *history.History, nodes []int) string {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {
-		names[i] = fmt.Sprint(n)
+		names[i] = textfmt.Printable(h.NodeName(n))
 	}
 	if len(nodes) == 1 {
 		return "node " + names[0]

@@ -108,8 +108,13 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	ops := all
 	if len(ops) > mostSteps {
 		ops = mainSteps(all, t.Circle, mostSteps)
-		if r.Rule != "" && r.Claim != checkers.Linearizable && len(r.Ops) > 0 && len(r.Ops) <= mostSteps {
-			ops = violation.Ops(h, &checkers.Result{Ops: r.Ops}) // the checker names the operations that matter
+		named := violation.Ops(h, &checkers.Result{Ops: r.Ops}) // the operations that matter, according to the checker
+		ofElements := slices.ContainsFunc(named, func(i int) bool { return h.Ops[i].F == history.ReadAll })
+		switch {
+		case len(named) > 0 && r.Lost > 0 && t.Anomaly == nil:
+			ops = named[:min(len(named), mostSteps)] // The lost write precedes the final reads.
+		case (r.Rule != "" || ofElements) && r.Claim != checkers.Linearizable && len(named) > 0 && len(named) <= mostSteps:
+			ops = named
 		}
 		t.More = len(all) - len(ops)
 	}
@@ -119,7 +124,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	}
 	decimals := DecimalsFor(times)
 	why := newClauses(run, all, ops, len(r.Minimal) > 0)
-	why.ruled = r.Rule != ""
+	why.ruled = why.ruled || r.Rule != ""
 	withKeys := onSeveralKeys(h, ops)
 	for _, i := range ops {
 		s := tellStep(h, i, decimals, withKeys)

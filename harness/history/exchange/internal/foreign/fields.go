@@ -73,6 +73,9 @@ func (fs *Fields) Ignores(name string) bool {
 	return fs != nil && slices.ContainsFunc(fs.Ignore, func(n string) bool { return sameName(n, name) })
 }
 
+// Role returns the role that the user has given to a field, or "".
+func (fs *Fields) Role(name string) string { return fs.roleOf(name).String() }
+
 func (fs *Fields) roleOf(name string) role {
 	if fs == nil {
 		return noRole
