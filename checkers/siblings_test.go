@@ -173,3 +173,29 @@ func TestSiblingCounterexampleNamesReplacedValues(t *testing.T) {
 		require.Subset(t, r.Minimal, []int{0, 1, 2, 3})
 	}
 }
+
+// A new client has no contexts, so its deletes remove nothing.
+func TestDeleteByAReplacedClient(t *testing.T) {
+	for name, c := range map[string]struct {
+		between func(*several)
+		want    Verdict
+	}{
+		"same client":   {func(*several) {}, Broken},
+		"failed read":   {func(s *several) { s.read(1).Outcome = history.Fail }, Held},
+		"another node":  {func(s *several) { s.read(1, 1).Node = 1 }, Held},
+		"healed fault":  {func(s *several) { s.h.Faults = []history.Fault{{End: 27}} }, Held},
+		"earlier fault": {func(s *several) { s.h.Faults = []history.Fault{{End: 17}} }, Broken},
+	} {
+		s := newSeveral()
+		s.write(1, 1)
+		s.read(1, 1)
+		c.between(s)
+		s.op(1, history.Delete, 0)
+		s.read(2, 1)
+
+		in := Input{History: &s.h, Account: new(harness.Account), Replicas: [][]harness.Replica{holding(1)}}
+		require.Equal(t, c.want, FreshReadsWith(Options{})(in, Budget{}).Verdict, name)
+		lost := NoLostWritesWith(DurabilityOptions{})(in, Budget{})
+		require.Equal(t, c.want == Broken, lost.Verdict == Broken, name)
+	}
+}

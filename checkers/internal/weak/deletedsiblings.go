@@ -6,16 +6,58 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
 // This file finds deletes of siblings that were ignored or lost.
 
+// contextless returns the deletes, by index into History.Ops, whose client may have had no context. The runner may
+// replace a client, and thus its contexts, within a process: when it moves to another node, after a failure or a
+// redirected write, and when a fault ends.
+func contextless(in verdict.Input) map[int]bool {
+	h := in.History
+	if (in.Account == nil && len(h.Phases) == 0) || !view.SeveralValues(h) {
+		return nil
+	}
+
+	type client struct {
+		node int16
+		read map[int32]int64 // by key: when it was last read
+	}
+	clients := make(map[int32]*client) // by process
+	deletes := make(map[int]bool)
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		c := clients[o.Process]
+		if c == nil || c.node != o.Node {
+			c = &client{o.Node, make(map[int32]int64)}
+			clients[o.Process] = c
+		}
+
+		now := h.RecordedTime(o.Call)
+		switch o.F {
+		case history.ReadAll:
+			c.read[o.Key] = now
+		case history.Delete:
+			since, wasRead := c.read[o.Key]
+			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
+			deletes[i] = !wasRead || slices.ContainsFunc(h.Faults, endedSince)
+		}
+
+		server, known := o.Server()
+		if o.Outcome != history.OK || (known && server != int(o.Node) && !o.F.ReadOnly()) {
+			delete(clients, o.Process)
+		}
+	}
+	return deletes
+}
+
 // certainlyDeletes reports whether an operation is an acknowledged delete whose client had read a write. A read does
 // not identify the write of a repeated value.
 func (c *causes) certainlyDeletes(op, write int) bool {
 	o := c.At(op)
-	return o.F == history.Delete && o.Outcome == history.OK &&
+	return o.F == history.Delete && o.Outcome == history.OK && !c.contextless[c.Index(op)] &&
 		write >= 0 && c.previous[write] < 0 && slices.Contains(c.seenBy(c.context[op]), write)
 }
 
@@ -63,18 +105,15 @@ func (c *causes) missedDelete(anomaly code.Code, read int, due func(write, read 
 // removal a read has confirmed. The visible writes are those of the final values.
 func (c *causes) checkDelete(del int, visible []int, l *keyLoss) {
 	for _, write := range visible {
-		if write < 0 {
-			continue
-		}
-		value := c.At(write).Arg
-		if !slices.Contains(c.replacers[value], del) || !l.end.allHave(value) {
+		if !c.certainlyDeletes(del, write) || !l.end.allHave(c.At(write).Arg) {
 			continue
 		}
 
+		value := c.At(write).Arg
 		proof := []int{c.Index(write), c.Index(c.context[del]), c.Index(del)}
 		if observer := c.confirmation(write, del, history.Never); observer >= 0 {
 			proof = append(proof, c.Index(observer))
-		} else if !c.certainlyDeletes(del, write) || c.conflicts(del, visible, history.Never) {
+		} else if c.conflicts(del, visible, history.Never) {
 			continue
 		}
 

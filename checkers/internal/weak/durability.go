@@ -120,7 +120,7 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 	if !fit {
 		return Losses{Result: res}
 	}
-	d := &durability{h: h, opts: opts, fresh: fresh}
+	d := &durability{h: h, opts: opts, fresh: fresh, contextless: contextless(in)}
 	t, why := d.datatype(in)
 	if why != "" {
 		res.Code, res.Reason = code.Unsuitable, why
@@ -186,7 +186,8 @@ type durability struct {
 	src   source
 	fresh bool
 	// byAccount: the final balances of a bank are certainly in the order of the accounts.
-	byAccount bool
+	byAccount   bool
+	contextless map[int]bool // see [contextless]
 }
 
 // A datatype says how the writes of a history are looked for.

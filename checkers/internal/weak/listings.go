@@ -33,10 +33,12 @@ func checkListings(
 		return res
 	}
 	h := withoutUnrecordedReads(in.History, opts)
+	doubtful := contextless(in)
 	var t tally
 	first := &wrongListing{}
 	for _, k := range view.ByKey(h.Ops) {
 		c := causesOf(h, k)
+		c.contextless = doubtful
 		c.isList = opts.Model == verdict.ModelList
 		for _, read := range c.reads {
 			checked, v := rule(c, read)

@@ -26,6 +26,8 @@ type causes struct {
 	replacers map[history.Value][]int // the writes and deletes whose context has a value
 	isList    bool                    // each addition needs its own copy
 
+	contextless map[int]bool // see [contextless]
+
 	// Buffers of accounted.
 	done []bool
 	open []int
@@ -171,6 +173,7 @@ func (c *causes) explain(missing int, visible []int) (ops []int, rule string) {
 // siblings: an acknowledged write is lost if the final values and the deletes do not account for it.
 func (d *durability) siblings(k view.KeyView, l *keyLoss) {
 	c := causesOf(d.h, k)
+	c.contextless = d.contextless
 	final := slices.Compact(slices.Sorted(slices.Values(l.end.values())))
 	visible := c.writesOf(final, history.Never)
 	accounted := c.accounted(visible, history.Never)
