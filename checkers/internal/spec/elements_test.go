@@ -23,7 +23,7 @@ func init() {
 			object: func() datatypeObject { return &elementObject{elementRules: e} },
 		}.register(map[checkers.Claim]oracle{
 			checkers.NoPhantoms:       elementPhantom,
-			checkers.NoDuplicates:     elementDuplicate,
+			checkers.NoDuplicates:     e.duplicate,
 			checkers.ReadYourWrites:   e.misses(ownEarlier),
 			checkers.BoundedStaleness: e.misses(longBefore),
 			checkers.FreshReads:       func(in checkers.Input) bool { return e.misses(precedes)(in) || elementPhantom(in) },
@@ -45,6 +45,7 @@ func (e *elementObject) choose(r *rand.Rand, v history.Value) history.Op {
 	read := datatypeUpdate(history.ReadAll, 0)
 	if r.IntN(3) == 0 {
 		read.SetFinal()
+		read.Node = int16(v % 2)
 	}
 	return read
 }
@@ -75,8 +76,8 @@ func elementPhantom(in checkers.Input) bool {
 	return elementListed(in, func(_, sources int) bool { return sources == 0 })
 }
 
-func elementDuplicate(in checkers.Input) bool {
-	return elementListed(in, func(copies, sources int) bool { return copies > max(1, sources) })
+func (e elementRules) duplicate(in checkers.Input) bool {
+	return elementListed(in, func(copies, sources int) bool { return copies > 1 && (!e.isList || copies > sources) })
 }
 
 // elementRules has the oracles in which lists differ from sets.
@@ -118,11 +119,11 @@ func (e elementRules) shrinks(in checkers.Input) bool {
 	return false
 }
 
-// lostElement: an element is missing from the last read, or from the last final read of a process.
+// lostElement: an element is missing from the last read, or from the last final read at a node.
 func (e elementRules) lostElement(in checkers.Input) bool {
 	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
 	for i, read := range reads {
-		repeats := func(later int) bool { return ops[later].Final() && ops[later].Process == ops[read].Process }
+		repeats := func(later int) bool { return ops[later].Final() && ops[later].Node == ops[read].Node }
 		lastFinal := ops[read].Final() && !slices.ContainsFunc(reads[i+1:], repeats)
 		if (lastFinal || i == len(reads)-1) && e.missingFrom(in, read) {
 			return true

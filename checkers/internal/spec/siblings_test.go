@@ -224,6 +224,22 @@ func siblingIsBack(in checkers.Input, f history.F, values history.List, read int
 	return false
 }
 
+// siblingIsGone reports whether a read lacks a value that f had removed before an earlier read.
+func siblingIsGone(in checkers.Input, f history.F) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
+	for _, removal := range datatypeOps(in, history.OK, f) {
+		context := siblingContext(in, removal)
+		for _, read := range reads {
+			between := func(r int) bool { return precedes(ops, removal, r) && precedes(ops, r, read) }
+			gone := func(v history.Value) bool { return !slices.Contains(datatypeOutput(in, read), v) }
+			if context >= 0 && slices.ContainsFunc(reads, between) && slices.ContainsFunc(datatypeOutput(in, context), gone) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // returningSiblings is the family in which one operation of the shortest comeback is replaced by any other.
 func returningSiblings(d datatype) family {
 	f := family{name: "returning siblings", randomSize: decidedSize, oracles: map[checkers.Claim]oracle{

@@ -44,6 +44,9 @@ func (f *family) nothingToCheck(c checkers.Claim, in checkers.Input) bool {
 		return false
 	case endingUnobserved(c, in), c == checkers.NoLostElements && mostMayBeRemoved(in):
 		return true
+	case c == checkers.NoComebacks && !siblingIsGone(in, history.Write),
+		c == checkers.NoResurrections && !siblingIsGone(in, history.Delete):
+		return true
 	case c == checkers.NoLostWrites:
 		return !slices.ContainsFunc(otherEndings(in), violated)
 	case c == checkers.Linearizable:
@@ -93,7 +96,9 @@ func endingUnobserved(c checkers.Claim, in checkers.Input) bool {
 				return later && o.Final()
 			case o.F.Removes():
 				refutes := func(other int) bool { return precedes(ops, read, other) && ops[other].Out != history.Nil }
-				return later && o.Out == history.Nil && !slices.ContainsFunc(reads, refutes)
+				follows := func(other int) bool { return precedes(ops, read, other) }
+				mayBeRefuted := slices.ContainsFunc(datatypeOps(in, history.Info, o.F), follows)
+				return later && o.Out == history.Nil && !slices.ContainsFunc(reads, refutes) && !mayBeRefuted
 			}
 			return later
 		})
