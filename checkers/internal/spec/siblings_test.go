@@ -268,9 +268,12 @@ func returningSiblings(d datatype) family {
 func siblingLostWrite(in checkers.Input) bool {
 	final, end := in.FinalReads[0][0].Values, len(in.History.Ops)-1
 	missing := func(write int) bool { return siblingMissing(in, final, end, write) }
-	repeated := func(v history.Value) bool { return len(datatypeSources(in, v, end)) > 1 }
+	uncertain := func(v history.Value) bool {
+		deletes := func(del int) bool { return siblingDeleted(in, v, end, del) }
+		return !slices.ContainsFunc(datatypeOps(in, history.OK, history.Delete), deletes)
+	}
 	ignored := func(del int) bool { return siblingIgnoresDelete(in, final, end, del) }
 	return slices.ContainsFunc(datatypeOps(in, history.OK, history.Write, history.Add), missing) ||
 		slices.ContainsFunc(datatypeOps(in, history.OK, history.Delete), ignored) ||
-		siblingIsBack(in, history.Delete, slices.DeleteFunc(slices.Clone(final), repeated), end)
+		siblingIsBack(in, history.Delete, slices.DeleteFunc(slices.Clone(final), uncertain), end)
 }

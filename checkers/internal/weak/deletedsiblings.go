@@ -53,6 +53,11 @@ func contextless(in verdict.Input) map[int]bool {
 	return deletes
 }
 
+// removesSomething reports whether a delete was acknowledged, and its process had read a value.
+func (c *causes) removesSomething(del int) bool {
+	return c.At(del).Outcome == history.OK && len(c.seenBy(c.context[del])) > 0
+}
+
 // certainlyDeletes reports whether an operation is an acknowledged delete whose client had read a write. A read does
 // not identify the write of a repeated value.
 func (c *causes) certainlyDeletes(op, write int) bool {

@@ -96,8 +96,9 @@ func includesWrites(anomaly code.Code, due func(write, read *history.Op) bool) l
 				return true, c.missing(anomaly, read, w, "had completed "+view.Span(age)+" earlier")
 			}
 		}
-		v := c.missedDelete(anomaly, read, due)
-		return checked || v != nil, v
+
+		deleteIsDue := func(del int) bool { return del < read && c.removesSomething(del) && due(c.At(del), c.At(read)) }
+		return checked || slices.ContainsFunc(c.deletes, deleteIsDue), c.missedDelete(anomaly, read, due)
 	}
 }
 

@@ -99,6 +99,11 @@ func (c *causes) seenBy(read int) []int {
 	}
 	if c.seen[read] == nil {
 		c.seen[read] = c.writesOf(c.listOf(read), c.At(read).Return)
+		for i, w := range c.seen[read] {
+			if w > read && c.At(w).Process == c.At(read).Process { // It follows the read, despite equal times.
+				c.seen[read][i] = c.previous[w]
+			}
+		}
 	}
 	return c.seen[read]
 }
@@ -191,7 +196,7 @@ func (d *durability) siblings(k view.KeyView, l *keyLoss) {
 	}
 
 	for _, del := range c.deletes {
-		if c.At(del).Outcome == history.OK && len(c.seenBy(c.context[del])) > 0 && l.expect(1) {
+		if c.removesSomething(del) && l.expect(1) {
 			c.checkDelete(del, visible, l)
 		}
 	}
