@@ -112,6 +112,8 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 		Entrypoint: s.Entrypoint, Cmd: s.Cmd,
 		ConfigModifier: func(c *container.Config) {
 			c.Image, c.User, c.WorkingDir, c.StopSignal = s.Image, s.User, s.WorkDir, s.StopSignal
+			// The processes of a health check would count as the node's in the evidence of faults.
+			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 			if ownsNames(s) {
 				c.Hostname = s.Names[0]
 			}
@@ -170,6 +172,9 @@ func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
 		h.ReadonlyRootfs = true
 		h.IpcMode = container.IPCModeNone // no /dev/shm
 		h.LogConfig.Type = "none"         // its output goes to its channel
+	} else {
+		// The engine's default may rotate or discard the log, and its options apply unless they are overridden.
+		h.LogConfig = container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": "1000g", "mode": "blocking"}}
 	}
 	if s.Agent && len(s.Binds) > 0 {
 		// SELinux denies a confined container the engine's socket and the machine's files.

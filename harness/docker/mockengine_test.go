@@ -236,7 +236,11 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 	}
 	type request struct {
 		Image, Platform string
-		HostConfig      struct{ SecurityOpt []string }
+		Healthcheck     struct{ Test []string }
+		HostConfig      struct {
+			SecurityOpt []string
+			LogConfig   container.LogConfig
+		}
 	}
 	created := make(chan request, 2)
 	address := serveEngine(t, map[string]http.HandlerFunc{
@@ -264,6 +268,9 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 	require.Contains(t, reaper.HostConfig.SecurityOpt, "label=disable")
 	require.Equal(t, "mine:dev", node.Image)
 	require.Equal(t, "linux/amd64", node.Platform)
+	require.Equal(t, []string{"NONE"}, node.Healthcheck.Test)
+	require.Equal(t, "json-file", node.HostConfig.LogConfig.Type)
+	require.Contains(t, node.HostConfig.LogConfig.Config, "max-size")
 	require.Empty(t, reaper.Platform)
 	require.Empty(t, node.HostConfig.SecurityOpt)
 }
