@@ -56,6 +56,22 @@ func TestNoCrash(t *testing.T) {
 	}
 }
 
+// The disk is healed at 1 s, and the process exits at 9 s.
+func TestLateExitAfterADiskError(t *testing.T) {
+	account := &harness.Account{
+		Planned: []harness.PlannedFault{{ID: new(int), Traits: harness.FailsDisk}},
+		Crashes: []harness.Crash{{At: 9e9, How: "exited with status 1", DiskError: "EIO"}},
+	}
+	for written, want := range map[int64]Verdict{1.5e9: Held, 5e9: Unknown, 10e9: Held} {
+		h := &history.History{
+			Faults: []history.Fault{{Nodes: []int{0}, End: 1e9}},
+			Ops:    []history.Op{{F: history.Write, Call: written, Return: written + 1, Outcome: history.OK}},
+		}
+		r := system.CheckNoCrash(Input{History: h, Account: account}, Budget{})
+		require.Equal(t, want, r.Verdict, "a write at %d: %s", written, r.Reason)
+	}
+}
+
 // Every run is judged by it, whatever claims were asked for.
 func TestJudgeNoCrashOfEveryRun(t *testing.T) {
 	in := Input{History: checktest.Run(), Account: &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: "exited with status 1"}}}}

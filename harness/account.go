@@ -174,7 +174,7 @@ type Crash struct {
 	// Log is the end of the node's log at that time.
 	Log string `json:"log,omitempty"`
 	// DiskError is "EIO" or "ENOSPC" if the process exited or called panic after a fault injected
-	// that error, either during the fault or within a second of the error. The world restarts such a
+	// that error, either during the fault or within [ShuttingDown] of the error. The world restarts such a
 	// node when its disk is healed.
 	DiskError string `json:"disk_error,omitempty"`
 	// OutOf is the resource whose [Limit] ended the process: it was killed for lack of memory, or

@@ -118,9 +118,12 @@ func (c *DiskCall) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// GivingUp is how long after a disk error a process's exit is still attributed to that error, if
-// the disk has been healed. See [Crash].
+// GivingUp is how long a process may take to react to a failed call after the fault has been healed. See [Crash].
 const GivingUp = time.Second
+
+// ShuttingDown is how long after a disk error a deliberate exit is still attributed to that error, if the disk has
+// been healed. It leaves time for shutdown hooks, and for a container engine to notice the exit.
+const ShuttingDown = time.Minute
 
 // unintended matches the Go runtime's messages. Some of its panics lack the prefix "runtime error".
 var unintended = regexp.MustCompile(`(?m)^(\S+ )?(fatal error: |panic: (runtime error: |interface conversion: |` +

@@ -84,7 +84,8 @@ func TestFailingDiskEndsAProcess(t *testing.T) {
 		"it panics, a while later": {key: "panic", after: 2 * time.Second, diskError: "EIO"},
 		"it is killed as well":     {key: "exit", killed: true, diskError: "EIO"},
 		"it has a bug":             {key: "bug"},
-		"it exits long after":      {key: "exit", after: lease},
+		"it exits long after":      {key: "exit", after: harness.ShuttingDown + time.Second},
+		"it shuts down slowly":     {key: "exit", after: 2 * lease, diskError: "EIO"},
 		"it has met no error":      {key: "exit", unfelt: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +97,7 @@ func TestFailingDiskEndsAProcess(t *testing.T) {
 			c.pass(x.after)
 			require.Error(t, c.put(0, x.key, "1"))
 			c.pass(time.Second)
-			require.False(t, c.status(0).Up)
+			require.Equal(t, x.after > lease && x.diskError != "", c.status(0).Up)
 			crashes, err := c.Crashes(t.Context())
 			require.NoError(t, err)
 			require.Len(t, crashes, 1)

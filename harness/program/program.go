@@ -111,10 +111,11 @@ type Config struct {
 	// Snapshots receive the state of the nodes at their times.
 	Snapshots []*Snapshot
 
-	fuel        uint64                // see machine.Config
-	crashPoints *crashpoint.Recording // receives disk states from the start of the history; may be nil
-	files       *filelog.Log          // receives the nodes' file operations; may be nil
-	clientsOnly bool                  // no node is started
+	fuel         uint64                // see machine.Config
+	shuttingDown time.Duration         // see machine.Config
+	crashPoints  *crashpoint.Recording // receives disk states from the start of the history; may be nil
+	files        *filelog.Log          // receives the nodes' file operations; may be nil
+	clientsOnly  bool                  // no node is started
 }
 
 // StartTimeout was the fixed time that the nodes had to be ready.

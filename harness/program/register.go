@@ -65,6 +65,6 @@ func configOf(c linked.ProgramConfig) Config {
 		Override: c.Override, Args: c.Args, Env: c.Env, BootFaults: c.BootFaults, Preempt: c.Preempt,
 		Cached: Programs{Nodes: c.Cached.Nodes, Clients: c.Cached.Clients}, Building: c.Building,
 		Logs: c.Logs, Record: c.Record, Trace: c.Trace, Cover: c.Cover, Calls: c.Calls, Snapshots: c.Snapshots,
-		crashPoints: c.CrashPoints, files: c.Files,
+		crashPoints: c.CrashPoints, files: c.Files, shuttingDown: c.ShuttingDown,
 	}
 }

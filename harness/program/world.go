@@ -84,7 +84,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.nodes = make([]node, len(names))
 	on := machine.Config{
 		Clock: clock{&w.loop}, Names: append(names, "clients"), Seed: cfg.Seed, Epoch: virtual.Epoch, Fail: w.loop.Fail,
-		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record, Files: cfg.files,
+		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record, Files: cfg.files, ShuttingDown: cfg.shuttingDown,
 	}
 	if cfg.files != nil {
 		cfg.files.Nodes = make([][]*filelog.Event, len(w.nodes))

@@ -24,7 +24,7 @@ import (
 // that is told, and the claim holds. So it is with a process that ends over the limit of a
 // fault, of memory or of descriptors, for lack of a cluster after a total outage, or because of
 // a membership change, and with one that stops itself under a [harness.Fence].
-// The claim is unknown if damage is only a [doubtful] excuse.
+// The claim is unknown if damage is only a [doubtful] excuse, or if a process had [resumed] after its disk error.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
@@ -36,6 +36,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	}
 	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), harness.Crash.Excused)
 	doubted := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return !doubtful(in, c) })
+	late := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return !resumed(in, c) })
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
@@ -44,6 +45,9 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Code, res.Reason = code.NoEvidence, "crash detection failed: "+a.Unwatched
 	case len(doubted) > 0:
 		res.Code, res.Reason = code.Environment, "a process served requests from its damaged files before it crashed, so the damage may not be the cause: "+crashes(doubted)
+	case len(late) > 0:
+		res.Code = code.Environment
+		res.Reason = "a process accepted writes between a disk error and its exit, so the error may not be the cause: " + crashes(late)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("processes stopped only because of faults (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
@@ -76,6 +80,23 @@ func doubtful(in verdict.Input, c harness.Crash) bool {
 	}
 	return slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
 		return serverOf(&o) == c.Node && o.Served() && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
+	})
+}
+
+// resumed reports whether a process that exited after a disk error had gone back to work: it acknowledged a write
+// that began more than [harness.GivingUp] after its disk was healed. A slow shutdown usually accepts none.
+func resumed(in verdict.Input, c harness.Crash) bool {
+	if c.DiskError == "" || in.History == nil {
+		return false
+	}
+	var healed int64
+	for _, f := range in.History.Faults {
+		if f.Start <= c.At && slices.Contains(f.Nodes, c.Node) && in.Account.Traits(&f).Any(harness.FailsDisk) {
+			healed = max(healed, f.End)
+		}
+	}
+	return healed > 0 && slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
+		return serverOf(&o) == c.Node && o.Call-healed > int64(harness.GivingUp) && o.Return < c.At && changesData(in.History, &o)
 	})
 }
 

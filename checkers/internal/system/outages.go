@@ -38,6 +38,11 @@ func healedAt(in verdict.Input) int64 {
 		for _, j := range in.Account.Rejoins {
 			healed = max(healed, j.To)
 		}
+		for _, c := range in.Account.Crashes {
+			if c.Excused() { // The exit is a part of its fault.
+				healed = max(healed, c.At)
+			}
+		}
 	}
 	return healed
 }

@@ -2,6 +2,7 @@ package linked
 
 import (
 	"context"
+	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
@@ -43,6 +44,8 @@ type ProgramConfig struct {
 	Cover      *instrument.Cover
 	Calls      *instrument.Calls
 	Snapshots  []*instrument.Snapshot
+	// ShuttingDown replaces [harness.ShuttingDown], unless it is 0.
+	ShuttingDown time.Duration
 	// CrashPoints, if not nil, receives the states that crashes could leave.
 	CrashPoints *crashpoint.Recording
 	// Files, if not nil, receives the nodes' file operations.

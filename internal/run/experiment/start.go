@@ -77,11 +77,16 @@ func (r *Run) cluster() linked.Cluster {
 }
 
 func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World, error) {
+	shuttingDown := harness.ShuttingDown
+	if r.spec.shortWaits { // The stored run did not restart a node that exited later.
+		shuttingDown = harness.GivingUp
+	}
+
 	w, err := linked.Program.Start(ctx, linked.ProgramConfig{
 		Cluster: r.cluster(), Cached: r.cachedPrograms(), Args: o.Clients, Env: []string{r.clientsChoice().Env()},
 		Logs: o.logs, BootFaults: harness.BootInterruptions(r.schedule), Preempt: r.spec.Preempt,
 		Record: o.record, Trace: o.programTrace(), Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
-		CrashPoints: o.CrashPoints, Files: o.Files,
+		CrashPoints: o.CrashPoints, Files: o.Files, ShuttingDown: shuttingDown,
 	})
 	if err == nil && o.started != nil {
 		o.started(w)

@@ -50,6 +50,8 @@ type Config struct {
 	// Fuel is how many passes of loops a program may make without a host call; by
 	// default what takes some ten seconds.
 	Fuel uint64
+	// ShuttingDown replaces [harness.ShuttingDown], unless it is 0.
+	ShuttingDown time.Duration
 	// Record, when not nil, is given the text of some host calls.
 	Record *Record
 	// Observer, when not nil, is told what goes on.

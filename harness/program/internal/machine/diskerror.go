@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"cmp"
+
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
@@ -41,7 +43,8 @@ type refusal struct {
 // diskError names the disk error that caused a deliberate exit of the process, or returns "".
 func (p *process) diskError() string {
 	r := p.refused
-	recent := r.errno != "" && (r.epoch == p.m.disk.model.Epoch() || p.now-r.at <= int64(harness.GivingUp))
+	grace := cmp.Or(p.m.c.cfg.ShuttingDown, harness.ShuttingDown)
+	recent := r.errno != "" && (r.epoch == p.m.disk.model.Epoch() || p.now-r.at <= int64(grace))
 	if !recent || harness.Unintended(p.m.log.Since(r.logged)) {
 		return ""
 	}

@@ -264,7 +264,7 @@ func (d *Disk) Probe() harness.DiskProbe {
 func (d *Disk) Refused(ended time.Time) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if r := d.refused; r.healed.IsZero() || ended.Before(r.healed) || ended.Sub(r.at) <= harness.GivingUp {
+	if r := d.refused; r.healed.IsZero() || ended.Before(r.healed) || ended.Sub(r.at) <= harness.ShuttingDown {
 		return r.errno
 	}
 	return ""
