@@ -31,6 +31,9 @@ type adopter struct {
 	run     string
 	since   int64 // the time of the adoption, on the engine's clock
 
+	logs     map[string]*followedLog // by container
+	unfollow context.CancelFunc
+
 	// mu serializes the changes of the containers. Docker 20.10 can deadlock if several leave a network at once.
 	mu       sync.Mutex
 	keeper   addressKeeper
@@ -40,7 +43,7 @@ type adopter struct {
 var _ backend.Adopter = (*adopter)(nil)
 
 func newAdopter(e *engine, of *linked.Adopted) *adopter {
-	return &adopter{engine: e, of: of, adopted: make(chan struct{})}
+	return &adopter{engine: e, of: of, adopted: make(chan struct{}), logs: map[string]*followedLog{}, unfollow: func() {}}
 }
 
 // checkAdopted rejects the options that apply only to containers that assay creates.
@@ -84,6 +87,12 @@ func (a *adopter) Adopt(ctx context.Context, run string, logf backend.Logf) (res
 	}
 	a.run, a.since = run, now.UnixNano()
 	close(a.adopted)
+
+	ctx, a.unfollow = context.WithCancel(context.WithoutCancel(ctx))
+	for _, n := range result.Nodes {
+		a.logs[n.ID] = &followedLog{engine: a.engine, id: n.ID, next: a.since}
+		go a.logs[n.ID].follow(ctx)
+	}
 	return result, nil
 }
 
@@ -172,6 +181,9 @@ func (a *adopter) Inspect(ctx context.Context, id string) (backend.State, error)
 }
 
 func (a *adopter) ReadLog(ctx context.Context, id string, part backend.LogPart) ([]byte, error) {
+	if log := a.logs[id]; log != nil && part == (backend.LogPart{}) {
+		return log.read(ctx)
+	}
 	part.Since = max(part.Since, a.since)
 	return a.engine.ReadLog(ctx, id, part)
 }
@@ -216,6 +228,7 @@ func (a *adopter) release(ctx context.Context) (failed error) {
 }
 
 func (a *adopter) Close() error {
+	a.unfollow()
 	a.keeper.close()
 	return a.engine.Close()
 }

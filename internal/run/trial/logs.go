@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -120,6 +121,10 @@ func (t *trial) writeLog(d *results.Dir, w harness.World, node int, timed bool) 
 	switch spare := node >= w.Nodes(); {
 	case t.logs == nil:
 		text, err = harness.ReadLog(context.WithoutCancel(t.ctx), w, node)
+		if errors.Is(err, logline.ErrRotated) { // This leaves only the claims about the log unknown.
+			text = append(text, "\nassay: "+err.Error()+"\n"...)
+			err = nil
+		}
 		if spare && len(text) == 0 && err == nil {
 			return nil // it was not needed
 		}
