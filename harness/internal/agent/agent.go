@@ -16,6 +16,7 @@
 //   - [RoleClock] joins one node's process namespace and sets the wall clock
 //     that its processes see (CAP_SYS_PTRACE, and CAP_DAC_OVERRIDE for those of
 //     other users);
+//   - [RoleStartClock] does so for a node that is starting;
 //   - [RoleProcess] stops the nodes' processes or limits their resources, with
 //     the privileges of one of these jobs;
 //   - [RoleReaper] removes everything of a run when the harness is gone (the
@@ -107,6 +108,8 @@ func newRole(role string) (player, error) {
 		return mountProbe{}, nil
 	case RoleClock:
 		return &clock{}, nil
+	case RoleStartClock:
+		return &startClock{earlier: map[string]bool{}, result: make(chan error, 1)}, nil
 	case RoleDisks:
 		return newDisks()
 	case RoleProcess:
@@ -115,5 +118,5 @@ func newRole(role string) (player, error) {
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
 	return nil, fmt.Errorf("unknown role %q in %s: "+
-		"want holder, link, host, filter, clock, disks, mount-probe, process or reaper", role, EnvRole)
+		"want holder, link, host, filter, clock, start-clock, disks, mount-probe, process or reaper", role, EnvRole)
 }

@@ -44,13 +44,19 @@ func (c *clock) handle(ctx context.Context, op string, raw json.RawMessage) (any
 		if err != nil {
 			return nil, err
 		}
-		s := vdso.NewSetting(time.Duration(a.OffsetNS), a.Drift, time.Duration(a.MS)*time.Millisecond)
-		s.Since, s.Period, c.trace = s.Since-int64(a.Age), a.Period, a.Trace
-		return nil, c.set(ctx, s)
+		c.trace = a.Trace
+		return nil, c.set(ctx, a.setting())
 	case OpRead:
 		return c.read()
 	}
 	return nil, unknownOp(op)
+}
+
+func (a SetArgs) setting() vdso.Setting {
+	s := vdso.NewSetting(time.Duration(a.OffsetNS), a.Drift, time.Duration(a.MS)*time.Millisecond)
+	s.Since -= int64(a.Age)
+	s.Period = a.Period
+	return s
 }
 
 // set changes all processes or none, because any of them may be the server.

@@ -141,9 +141,14 @@ func (ck *clocks) setTrueTime(ctx context.Context, n *member, lease time.Duratio
 	})
 }
 
-// reapplyClock applies the active clock fault to a restarted or resumed node.
+// skewed reports whether a node has an active clock fault.
+func (ck *clocks) skewed(n *member) bool {
+	return ck.of(n).set != (harness.Clock{}) && ck.of(n).until > ck.exec.Now()
+}
+
+// reapplyClock applies the active clock fault to a resumed node.
 func (ck *clocks) reapplyClock(ctx context.Context, n *member) error {
-	if ck.of(n).set == (harness.Clock{}) || ck.of(n).until <= ck.exec.Now() {
+	if !ck.skewed(n) {
 		return nil
 	}
 	return ck.applyClock(ctx, n)
@@ -151,7 +156,7 @@ func (ck *clocks) reapplyClock(ctx context.Context, n *member) error {
 
 // applyClock applies the active clock fault to a running node.
 func (ck *clocks) applyClock(ctx context.Context, n *member) error {
-	return ck.withClockAgent(ctx, n, func() error { return ck.tellClock(ctx, n) })
+	return ck.withClockAgent(ctx, n, func() error { return ck.tellClock(ctx, n, ck.of(n).agent) })
 }
 
 // withClockAgent calls f, after starting the node's clock agent if necessary.
@@ -244,11 +249,11 @@ func (ck *clocks) prepareClock(n *member) {
 	})
 }
 
-func (ck *clocks) tellClock(ctx context.Context, n *member) error {
+func (ck *clocks) tellClock(ctx context.Context, n *member, to *channel) error {
 	now := ck.exec.Now()
 	c := ck.of(n).set
 	left := max(time.Duration(ck.of(n).until-now), time.Millisecond)
-	return ck.of(n).agent.call(ctx, agent.OpSet, agent.SetArgs{
+	return to.call(ctx, agent.OpSet, agent.SetArgs{
 		OffsetNS: int64(c.Offset), Drift: c.Drift, Period: c.Period, MS: left.Milliseconds(),
 		Age: time.Duration(now - ck.of(n).since), Trace: n.run.ClockSyscalls,
 	}, nil)

@@ -137,8 +137,10 @@
 //
 //   - The fault is unverified unless some process of the node reads the clock in the second before
 //     healing. This affects idle programs, and strobes whose period matches the program's readings.
-//   - A restarted node has the true time until its new agent runs. A new child program has it for
-//     up to 20 ms.
+//   - When a node restarts during the fault, a further agent polls for its first process, and patches the programs
+//     of the first 200 ms before they begin. If that agent is late or may not trace the runtime, and for adopted
+//     containers and direct system calls, the node has the true time until its own agent runs. A later child
+//     program has it for up to 20 ms.
 //   - File timestamps and waits for an absolute time, such as pthread_cond_timedwait by default,
 //     use the true time.
 //

@@ -130,7 +130,8 @@ func (ps *processes) startWith(ctx context.Context, n *member, variant string) e
 		return fmt.Errorf("start node %d: %w", n.number, err)
 	}
 	ps.diskFaults.forgetExit(n)
-	if err := n.mu.waiting(func() error { return ps.startProcess(ctx, n) }); err != nil {
+	start := func() error { return n.mu.waiting(func() error { return ps.startProcess(ctx, n) }) }
+	if err := ps.clocks.withSkew(ctx, n, start); err != nil {
 		// The engine refuses a frozen container, which has its process already.
 		if s, _, statusErr := ps.inspect(ctx, n); statusErr == nil && s.Paused {
 			return nil
@@ -138,9 +139,6 @@ func (ps *processes) startWith(ctx context.Context, n *member, variant string) e
 		return err
 	}
 	n.started, n.upgraded = true, slices.Contains(variants, harness.Upgraded)
-	if err := ps.clocks.reapplyClock(ctx, n); err != nil {
-		return fmt.Errorf("start node %d: its clock: %w", n.number, err)
-	}
 	ps.clocks.prepareClock(n)
 	return nil
 }

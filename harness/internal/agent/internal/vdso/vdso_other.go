@@ -2,7 +2,10 @@
 
 package vdso
 
-import "errors"
+import (
+	"context"
+	"errors"
+)
 
 var errPlatform = errors.New("clocks can be changed from outside on linux/amd64 and linux/arm64 only")
 
@@ -14,6 +17,9 @@ func NewClock(int) *Clock { return &Clock{} }
 
 // Set always fails on this platform.
 func (*Clock) Set(Setting, bool) error { return errPlatform }
+
+// SetAtExec always fails on this platform.
+func SetAtExec(context.Context, int, Setting) error { return errPlatform }
 
 // Read always fails on this platform.
 func (*Clock) Read() (Setting, Readings, error) { return Setting{}, Readings{}, errPlatform }
