@@ -143,6 +143,9 @@ type Result struct {
 	// Unverified lists, in the result of [Tested], the kinds of fault that were requested and of
 	// which none was verified.
 	Unverified []string `json:"unverified,omitempty"`
+	// Masked lists, in the result of [Tested], the kinds of fault that took effect only while other faults kept them
+	// from mattering. The run is no evidence about them.
+	Masked []string `json:"masked,omitempty"`
 	// Informational means that the claim was not promised, claimed or requested. Its verdict is reported,
 	// but does not affect the verdict of the run.
 	Informational bool `json:"informational,omitempty"`

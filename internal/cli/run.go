@@ -171,6 +171,7 @@ func readSchedule(file string, s *experiment.Spec) (string, error) {
 
 // runOne runs a spec and prints the result.
 func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
+	s.RejectMasked = true // No further run follows that could test such a fault alone.
 	dir, err := results.Create(f.out, s.Name())
 	if err != nil {
 		return err

@@ -149,6 +149,8 @@ type Plan struct {
 	// FullWaits is set in test.json, except by earlier versions; see harness.Test.ShortWaits. A specification need
 	// not set it.
 	FullWaits bool `json:"full_waits,omitempty"`
+	// RejectMasked is set for a run that is the only evidence about its faults; see checkers.TestedOptions.
+	RejectMasked bool `json:"reject_masked,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.

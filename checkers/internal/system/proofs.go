@@ -19,9 +19,10 @@ import (
 type kindOfFault struct {
 	kind          string
 	asked, proved int
-	idle          int    // of those asked; see harness.PlannedFault.Idle
-	why           string // the first that was not proved is not
-	partial       bool   // it counts only as a whole, and a part is missing
+	idle          int      // of those asked; see harness.PlannedFault.Idle
+	why           string   // the first that was not proved is not
+	masks         []string // how each masked one of those proved was masked
+	partial       bool     // it counts only as a whole, and a part is missing
 }
 
 // mostlyProved reports whether a run can rest on a kind. One that hardly happened proves
@@ -71,10 +72,10 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	plan, clients := planOf(in, phase.Start), askedIn(in)
 	disks := diskEvidence{in: in, missed: map[int]string{}}
 	happened := map[string]int{} // by kind, and by variant too
-	count := func(kind string, asked harness.PlannedFault, why string) {
+	count := func(kind string, asked harness.PlannedFault, why string) *kindOfFault {
 		if asked.AfterOutage { // it does not stand in for a requested action
 			found.count(asked.Entry, why)
-			return
+			return found.of(asked.Entry)
 		}
 		happened[kind]++
 		if named := kind + ":" + asked.Variant; slices.Contains(kinds, named) {
@@ -86,6 +87,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if asked.Idle {
 			found.of(kind).idle++
 		}
+		return found.of(kind)
 	}
 	var upgraded []int
 	for n := range h.Faults {
@@ -116,7 +118,15 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why == "" && asked.Traits.Any(harness.Upgrades) {
 			upgraded = append(upgraded, f.Nodes...)
 		}
-		count(f.Kind, asked, why)
+
+		kind := count(f.Kind, asked, why)
+		// One fault that was not masked suffices for its kind.
+		if why != "" || !underLoad || len(kind.masks) < kind.proved-1 {
+			continue
+		}
+		if mask := maskOf(in, f); mask != "" {
+			kind.masks = append(kind.masks, fmt.Sprintf("fault %d (%s %s) was masked: %s", f.ID, f.Kind, f.Detail, mask))
+		}
 	}
 	for _, p := range plan {
 		count(p.Kind, p, fmt.Sprintf("a fault (%s %s) was scheduled at %s of the fault phase, but never began", p.Kind, p.Detail, view.Span(int64(p.At))))
@@ -301,6 +311,17 @@ func (i *injected) unverified() (names []string) {
 		}
 	}
 	return names
+}
+
+// masked returns the kinds whose verified faults were all masked, and a reason for each.
+func (i *injected) masked() (names, reasons []string) {
+	for _, k := range i.kinds {
+		if k.anyProved() && len(k.masks) == k.proved {
+			names = append(names, k.kind)
+			reasons = append(reasons, k.masks[0])
+		}
+	}
+	return names, reasons
 }
 
 // text says what a run rests on.

@@ -41,6 +41,9 @@ type TestedOptions struct {
 	// leave it no time to serve. One verified fault is then enough, and no operation has to succeed in
 	// the fault phase. The caller has to track [verdict.Result.Unverified] across its runs.
 	Sampled bool
+	// RejectMasked makes the run unknown if other faults masked every fault of some kind. Otherwise the caller has to
+	// track [verdict.Result.Masked] across its runs.
+	RejectMasked bool
 	// Interval is the mean time between calls where the load is slowest, as between bursts. If it is
 	// zero, the mean of the whole history is used.
 	Interval time.Duration
@@ -73,6 +76,12 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		busy := activityOf(in)
 		faults := injectedIn(in, busy, opts.FaultKinds)
 		res.Unverified = faults.unverified()
+		var masks []string
+		res.Masked, masks = faults.masked()
+		if !opts.RejectMasked {
+			masks = nil
+		}
+
 		var why []string
 		note := func(cause verdict.Cause, reasons ...[]string) {
 			if all := slices.Concat(reasons...); len(all) > 0 {
@@ -87,7 +96,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		} else {
 			note(verdict.IncompleteRun, absent(in), cutShort(in), missedStep(in, opts))
 			note(verdict.NoConcurrency, alone(in, opts))
-			note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
+			note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts), masks)
 			note(verdict.TooFewOperations, tooFewOps(h, opts))
 			note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
 		}

@@ -112,12 +112,15 @@ func (e *Entry) Checks(c checkers.Claim) bool {
 	case d.Always != "", slices.Contains(e.Claims, c):
 		return true
 	case e.Load["move-every"] != nil: // a promise about sessions may assume that a client stays at its node
-		return false
+		return c == representative(c) || c == checkers.FreshReads
 	case e.Load["tail-delay"] != nil && d.Models == nil: // the network stays too slow for a time bound
 		return false
 	}
-	return representative(c) != ""
+	return AppliesToAnyLoad(c)
 }
+
+// AppliesToAnyLoad reports whether the promise of a claim also covers runs without the ordinary load.
+func AppliesToAnyLoad(c checkers.Claim) bool { return representative(c) != "" }
 
 // representative returns the claim that stands for c in the catalogue. There is none for a claim about a rate or a
 // delay during faults, because its promise assumes the ordinary load.

@@ -42,14 +42,15 @@ type hunter struct {
 	opening []string
 	own     int
 	// rotation is the order in which the scenarios of servers take turns after the opening.
-	rotation      []string
-	duties        duties
-	aimed         func() []planner.Run
-	aimedPlan     ledger.Ledger // the probes and the aimed runs; complete once aimed has returned
-	brokenProbes  []*observation
-	report        *Report
-	announced     int // failures of the report
-	keptUndecided int // run directories
+	rotation       []string
+	duties         duties
+	aimed          func() []planner.Run
+	aimedPlan      ledger.Ledger // the probes and the aimed runs; complete once aimed has returned
+	brokenProbes   []*observation
+	enteredSurveys []surveyUse
+	report         *Report
+	announced      int // failures of the report
+	keptUndecided  int // run directories
 }
 
 func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
@@ -183,7 +184,7 @@ func (h *hunter) search(ctx context.Context, pool campaign.Pool) (err error) {
 			err = o.unbuilt
 			h.discard(o)
 		default:
-			h.count(number, o)
+			h.count(number, h.orBrokenSurvey(ctx, number, o))
 		}
 		if err != nil || h.report.over() {
 			cancel()
@@ -249,12 +250,19 @@ func (h *hunter) announce(o *observation) bool {
 
 // tryIn draws a run from a swarm, and executes it.
 func (h *hunter) tryIn(ctx context.Context, w *swarm, number int, from lead) *observation {
+	var brokenSurvey *experiment.Spec
+	if w.survey.noting != nil {
+		w = new(*w)
+		w.survey = w.survey.noting(&brokenSurvey)
+	}
+
 	s, err := w.next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &from)
 	if err != nil {
 		return h.failedToPlan(ctx, s, err)
 	}
 	o := h.observe(ctx, h.planner.beforeRun(number, s, from))
 	o.from = from
+	o.brokenSurvey = brokenSurvey
 	if from.aimed != nil {
 		from.aimed.MarkAimed(&o.run, nil)
 	}

@@ -48,6 +48,7 @@ type observation struct {
 	failure       *Failure
 	sourceOnly    bool                  // it only provided crash points, and need not be decided
 	from          lead                  // what it was made from
+	brokenSurvey  *experiment.Spec      // a run that measured something for this one, and broke a promise
 	crashPoints   *crashpoints.Coverage // of the step before it; nil: there was none
 
 	// For the log of the hunt; see Entry.

@@ -167,7 +167,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 	h.aimed = noAimedRuns // whose probes would build the server
 	var runs []experiment.Spec
 	for _, w := range h.swarms {
-		w.survey = survey{func() []string { return []string{"*.wal"} }, func() time.Duration { return time.Second }}
+		w.survey = survey{fileClasses: func() []string { return []string{"*.wal"} }, failover: func() time.Duration { return time.Second }}
 	}
 	for number := range c.Seeds {
 		var from lead

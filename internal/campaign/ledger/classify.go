@@ -76,7 +76,12 @@ func Classify(e Ending) Run {
 			}
 		}
 	}
+
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
+	if len(tested.Masked) > 0 {
+		unmasked, _ := e.faults(slices.Concat(tested.Unverified, tested.Masked))
+		r.Masked = slices.DeleteFunc(slices.Clone(r.Verified), func(f string) bool { return slices.Contains(unmasked, f) })
+	}
 	return r
 }
 

@@ -120,14 +120,14 @@ func (l *Ledger) Add(r Run) {
 			continue
 		}
 		for _, fault := range r.Verified {
-			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(a))
+			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(a, fault))
 		}
 		if r.Series.Extra {
 			continue
 		}
 		for _, fault := range r.Unverified {
 			missed := Answer{Verdict: checkers.Unknown, Reason: "the fault did not take effect"}
-			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(missed))
+			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(missed, fault))
 		}
 	}
 }

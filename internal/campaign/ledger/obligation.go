@@ -41,12 +41,15 @@ type Evidence struct {
 	Broken         int     `json:"broken,omitempty"`
 	Undecided      int     `json:"undecided,omitempty"`
 	FirstUndecided Example `json:"first_undecided,omitzero"`
+	// Masked counts the runs in which the claim held, but other faults masked this one.
+	Masked int `json:"masked,omitempty"`
 }
 
 func (e Evidence) merge(other Evidence) Evidence {
 	return Evidence{
 		Need: max(e.Need, other.Need), Held: e.Held + other.Held, Broken: e.Broken + other.Broken,
 		Undecided: e.Undecided + other.Undecided, FirstUndecided: e.FirstUndecided.earlier(other.FirstUndecided),
+		Masked: e.Masked + other.Masked,
 	}
 }
 

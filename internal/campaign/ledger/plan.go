@@ -15,6 +15,7 @@ const (
 	Runs    Topic = ""        // ordinary runs, or the aimed runs of a scenario
 	Fault   Topic = "fault"   // any evidence under that fault covers it
 	Claim   Topic = "claim"   // any obligation or evidence about that claim covers it
+	Promise Topic = "promise" // a run that decides that claim covers it, under any fault
 	Feature Topic = "feature" // such as deletes or hunts
 )
 
@@ -42,7 +43,7 @@ func (p Plan) merge(other Plan) Plan {
 
 // Plan enters a series, or further runs of it.
 func (l *Ledger) Plan(s Series, p Plan) {
-	if s.Topic == Runs || !l.covers(s) {
+	if s.Topic == Runs || !l.Covers(s) {
 		l.Counts.add(s, Count{Plan: p})
 	}
 }
@@ -103,7 +104,7 @@ func (l *Ledger) Missing() []Omission { return l.omissions(l.isMissing) }
 
 func (l *Ledger) isMissing(s Series, c Count) bool {
 	if c.Runs == 0 {
-		return !c.Needed && !c.Delegated && !l.covers(s)
+		return !c.Needed && !c.Delegated && !l.Covers(s)
 	}
 	return c.Runs < c.Planned || inVain(s, c)
 }
@@ -112,12 +113,13 @@ func inVain(s Series, c Count) bool {
 	return s.Extra && !s.OneSided && c.Runs > 0 && c.Undecided == c.Runs
 }
 
-// covers reports whether other series have tested a fault or a claim.
-func (l *Ledger) covers(s Series) bool {
+// Covers reports whether other series have tested a fault or a claim.
+func (l *Ledger) Covers(s Series) bool {
 	for o, e := range l.Evidence {
 		sameFault := s.Topic == Fault && o.Fault == s.Name && e.Decided()
 		sameClaim := s.Topic == Claim && string(o.Claim) == s.Name
-		if o.Scope == s.Scope && (sameFault || sameClaim) {
+		samePromise := s.Topic == Promise && string(o.Claim) == s.Name && o.Fault != NoFault && e.Decided()
+		if o.Scope == s.Scope && (sameFault || sameClaim || samePromise) {
 			return true
 		}
 	}

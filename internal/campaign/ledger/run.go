@@ -25,6 +25,8 @@ type Run struct {
 	Answers []Answer
 	// Verified are the faults that took effect, and Unverified the others that were requested.
 	Verified, Unverified []string
+	// Masked are those of Verified that other faults left no chance to break a claim.
+	Masked []string
 	// SitesUnreached means that the run had faults at sites, and that the nodes passed none of those sites in time.
 	SitesUnreached bool
 	// MissedStep is harness.Account.MissedStep.
@@ -119,9 +121,12 @@ func (r *Run) tally() tally.Tally {
 	return t
 }
 
-func (r *Run) evidence(a Answer) Evidence {
+func (r *Run) evidence(a Answer, fault string) Evidence {
 	switch a.Verdict {
 	case checkers.Held:
+		if slices.Contains(r.Masked, fault) {
+			return Evidence{Masked: 1, FirstUndecided: Example{r.Number, r.Name, "other faults masked it"}}
+		}
 		return Evidence{Held: 1}
 	case checkers.Broken:
 		return Evidence{Broken: 1}

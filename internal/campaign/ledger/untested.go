@@ -49,7 +49,7 @@ func (l *Ledger) Untested() (phrases []string) {
 			add(variantGap, s.World, s.Name)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
 			add(faultGap, s.World, s.Name)
-		case s.Topic == Claim:
+		case s.Topic == Claim, s.Topic == Promise:
 			add(claimGap, s.World, s.Name)
 		case s.Topic == Runs && s.Extra:
 			add(aimedGap, s.World, s.Name)

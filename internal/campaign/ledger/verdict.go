@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -31,11 +32,15 @@ func (l *Ledger) Status() int {
 func (l *Ledger) Doubts() []string {
 	all := slices.Clone(l.Gaps)
 	for _, s := range l.Counts.Keys() {
-		if c := l.Counts[s]; !s.Extra && !tally.Tolerated(c.Undecided, c.Runs) {
+		c := l.Counts[s]
+		if !s.Extra && !tally.Tolerated(c.Undecided, c.Runs) {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
+		if s.Topic == Promise && c.Needed && !l.Covers(s) {
+			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", s.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))
+		}
 	}
-	for _, o := range l.omissions(func(_ Series, c Count) bool { return c.Needed && c.Runs == 0 }) {
+	for _, o := range l.omissions(func(s Series, c Count) bool { return s.Topic != Promise && c.Needed && c.Runs == 0 }) {
 		all = append(all, "needed runs are missing: "+o.String())
 	}
 	all = append(all, l.describe(l.Blocking(), "decided")...)

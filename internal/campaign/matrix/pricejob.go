@@ -72,9 +72,6 @@ func (c *Config) runPrice(ctx context.Context, of *rowRuns, p *priceRun, run pla
 
 // showBrokenPrice reports a cost run that broke a promise, unless a cell does.
 func (w *sweep) showBrokenPrice(ctx context.Context, run *planner.Result) {
-	if w.Observe != nil {
-		w.Observe(run.Spec, run.Outcome, run.Err)
-	}
 	if run.Cell.Name == "" {
 		w.m.Notes = append(w.m.Notes, w.announce(ctx, run, fmt.Sprintf("%s: %s, while its costs were measured: %s",
 			run.Findings[0].Claim, run.Series.Setting, run.Reason())))

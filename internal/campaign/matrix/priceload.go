@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -75,11 +77,17 @@ func (c *Config) priceSpec(r *row) experiment.Spec {
 	return s
 }
 
-// priceClaims returns the first claim of a row, and the one that counts stale reads. The cells check the others.
+// priceClaims returns the first claim of a row, the one that counts stale reads, and the promises that apply under
+// any load.
 func (c *Config) priceClaims(r *row) []checkers.Claim {
+	calm := r.spec
+	calm.Nemesis = ""
+	promised := planner.Promises(&calm)
+
 	claims := c.judged(r)
-	if slices.Contains(claims[1:], checkers.FreshReads) {
-		return []checkers.Claim{claims[0], checkers.FreshReads}
-	}
-	return claims[:1]
+	first := claims[0]
+	return slices.DeleteFunc(claims, func(claim checkers.Claim) bool {
+		applies := promised(claim) && catalogue.AppliesToAnyLoad(claim)
+		return !applies && claim != first && claim != checkers.FreshReads
+	})
 }

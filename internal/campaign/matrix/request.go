@@ -17,10 +17,15 @@ import (
 
 // request describes a cell to the planner. row has all cells of its row.
 func (c *Config) request(cl *cell, row []*cell) planner.Request {
+	stated := c.stated(&cl.row.spec)
+	if c.Claims == nil {
+		stated = planner.OrdinaryClaims(stated)
+	}
+
 	r := planner.Request{
 		Spec:     c.spec(cl.row, cl.mix, 0),
 		Series:   ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name, Extra: cl.exploratory},
-		Stated:   checkers.SortClaims(append(c.stated(&cl.row.spec), checkers.NoCrash)),
+		Stated:   checkers.SortClaims(append(stated, checkers.NoCrash)),
 		Pinned:   c.Pinned,
 		AnyFault: c.ExtendMixes && nemesis.IsAll(cl.mix.Nemesis) && !c.named(cl.row, cl.mix),
 		Budget:   planner.Budget{Runs: c.Runs},

@@ -108,9 +108,6 @@ func (w *sweep) noteOrdinary(r *rowRuns, cl *cell, run *planner.Result) {
 			w.m.Notes = append(w.m.Notes, note)
 		}
 	}
-	if w.Observe != nil && !cl.exploratory {
-		w.Observe(run.Spec, run.Outcome, run.Err)
-	}
 	// A missing engine or a rejected setting would fail the other runs of the row too.
 	if !r.started && !experiment.WorldNamed(w.Base.World).StateMachines {
 		w.startErr = cmp.Or(w.startErr, run.Err)
@@ -123,6 +120,11 @@ func (w *sweep) noteOrdinary(r *rowRuns, cl *cell, run *planner.Result) {
 
 // note handles any run of a row, and shows the row after its last one.
 func (w *sweep) note(ctx context.Context, r *rowRuns, run *planner.Result) (proceed bool) {
+	ordinary := run.Cell.Name != "" && !run.Cell.Extra
+	if w.Observe != nil && !run.Ignored && (ordinary || len(run.Findings) > 0) {
+		w.Observe(run.Spec, run.Outcome, run.Err)
+	}
+
 	if at := slices.Index(w.m.Columns, run.Cell.Name); at >= 0 {
 		w.progress.Runs++
 		w.noteFailures(ctx, r.cells[at], run)

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
-	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
 // Runs in real time are too slow to find out what a failure needs, so its acceptance has to state that. A control run
@@ -48,6 +48,8 @@ func (n *night) runControls(ctx context.Context) {
 	ctx, cancel := n.withDeadline(ctx, n.until(100))
 	defer cancel()
 	n.regroup()
+
+	var failed []planner.Result
 	for i, g := range n.current {
 		s := g.members[0]
 		for _, need := range n.missingControls(&n.summary.Failures[i], g) {
@@ -55,10 +57,21 @@ func (n *night) runControls(ctx context.Context) {
 			if !ok {
 				continue
 			}
+
 			n.progress("repeating %s without %s", n.summary.Failures[i].Name, need)
-			r := n.execute(ctx, planner.Run{Spec: control}, experiment.Options{})
+			r := n.executePlanned(ctx, planner.Run{Spec: control})
 			s.noteControl(need, r.Verdict(s.symptom.Claim))
+			if r.Status() == tally.Broken {
+				failed = append(failed, r)
+			} else {
+				r.Discard()
+			}
 		}
+	}
+
+	// Entering a violation changes the groups, so it has to follow the loop.
+	for i := range failed {
+		n.enter(ctx, &failed[i], nil)
 	}
 }
 

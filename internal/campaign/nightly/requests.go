@@ -45,10 +45,7 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 func (n *night) request(s experiment.Spec) planner.Request {
 	checked := checkers.SortClaims(slices.Concat(s.Judged(), s.Claimed()))
 	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), NamedByFaults: true, AimAtPromises: true}
-	r.Stated = slices.DeleteFunc(checked, func(c checkers.Claim) bool {
-		d, _ := checkers.Define(c)
-		return d.Incidental && len(checked) > 1
-	})
+	r.Stated = planner.OrdinaryClaims(checked)
 	r.Budget = planner.Budget{Rounds: 1, Endless: true, Flexible: true}
 	if n.cfg.namedFaults(s.World) == "" {
 		r.DefaultFaults = "all"

@@ -60,6 +60,7 @@ type aimer struct {
 }
 
 func (r *Request) aimer(round int, can Abilities) aimer {
+	aimedOnly := r.aimedOnly()
 	if r.AimAtPromises {
 		r = new(*r)
 		r.Spec = r.promises(r.Spec)
@@ -71,8 +72,8 @@ func (r *Request) aimer(round int, can Abilities) aimer {
 		calm.Promised = true
 		a.wanted = calm.Claimed()
 	}
-	if d, _ := r.Spec.Deployed(); r.Spec.Claims == nil && slices.Contains(d.Claimed, checkers.Progresses) {
-		a.wanted = checkers.SortClaims(append(a.wanted, checkers.Progresses))
+	if len(aimedOnly) > 0 {
+		a.wanted = checkers.SortClaims(slices.Concat(a.wanted, aimedOnly))
 	}
 	return a
 }

@@ -21,9 +21,11 @@ type Plan struct {
 
 	shares  []*share
 	queue   []Run // probes, and then aimed runs
-	hurried []Run // aimed runs whose waits were too short, with more patience
+	adapted []Run // aimed runs that did not suit the store, in a form that may
 	retries Attempts[retryID]
 	refuted []checkers.Claim // unpromised claims that the opening runs broke
+
+	aimedPromises []aimedPromise
 
 	started, ended   int
 	ordinary, rounds int  // that were started, and queued
@@ -57,7 +59,11 @@ func newPlan(l *ledger.Ledger, r Request, shared *scopeState) *Plan {
 		shared.probing += len(p.queue)
 		// The final specs depend on the probes, and the runs for unpromised claims on the ordinary runs.
 		r.AimAtPromises = true
-		r.Expect(l, r.Aim(l, 0, Abilities{}))
+		aimed := r.Aim(l, 0, Abilities{})
+		r.Expect(l, aimed)
+		if !r.Series.Extra {
+			p.requireAimed(aimed)
+		}
 	}
 	return p
 }
@@ -186,7 +192,8 @@ func (p *Plan) learn(run *Run, r *Result) {
 	}
 	p.ended++
 	p.shared.running--
-	p.noteWaits(run, r)
+	p.adapt(run, r)
+	p.noteAttempt(run, r)
 	if run.IsProbe() {
 		run.Learn(r)
 		p.shared.probing--

@@ -8,10 +8,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -52,8 +50,6 @@ type prober struct {
 // driver assumes a DELETE route. Their results complete can, and enter what the subject lacks; see [Run.Learn].
 func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 	calm := withFaults(r.Spec, nil)
-	calm.Claims, calm.Promised = nil, true
-	calm.Claims = checkers.SortClaims(append(calm.Claimed(), checkers.NoCrash))
 	calm.Keys, calm.ColdKeys, calm.Burst = 1, false, 0
 	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
 	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
@@ -65,77 +61,35 @@ func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 	return p.runs
 }
 
-// add plans a probe. Only a crash in it is a violation, because the subject may lack what it tries.
-func (p *prober) add(e *catalogue.Entry, s experiment.Spec, learn func(*Result)) {
-	if e != sizeProbe {
-		s.Claims, s.Sampled = []checkers.Claim{checkers.NoCrash}, true
-	}
-	run := Run{Spec: s, Entry: e, Flags: "the load of " + e.Name, Learn: learn}
-	run.series = ledger.Series{Scope: p.scope(), Name: e.Name, Extra: true, OneSided: true}
-	if _, err := s.Resolve(); err != nil {
-		learn(&Result{Err: err})
+// add plans a probe, which checks the same claims as an aimed run with its faults.
+func (p *prober) add(run Run) {
+	a := p.aimer(0, Abilities{})
+	promises := Promises(&run.Spec)
+	promised := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool { return !promises(c) })
+	run.Spec.Claims = checkers.SortClaims(append(a.claims(run.Entry, &mix{promised: promised}), checkers.NoCrash))
+	run.Spec.Sampled = true
+	run.Flags = "the load of " + run.Entry.Name
+	run.series = ledger.Series{Scope: p.scope(), Name: run.Entry.Name, Extra: true, OneSided: true}
+
+	if _, err := run.Spec.Resolve(); err != nil {
+		run.Learn(&Result{Err: err})
 		return
 	}
 	p.runs = append(p.runs, run)
 }
 
+// has reports whether a probe has shown a feature, working or not. Otherwise it enters the feature as missing.
+func (p *prober) has(feature string, r *Result) bool {
+	if r.unsupported == "" && r.Err == nil {
+		return true
+	}
+	p.lacks(feature, cmp.Or(r.unsupported, "the run that prepares them failed or was stopped"))
+	return false
+}
+
 // lacks enters a feature that can get no run.
 func (p *prober) lacks(feature, obstacle string) {
 	p.ledger.Plan(ledger.Part(p.scope(), ledger.Feature, feature), ledger.Plan{Obstacle: obstacle})
-}
-
-func (p *prober) probeDeletes(s experiment.Spec) {
-	s.Deletes = 0.2
-	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
-	switch {
-	case p.pins("deletes") || s.Validate() != nil:
-	case !s.Subject.Deletes:
-		p.lacks("deletes", "the subject does not declare them")
-	case setting.Deploy != nil || experiment.WorldNamed(s.World).StateMachines: // no driver has assumed them
-		p.can.Deletes = true
-	default:
-		p.add(deleteProbe, s, func(r *Result) {
-			crashed := r.Status() == tally.Broken // The subject has deletes, and a bug.
-			accepted := r.Err == nil && s.Subject.ExplicitDeletes && slices.ContainsFunc(r.Outcome.Run.History.Ops, isDeletion)
-			p.can.Deletes = crashed || accepted || (r.Err == nil && deletesWork(r.Outcome.Run.History))
-			if !p.can.Deletes {
-				p.lacks("deletes", "none removed a value in a run without faults")
-			}
-		})
-	}
-}
-
-func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcome == history.OK }
-
-// deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
-// without a DELETE route may acknowledge the request and ignore it, or store an empty value.
-func deletesWork(h *history.History) bool {
-	if checkers.SeveralValues(h) { // A delete may remove fewer siblings than its client has read, but no others.
-		r := checkers.FreshReadsWith(checkers.Options{})(checkers.Input{History: h}, checkers.Budget{})
-		removesOnlyItsOwn := r.Verdict == checkers.Held || r.Code == "resurrection"
-		return removesOnlyItsOwn && slices.ContainsFunc(h.Ops, isDeletion)
-	}
-	type replica struct {
-		key  int32
-		node int16
-	}
-	seen, deleted, removals := map[replica]bool{}, map[int32]bool{}, 0
-	for _, op := range h.Ops {
-		at := replica{op.Key, op.Node}
-		switch {
-		case op.Outcome != history.OK:
-		case op.F == history.Delete:
-			deleted[op.Key] = true
-		case op.F != history.Read:
-		case op.Out == history.Garbage:
-			return false
-		case op.Out != history.Nil:
-			seen[at] = true
-		case seen[at] && deleted[op.Key]:
-			removals++
-		}
-	}
-	return removals > 1
 }
 
 // probeSize finds out whether a store keeps N replicas on a larger cluster.
@@ -161,25 +115,35 @@ func (p *prober) probeSize(calm experiment.Spec) {
 	otherN := s
 	otherN.N = s.Nodes
 	declared := setting.MinNodes > 0 && otherN.Validate() == nil
-	p.add(sizeProbe, s, func(r *Result) {
-		var rows [][]harness.Replica
-		if r.Err == nil {
-			rows = r.Outcome.Run.Replicas
-		}
-		partial := slices.ContainsFunc(slices.Concat(rows...), func(x harness.Replica) bool { return x.Elsewhere })
-		switch run := fmt.Sprintf("a run on %d nodes", s.Nodes); {
-		case !partial && mostCopies(rows) >= s.Nodes:
-			p.lacks(feature, run+" left a key on every node")
-		case declared, partial && setting.MinNodes > 0: // The aimed runs report any failure on this size.
-			p.can.ExtraNodes = true
-		case r.Err != nil || r.Outcome.Verdict == checkers.Broken:
-			p.lacks(feature, run+" failed without faults ("+r.Reason()+")")
-		case !partial:
-			p.lacks(feature, run+" did not show that only N nodes hold a key (if they do, use {{n}} or set MinNodes)")
-		default:
-			p.can.ExtraNodes = true
-		}
+	p.add(Run{
+		Spec:        s,
+		Entry:       sizeProbe,
+		unsupported: func(r *Result) string { return whyNoExtraNodes(r, setting.MinNodes > 0, declared) },
+		Learn:       func(r *Result) { p.can.ExtraNodes = p.has(feature, r) },
 	})
+}
+
+// whyNoExtraNodes returns "" if the store's promises cover the cluster of the size probe. scales means that the subject
+// permits other sizes, and declared that it also passes N to the store.
+func whyNoExtraNodes(r *Result, scales, declared bool) string {
+	var rows [][]harness.Replica
+	if r.Err == nil {
+		rows = r.Outcome.Run.Replicas
+	}
+	partial := slices.ContainsFunc(slices.Concat(rows...), func(x harness.Replica) bool { return x.Elsewhere })
+
+	run := fmt.Sprintf("a run on %d nodes", r.Spec.Nodes)
+	switch {
+	case !partial && mostCopies(rows) >= r.Spec.Nodes:
+		return run + " left a key on every node"
+	case declared, partial && scales:
+		return ""
+	case len(r.Findings) > 0:
+		return run + " failed without faults (" + r.Reason() + ")"
+	case !partial:
+		return run + " did not show that only N nodes hold a key (if they do, use {{n}} or set MinNodes)"
+	}
+	return ""
 }
 
 // mostCopies returns the largest number of nodes that hold one key.

@@ -7,10 +7,11 @@
 //  2. The probes, which show what the subject can do (probe.go).
 //  3. The aimed runs: the entries of package catalogue, fitted to the subject and the user's choices (aim.go).
 //  4. Ordinary runs with further seeds, and further rounds of aimed runs.
-//  5. Ordinary runs for the obligations that still lack evidence.
+//  5. Runs for the obligations that still lack evidence, and for the scenarios that missed their situation (retry.go).
 //
-// An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, so an aimed
-// run that does not suit a subject is named, and never makes the verdict unknown.
+// An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, except for
+// the promises of aimedonly.go. So an aimed run that does not suit a subject is named, and does not make the verdict
+// unknown. Every run checks the promises that apply to it, and a violation in any of them counts.
 package planner
 
 import (

@@ -2,12 +2,17 @@ package planner
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // MostAttempts bounds the runs that are added for one purpose, because it may be impossible to achieve.
@@ -29,7 +34,7 @@ func (a Attempts[K]) Take(purpose K) bool {
 const EnoughRuns = 12
 
 // retryID identifies the obligations that share their attempts, because the same run serves them.
-type retryID struct{ fault, list string }
+type retryID struct{ fault, list, claim string }
 
 type retryRun struct {
 	Run
@@ -47,11 +52,13 @@ func (p *Plan) nextRetry(admits func(*Run) bool) (Run, bool) {
 		return Run{}, false
 	}
 	p.ledger.Plan(x.series, ledger.Plan{Planned: 1})
+	p.retries.Take(x.id)
 	if x.Entry != nil {
-		p.hurried = p.hurried[1:]
+		if x.id == (retryID{}) {
+			p.adapted = p.adapted[1:]
+		}
 		return x.Run, true
 	}
-	p.retries.Take(x.id)
 	p.Runs++
 	return p.seeded(x.Run), true
 }
@@ -74,9 +81,12 @@ func (p *Plan) retry() *retryRun {
 	for _, o := range p.ledger.UnmetIn(p.scope()) {
 		for _, x := range p.shares {
 			s, ok := Narrow(p.promises(x.Spec), o)
-			id := retryID{o.Fault, s.Nemesis}
+			id := retryID{fault: o.Fault, list: s.Nemesis}
 			if !ok || p.retries[id] == MostAttempts {
 				continue
+			}
+			if p.ledger.Evidence[o].Masked > 0 {
+				s = onlyFault(s, o.Fault)
 			}
 			run := Run{Spec: x.Spec, Flags: "--nemesis " + cmp.Or(s.Nemesis, catalogue.NoFault), series: x.series}
 			run.Spec.Nemesis, run.Spec.Schedule = s.Nemesis, s.Schedule
@@ -86,26 +96,53 @@ func (p *Plan) retry() *retryRun {
 			return &retryRun{run, id}
 		}
 	}
-	if len(p.hurried) > 0 && p.shared.waitsInVain < mostWaitsInVain(p.Spec.World) {
-		return &retryRun{Run: p.hurried[0]}
+	if x := p.retryAimedPromise(); x != nil {
+		return x
+	}
+	if len(p.adapted) > 0 && p.shared.waitsInVain < mostWaitsInVain(p.Spec.World) {
+		return &retryRun{Run: p.adapted[0]}
 	}
 	return nil
 }
 
-// noteWaits queues an aimed run again if it may reach its situation with more patience.
-func (p *Plan) noteWaits(run *Run, r *Result) {
-	if run.Entry == nil || !run.Entry.HasSteps() || run.mayStall {
+// onlyFault returns a spec in which no other fault can mask the named one.
+func onlyFault(s experiment.Spec, name string) experiment.Spec {
+	faults, _ := s.FaultList() // the spec has had a run
+	return withFaults(s, slices.DeleteFunc(faults, func(f nemesis.Spec) bool { return ledger.FaultName(f) != name }))
+}
+
+// adapt queues an aimed run again if it may reach its situation with fewer clients, or with more patience.
+func (p *Plan) adapt(run *Run, r *Result) {
+	if run.Entry == nil || run.IsProbe() {
+		return
+	}
+
+	// A server with a bounded pool of workers never serves the connections beyond that bound.
+	starved := r.Status() == tally.Unknown && r.Outcome != nil &&
+		slices.Contains(r.Outcome.Result(checkers.Tested).Causes, verdict.IdleClients)
+	if starved && run.Spec.Clients > p.Spec.Clients && run.Spec.Clients > run.Spec.Nodes {
+		p.adapted = append(p.adapted, withClients(*run, max(run.Spec.Clients/2, p.Spec.Clients, run.Spec.Nodes)))
+		return
+	}
+
+	if !run.Entry.HasSteps() || run.mayStall {
 		return
 	}
 	again, hurried := withPatience(*run)
 	switch missed := r.MissedStep != "" && r.Status() == tally.Unknown; {
 	case missed && hurried:
-		p.hurried = append(p.hurried, again)
+		p.adapted = append(p.adapted, again)
 	case missed:
 		p.shared.waitsInVain++
 	case !hurried:
 		p.shared.waitsInVain = 0
 	}
+}
+
+func withClients(run Run, clients int) Run {
+	run.Flags = strings.Replace(run.Flags, fmt.Sprint("--clients ", run.Spec.Clients), fmt.Sprint("--clients ", clients), 1)
+	run.Spec.Clients = clients
+	return run
 }
 
 // mostWaitsInVain is how many patient runs in a row must fail before a store is taken to lack a failover.

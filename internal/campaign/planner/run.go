@@ -14,7 +14,6 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -50,6 +49,8 @@ type Run struct {
 	essential []string
 	// mayStall means that a correct store may serve nothing under its faults, so a wait in vain is no omission.
 	mayStall bool
+	// unsupported, if not nil, returns why the subject lacks what a probe tries, or "". No promise covers such a run.
+	unsupported func(*Result) string
 }
 
 // IsProbe reports whether the plan depends on the result of the run.
@@ -68,6 +69,8 @@ type Result struct {
 	Logged []string
 	// CPU is optional.
 	CPU time.Duration
+
+	unsupported string // see Run
 }
 
 // Discard removes the run's directory.
@@ -83,7 +86,8 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	if r.Stated != nil {
 		promised := Promises(&r.Spec)
 		counts = func(c checkers.Claim) bool {
-			return promised(c) && (slices.Contains(r.Stated, c) || out.Result(c).Verdict != checkers.Unknown)
+			meant := slices.Contains(r.Stated, c) || r.decides(c)
+			return promised(c) && (meant || out.Result(c).Verdict != checkers.Unknown)
 		}
 	}
 	run := campaign.Classify(ctx, &r.Spec, out, err, counts)
@@ -91,10 +95,26 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	if r.Entry != nil {
 		r.MarkAimed(&run, err)
 	}
-	return Result{
+	result := Result{
 		Run: run, Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err,
 		Logged: campaign.LoggedPatterns(out),
 	}
+
+	if r.unsupported != nil {
+		result.unsupported = r.unsupported(&result)
+	}
+	if result.unsupported != "" {
+		withdraw(&result.Run, result.unsupported)
+	}
+	return result
+}
+
+// withdraw removes the verdicts of a run that needed something which the subject or the machine does not offer.
+func withdraw(run *ledger.Run, reason string) {
+	run.Untested = reason
+	run.Findings = nil
+	run.Answers = nil
+	run.Uncounted = nil
 }
 
 // MarkAimed moves the result of an aimed run or a probe to its extra series. err is the error that ended the run.
@@ -107,14 +127,11 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 		return (a.Claim == checkers.Recovers || overwritten) && a.Verdict == checkers.Unknown
 	})
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
-	subjectLacksOperation := r.IsProbe() && errors.Is(err, clientcheck.ErrClient)
-	inapplicable := (machineLacksFault || subjectLacksOperation) && run.Status() == tally.Failed
 	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })
 	missedFile := r.step != "" && missing >= 0 && slices.Contains(run.Unverified, "disk")
 	switch {
-	case inapplicable, r.Entry == sizeProbe && len(run.Findings) > 0:
-		run.Untested = run.Reason()
-		run.Findings, run.Answers, run.Uncounted = nil, nil, nil
+	case machineLacksFault && run.Status() == tally.Failed:
+		withdraw(run, run.Reason())
 	case r.Entry.During == catalogue.Recovery && run.SitesUnreached: // the other faults only prepare that crash
 		run.Untested = "the restarted node did not reach that step"
 	case r.Entry.During == catalogue.Failover && run.SitesUnreached:

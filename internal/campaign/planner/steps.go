@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -49,9 +48,9 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 	// If the setting leaves out a variant, the probe uses the first of the others.
 	s.Nemesis, _, _ = strings.Cut(setting.Felt(s.Nemesis), ",")
 	name := string(of)
-	p.add(probeEntry(name+"-probe", "The run records the file operations of a "+name+"."), s, func(r *Result) {
-		if r.Err != nil || r.Status() == tally.Broken {
-			p.lacks("crashes at each step of a "+name, "the run that finds the steps failed or was stopped")
+	entry := probeEntry(name+"-probe", "The run records the file operations of a "+name+".")
+	learn := func(r *Result) {
+		if !p.has("crashes at each step of a "+name, r) {
 			return
 		}
 		faults, started := r.Outcome.Run.History.Faults, firstService(r.Outcome.Run.History)
@@ -63,7 +62,8 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 			return site.Last < faults[0].Start || otherNode
 		}
 		p.learnSteps(of, slices.DeleteFunc(slices.Clone(r.Outcome.Run.Account.Sites), unrelated))
-	})
+	}
+	p.add(Run{Spec: s, Entry: entry, Learn: learn})
 }
 
 // firstService returns when the first served operation returned, or 0.

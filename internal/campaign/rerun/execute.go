@@ -65,6 +65,8 @@ func withTimeLimit(ctx context.Context, limit time.Duration) (context.Context, t
 
 // execute carries out a run. If ctx ends it, the report counts it as unfinished.
 func (s *series) execute(ctx context.Context, spec experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+	spec.RejectMasked = false // These faults have sufficed for a failure.
+
 	var last *Position
 	progress := o.Progress
 	o.Progress = func(now harness.Snapshot) {

@@ -182,6 +182,7 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 		o.Tested.Interval = time.Duration(float64(time.Second) / s.Rate)
 	}
 	o.Tested.FaultKinds, o.Tested.Sampled = make([]string, len(r.faults)), s.Sampled
+	o.Tested.RejectMasked = s.RejectMasked && !s.Sampled && !s.InSeries
 	for i, f := range r.faults {
 		o.Tested.FaultKinds[i] = f.Told().String()
 	}
