@@ -98,6 +98,12 @@ func (c *Config) entry(l *ledger.Ledger, cl *cell, claim checkers.Claim) (result
 		Runs: ordinary.Runs - ordinary.Failed, Broken: v.Broken.Count, Failed: ordinary.Failed + extra.Failed,
 	}
 	e.Unknown = e.Runs - e.Broken - v.Held.Count
+	if x.Holds && c.isIncidental(claim) { // The cell shows the runs that decided it, which are mostly aimed ones.
+		e.Aimed = extra.On(claim).Held.Count
+		e.Runs -= e.Unknown
+		e.Unknown = 0
+		v = ledger.Verdicts{}
+	}
 	if x.Holds {
 		e.Expected = results.Holds
 	}

@@ -20,6 +20,12 @@ func (c *Config) stated(s *experiment.Spec) []checkers.Claim {
 	return checkers.SortClaims(append(asked, s.Watched()...))
 }
 
+// isIncidental reports whether ordinary runs owe no verdict on a claim.
+func (c *Config) isIncidental(claim checkers.Claim) bool {
+	d, _ := checkers.Define(claim)
+	return d.Incidental && c.Claims == nil
+}
+
 // addComparisons gives each row the default claims and those of the other rows, unless the user named the claims.
 func (c *Config) addComparisons(rows []row) {
 	if c.Claims != nil {

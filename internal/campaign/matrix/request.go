@@ -17,11 +17,7 @@ import (
 
 // request describes a cell to the planner. row has all cells of its row.
 func (c *Config) request(cl *cell, row []*cell) planner.Request {
-	stated := c.stated(&cl.row.spec)
-	if c.Claims == nil {
-		stated = planner.OrdinaryClaims(stated)
-	}
-
+	stated := slices.DeleteFunc(c.stated(&cl.row.spec), c.isIncidental)
 	r := planner.Request{
 		Spec:     c.spec(cl.row, cl.mix, 0),
 		Series:   ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name, Extra: cl.exploratory},

@@ -45,7 +45,7 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 func (n *night) request(s experiment.Spec) planner.Request {
 	checked := checkers.SortClaims(slices.Concat(s.Judged(), s.Claimed()))
 	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), NamedByFaults: true, AimAtPromises: true}
-	r.Stated = planner.OrdinaryClaims(checked)
+	r.Stated = ordinaryClaims(checked)
 	r.Budget = planner.Budget{Rounds: 1, Endless: true, Flexible: true}
 	if n.cfg.namedFaults(s.World) == "" {
 		r.DefaultFaults = "all"
@@ -53,6 +53,14 @@ func (n *night) request(s experiment.Spec) planner.Request {
 		r.AnyFault = allFaults && s.SettingDefaults().Nemesis == ""
 	}
 	return r
+}
+
+// ordinaryClaims returns the claims that every ordinary run is meant to decide.
+func ordinaryClaims(claims []checkers.Claim) []checkers.Claim {
+	return slices.DeleteFunc(slices.Clone(claims), func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		return d.Incidental && len(claims) > 1
+	})
 }
 
 // headlineRequests requires each headline fault, and each that the user has named, of the first row that has it.

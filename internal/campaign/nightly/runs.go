@@ -22,7 +22,7 @@ import (
 
 // classify classifies a run by all promises of its setting, and places it in a cell.
 func (n *night) classify(ctx context.Context, run planner.Run, out *trial.Outcome, err error) planner.Result {
-	run.Stated = slices.Concat(run.Stated, planner.OrdinaryClaims(checkers.Claims()))
+	run.Stated = slices.Concat(run.Stated, ordinaryClaims(checkers.Claims()))
 	r := run.Classify(ctx, out, err)
 	r.Cell = ledger.Cell{Group: r.Spec.World, Name: n.cfg.scopeOfRun(&r).label(), Extra: r.Series.Extra}
 	if r.Status() == tally.Failed && errors.Is(err, clientcheck.ErrClient) {

@@ -10,14 +10,6 @@ import (
 // Random faults change too often to decide some claims, such as progresses. Ordinary runs therefore owe no verdict on
 // them, and the promise needs one aimed run that decides it, under any fault.
 
-// OrdinaryClaims returns the claims that every ordinary run is meant to decide, for [Request.Stated].
-func OrdinaryClaims(claims []checkers.Claim) []checkers.Claim {
-	return slices.DeleteFunc(slices.Clone(claims), func(c checkers.Claim) bool {
-		d, _ := checkers.Define(c)
-		return d.Incidental && len(claims) > 1
-	})
-}
-
 func needsSteadyFaults(c checkers.Claim) bool {
 	d, _ := checkers.Define(c)
 	return d.Stillness != nil
