@@ -60,15 +60,3 @@ func (c *Config) claims(rows []row) (all []checkers.Claim) {
 	}
 	return checkers.SortClaims(all)
 }
-
-// fitLoad adds deletions to a run that checks no-resurrection, if the clients and the workload support them.
-func fitLoad(s *experiment.Spec) {
-	if !slices.Contains(s.Claims, checkers.NoResurrections) || !s.Subject.Deletes || s.Deletes > 0 {
-		return
-	}
-	deleting := *s
-	deleting.Deletes = 0.2
-	if deleting.Validate() == nil {
-		*s = deleting
-	}
-}

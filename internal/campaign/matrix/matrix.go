@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -184,7 +185,7 @@ func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s.Seed += uint64(i)
 	s.Adjust(experiment.DropFaults | experiment.AddNodes)
 	s.Claims = c.judged(&r)
-	fitLoad(&s)
+	s = planner.WithDeletesFor(s, s.Claims)
 	return s
 }
 

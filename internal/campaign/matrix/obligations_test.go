@@ -108,3 +108,19 @@ func TestAnnouncementNamesAnEnlargedCluster(t *testing.T) {
 		require.Contains(t, announced, want)
 	}
 }
+
+// A nightly run learns of the matrix's violations only through Observe.
+func TestViolationOutsideTheOrdinaryRunsIsObserved(t *testing.T) {
+	c := exceptClock(t, "one-one", "partition")
+	c.Aim = true
+	broken := 0
+	c.Observe = func(_ experiment.Spec, out *trial.Outcome, _ error) {
+		if out.Result(checkers.Linearizable).Verdict == checkers.Broken {
+			broken++
+		}
+	}
+
+	_, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	require.Greater(t, broken, c.Runs)
+}

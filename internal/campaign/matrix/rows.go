@@ -50,7 +50,7 @@ func (c *Config) rows() ([]row, error) {
 					s.N = c.Grid
 				}
 				s.Adjust(experiment.AddNodes)
-				s.Claims = []checkers.Claim{checkers.Recovers} // a row without promises is valid too
+				s.Claims = []checkers.Claim{checkers.NoCrash} // a row without promises is valid too
 				if err := s.Validate(); err != nil {
 					if len(works) > 1 && s.Unfit() {
 						continue

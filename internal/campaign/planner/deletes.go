@@ -12,9 +12,26 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
+const deleteShare = 0.2
+
+// WithDeletesFor adds deletes to a run if one of its claims cannot be decided without them, and if the clients and the
+// workload support them.
+func WithDeletesFor(s experiment.Spec, claims []checkers.Claim) experiment.Spec {
+	if !slices.Contains(claims, checkers.NoResurrections) || !s.Subject.Deletes || s.Deletes > 0 {
+		return s
+	}
+
+	deleting := s
+	deleting.Deletes = deleteShare
+	if deleting.Validate() != nil {
+		return s
+	}
+	return deleting
+}
+
 // probeDeletes finds out whether aimed runs may delete keys.
 func (p *prober) probeDeletes(s experiment.Spec) {
-	s.Deletes = 0.2
+	s.Deletes = deleteShare
 	if p.pins("deletes") || s.Validate() != nil {
 		return
 	}

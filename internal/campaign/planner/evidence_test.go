@@ -102,3 +102,13 @@ func TestPromiseWithoutEvidenceGetsRunsOrIsUnknown(t *testing.T) {
 		require.Equal(t, min(undecided+1, MostAttempts), attempts)
 	}
 }
+
+func TestPromiseAboutDeletesGetsDeletes(t *testing.T) {
+	s := exceptClock(t, "abd", "kill")
+	s.Subject.Deletes = true
+	s.Subject.Settings[0].Promises = []subject.Promise{{Claim: checkers.NoResurrections}}
+
+	p := seriesOf(s, 1)
+	p.Run(t.Context(), campaign.Pool{Jobs: 1}, execute, untilFailure)
+	require.Equal(t, tally.Held, p.Ledger.Status(), p.Ledger.Remarks())
+}

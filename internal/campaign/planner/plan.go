@@ -105,6 +105,10 @@ func (p *Plan) enterShares() {
 }
 
 func (p *Plan) ordinaryRun(s experiment.Spec, priority Priority) Run {
+	if !p.pins("deletes") {
+		s = WithDeletesFor(s, countedClaims(new(p.promises(s))))
+	}
+
 	run := Run{Spec: s, Priority: priority, series: p.Series}
 	run.series.Scope = p.scope()
 	if p.Optional {

@@ -124,7 +124,8 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 	// write. That says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
 		overwritten := a.Claim == checkers.NoLostWrites && !r.Entry.Exposes(a.Claim)
-		return (a.Claim == checkers.Recovers || overwritten) && a.Verdict == checkers.Unknown
+		withoutDeletes := a.Claim == checkers.NoResurrections && r.Spec.Deletes == 0
+		return (a.Claim == checkers.Recovers || overwritten || withoutDeletes) && a.Verdict == checkers.Unknown
 	})
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
 	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })

@@ -72,6 +72,7 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 	var plan *planner.Plan
 	request := planner.Request{Spec: c.Spec, DefaultFaults: c.DefaultFaults, Execute: c.execute}
 	request.Runs = c.Runs
+	request.Pinned = []string{"deletes"} // The runs have exactly the load that the flags describe.
 	request.Each = func(r planner.Result) bool {
 		if r.Dir == nil || Refused(r.Dir, r.Outcome, r.Err) { // as the other seeds would be
 			r.Discard()
