@@ -146,6 +146,9 @@ type Result struct {
 	// Masked lists, in the result of [Tested], the kinds of fault that took effect only while other faults kept them
 	// from mattering. The run is no evidence about them.
 	Masked []string `json:"masked,omitempty"`
+	// Unexplained marks an unknown verdict on an anomaly that was seen, but may be innocent. Other runs cannot make up
+	// for it, as they can for missing evidence.
+	Unexplained bool `json:"unexplained,omitempty"`
 	// Informational means that the claim was not promised, claimed or requested. Its verdict is reported,
 	// but does not affect the verdict of the run.
 	Informational bool `json:"informational,omitempty"`

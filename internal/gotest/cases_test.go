@@ -21,7 +21,7 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	k.base.InSeries = false // as in prepare
 	s := k.base
 	s.Setting, s.Workload, s.Nemesis, s.Seed, s.Claims = "abd", "register", "clock", 7, []checkers.Claim{checkers.Linearizable}
-	_, err := campaign.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
+	_, err := campaign.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.WithWaits().Plan})
 	require.NoError(t, err)
 	corpus, err := campaign.ReadCorpus(k.caseDir())
 	require.NoError(t, err)

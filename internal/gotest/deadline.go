@@ -31,6 +31,9 @@ type deadline struct {
 	timeout time.Duration // 0 if there is none
 	// spent is the time that the package's series have taken after their first runs.
 	spent *atomic.Int64
+	// first means that no earlier test has spent any. It may use the whole first half of the timeout, because a
+	// quarter of the default is too short for one test in containers.
+	first bool
 
 	mu      sync.Mutex
 	slowest time.Duration // of the runs so far, beyond their nominal length
@@ -40,7 +43,7 @@ type deadline struct {
 
 // deadlineOf is a variable for the tests of this package.
 var deadlineOf = func(t *testing.T) *deadline {
-	d := &deadline{spent: &spentByPackage}
+	d := &deadline{spent: &spentByPackage, first: spentByPackage.Load() == 0}
 	if end, bounded := t.Deadline(); bounded {
 		d.end = end
 		d.timeout = end.Sub(started)
@@ -76,7 +79,8 @@ func (d *deadline) admitsOptional(length time.Duration, divided bool) bool {
 	const backlog = 5 // more runs than a worker has in its queue
 	left := time.Until(d.end)
 	fits := left > length+backlog*d.slowest+2*d.margin()
-	withinShare := time.Duration(d.spent.Load())+length+d.slowest < d.timeout/4 && left > d.timeout/2
+	withinQuarter := time.Duration(d.spent.Load())+length+d.slowest < d.timeout/4
+	withinShare := (withinQuarter || d.first) && left > d.timeout/2
 	if !fits || (!withinShare && !divided) {
 		d.cut = true
 	}

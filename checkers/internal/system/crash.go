@@ -47,6 +47,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Code, res.Reason = code.Environment, "a process served requests from its damaged files before it crashed, so the damage may not be the cause: "+crashes(doubted)
 	case len(late) > 0:
 		res.Code = code.Environment
+		res.Unexplained = true
 		res.Reason = "a process accepted writes between a disk error and its exit, so the error may not be the cause: " + crashes(late)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held

@@ -100,8 +100,11 @@ func (r recovery) judgeOutages(res verdict.Result, required []serviceKind) verdi
 		if t.ReachesLimit(o) && o.Calls >= r.minTries && chance <= byChance {
 			return r.reportOutage(res, o, kind)
 		}
-		if doubt := r.doubt(t, o, chance); doubt != "" && res.Verdict == verdict.Held {
+
+		lasting := o.Ended == history.Never && t.ReachesLimit(o) && o.Calls >= r.minTries
+		if doubt := r.doubt(t, o, chance); doubt != "" && (res.Verdict == verdict.Held || lasting) {
 			res = undecided(res, r.describe(o, kind)+doubt)
+			res.Unexplained = lasting
 		}
 	}
 	return r.judgeFinalReads(res, t)

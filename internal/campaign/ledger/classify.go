@@ -50,6 +50,8 @@ func Classify(e Ending) Run {
 			r.Findings = append(r.Findings, Finding{Kind: failure.Of(result), Reason: result.Reason})
 		case a.Verdict == checkers.Held && (e.Err != nil || tested.Verdict != checkers.Held):
 			a.Verdict, a.Reason = checkers.Unknown, "the run was incomplete"
+		case result.Unexplained && e.Err == nil:
+			r.Unexplained = string(a.Claim) + ": " + a.Reason
 		case result.Code == checkers.Untested && e.Err == nil:
 			r.unviolated = append(r.unviolated, a.Claim)
 		}

@@ -67,10 +67,17 @@ type Count struct {
 	Plan
 	// FirstUndecided is zero if no run was undecided.
 	FirstUndecided Example `json:"first_undecided,omitzero"`
+	// FirstUnexplained is zero unless a run had [Run.Unexplained], which keeps the campaign from holding.
+	FirstUnexplained Example `json:"first_unexplained,omitzero"`
 }
 
 func (c Count) merge(other Count) Count {
-	return Count{c.Tally.Plus(other.Tally), c.Plan.merge(other.Plan), c.FirstUndecided.earlier(other.FirstUndecided)}
+	return Count{
+		Tally:            c.Tally.Plus(other.Tally),
+		Plan:             c.Plan.merge(other.Plan),
+		FirstUndecided:   c.FirstUndecided.earlier(other.FirstUndecided),
+		FirstUnexplained: c.FirstUnexplained.earlier(other.FirstUnexplained),
+	}
 }
 
 // Ledger is the evidence of a campaign. The zero value is empty. It is not safe for concurrent use, and
@@ -110,6 +117,9 @@ func (l *Ledger) Add(r Run) {
 		return
 	}
 	count := Count{Tally: r.tally()}
+	if r.Unexplained != "" && len(r.Findings) == 0 {
+		count.FirstUnexplained = Example{Number: r.Number, Run: r.Name, Reason: r.Unexplained}
+	}
 	if count.Undecided > 0 {
 		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason()}
 	}

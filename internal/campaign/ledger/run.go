@@ -33,6 +33,8 @@ type Run struct {
 	MissedStep string
 	// Untested is why the run tested too little, or "".
 	Untested string
+	// Unexplained describes an anomaly that may be innocent, or is ""; see checkers.Result.
+	Unexplained string
 	// Fences has the harness.Crash.Fenced of each node that stopped itself.
 	Fences []string
 	// ClientWarning is harness.Account.ClientWarning.

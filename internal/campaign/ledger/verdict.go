@@ -36,6 +36,10 @@ func (l *Ledger) Doubts() []string {
 		if !s.Extra && !tally.Tolerated(c.Undecided, c.Runs) {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
+		if seen := c.FirstUnexplained; seen.Reason != "" {
+			all = append(all, fmt.Sprintf("%s: the run %s had an anomaly (%s); if it is intended, exclude the faults "+
+				"of that run with except or not-applicable", s, seen.Run, seen.Reason))
+		}
 		if s.Topic == Promise && c.Needed && !l.Covers(s) {
 			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", s.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))
 		}

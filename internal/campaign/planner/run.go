@@ -112,6 +112,7 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 // withdraw removes the verdicts of a run that needed something which the subject or the machine does not offer.
 func withdraw(run *ledger.Run, reason string) {
 	run.Untested = reason
+	run.Unexplained = ""
 	run.Findings = nil
 	run.Answers = nil
 	run.Uncounted = nil

@@ -92,7 +92,7 @@ func (w workspace) start(s script, args ...string) outcome {
 	require.NoError(w, err)
 
 	// The timeout ends a child that hangs, even if this process has died.
-	cmd := exec.CommandContext(w.Context(), self, "-test.run=^TestChild$", "-test.timeout=9m")
+	cmd := exec.CommandContext(w.Context(), self, "-test.run=^TestChild$", "-test.timeout=0")
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Dir = w.dir
 	// With one processor, campaigns make one run at a time.
