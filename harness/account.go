@@ -80,6 +80,9 @@ type Account struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
 	ClientWarning string `json:"client_warning,omitempty"`
+	// WholeContexts reports that each delete of siblings had the whole context of its client's last read. A [System]
+	// declares that with a method WholeContexts() bool.
+	WholeContexts bool `json:"whole_contexts,omitempty"`
 	// InspectError is why the final state of a replica could not be read, or "".
 	InspectError string `json:"inspect_error,omitempty"`
 	// Versions are those of the nodes that answered, in order, if the system is [Versioned].

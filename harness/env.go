@@ -80,6 +80,12 @@ func (e *env) warn(format string, args ...any) {
 	e.warnings = append(e.warnings, text)
 }
 
+// wholeContexts returns [Account.WholeContexts].
+func (e *env) wholeContexts() bool {
+	s, ok := e.world.System().(interface{ WholeContexts() bool })
+	return ok && s.WholeContexts()
+}
+
 // clientWarning returns [Account.ClientWarning].
 func (e *env) clientWarning() string {
 	if s, ok := e.world.System().(interface{ ClientWarning() string }); ok {

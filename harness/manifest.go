@@ -47,6 +47,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Interrupted:   interrupted || m.stopping.stopped,
 		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
 		ClientWarning: m.clientWarning(),
+		WholeContexts: m.wholeContexts(),
 		InspectError:  m.inspectError,
 		Aborted:       m.stopping.aborted,
 		EndedEarly:    m.stopping.reason,

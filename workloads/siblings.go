@@ -21,8 +21,8 @@ type SiblingsOptions struct {
 // the run, as those of [Register] are.
 //
 // So what a write has replaced is in the history: what the last ok ReadAll of the
-// same process and key before it saw. The client has to do the same. A Write
-// may replace less, but a Delete may not.
+// same process and key before it saw. The client has to do the same, or to replace
+// less. Each Delete is checked only with [harness.Account.WholeContexts].
 func Siblings(o SiblingsOptions) harness.Workload {
 	o.RegisterOptions.setDefaults()
 	if o.BlindFraction == 0 {

@@ -57,6 +57,9 @@ func (s *system) Open(ctx context.Context, w harness.World, node int) (harness.C
 // ClientsFailOver implements [harness.FailoverSystem].
 func (s *system) ClientsFailOver() bool { return s.info.ClientsFailOver }
 
+// WholeContexts returns [driver.Info.WholeContexts], which the checkers need.
+func (s *system) WholeContexts() bool { return s.info.WholeContexts }
+
 // ClientWarning returns [driver.Info.Warning], which the runner reports.
 func (s *system) ClientWarning() string { return s.info.Warning }
 

@@ -44,6 +44,8 @@ type Info struct {
 	CAS, Deletes bool
 	// AssumesDeletes means that the driver has guessed the request that deletes a key.
 	AssumesDeletes bool
+	// WholeContexts means that a delete of siblings sends the whole context of its client's last read.
+	WholeContexts bool
 	// Inspects reports whether Inspect can read a node's own state.
 	Inspects bool
 	// Leads reports whether the driver is a [Leader] that works with these options.

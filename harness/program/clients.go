@@ -177,3 +177,9 @@ func (c clients) ClientWarning() string {
 	}
 	return ""
 }
+
+// WholeContexts forwards [harness.Account.WholeContexts] to the runner.
+func (c clients) WholeContexts() bool {
+	s, ok := c.System.(interface{ WholeContexts() bool })
+	return ok && s.WholeContexts()
+}

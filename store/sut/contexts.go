@@ -9,7 +9,6 @@ import (
 
 // This file is the variation mixed-contexts. The checkers let a write replace what its process has last
 // read, or less. Every context that a client chooses here keeps to that, if the store is correct.
-// A delete must remove all that was read.
 
 // recentContexts is how many contexts of a key the clients of a run remember together.
 const recentContexts = 16
@@ -17,7 +16,7 @@ const recentContexts = 16
 // context returns the context of a write or delete. The nanoseconds of its call decide which one.
 func (c *simSiblings) context(key string, op *history.Op) replica.Context {
 	fresh := c.seen[key]
-	if !c.mixedContexts || op.F == history.Delete {
+	if !c.mixedContexts {
 		return fresh
 	}
 	switch op.Call % 8 {

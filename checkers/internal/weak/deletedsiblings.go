@@ -14,12 +14,14 @@ import (
 
 // contextless returns the deletes, by index into History.Ops, whose client may have had no context. The runner may
 // replace a client, and thus its contexts, within a process: when it moves to another node, after a failure or a
-// redirected write, and when a fault ends.
+// redirected write, and when a fault ends. A user's own client may also choose to send less than it has read.
 func contextless(in verdict.Input) map[int]bool {
 	h := in.History
 	if (in.Account == nil && len(h.Phases) == 0) || !view.SeveralValues(h) {
 		return nil
 	}
+
+	maySendLess := in.Account != nil && !in.Account.WholeContexts && !deletesNeverWork(h)
 
 	type client struct {
 		node int16
@@ -42,7 +44,7 @@ func contextless(in verdict.Input) map[int]bool {
 		case history.Delete:
 			since, wasRead := c.read[o.Key]
 			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
-			deletes[i] = !wasRead || slices.ContainsFunc(h.Faults, endedSince)
+			deletes[i] = maySendLess || !wasRead || slices.ContainsFunc(h.Faults, endedSince)
 		}
 
 		server, known := o.Server()
@@ -51,6 +53,31 @@ func contextless(in verdict.Input) map[int]bool {
 		}
 	}
 	return deletes
+}
+
+// deletesNeverWork reports whether many deletes were acknowledged, and no client saw a key lose all of its values.
+// Partial contexts do not explain that.
+func deletesNeverWork(h *history.History) bool {
+	const many = 50
+	deletes := 0
+	hadValues := make(map[[2]int32]bool) // by process and key
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if o.Outcome != history.OK {
+			continue
+		}
+
+		reader := [2]int32{o.Process, o.Key}
+		switch {
+		case o.F == history.Delete:
+			deletes++
+		case o.F == history.ReadAll && len(view.Accesses(h, o)[0].List) > 0:
+			hadValues[reader] = true
+		case o.F == history.ReadAll && hadValues[reader]:
+			return false
+		}
+	}
+	return deletes >= many
 }
 
 // removesSomething reports whether a delete was acknowledged, and its process had read a value.

@@ -63,7 +63,7 @@ func (d Driver) Describe() (driver.Info, error) {
 	return driver.Info{
 		Name: "exec, " + d.name(), Workloads: d.workloads(), Native: slices.Clone(d.Native),
 		ClientsFailOver: d.supports("failover"), CAS: d.supports("cas"), Deletes: d.supports("delete"),
-		Inspects: d.supports("inspect"), Leads: d.supports("leader"),
+		Inspects: d.supports("inspect"), Leads: d.supports("leader"), WholeContexts: d.supports("siblings"),
 		Secrets: slices.DeleteFunc(slices.Sorted(maps.Values(d.SecretEnv)), func(s string) bool { return s == "" }),
 	}, nil
 }

@@ -175,6 +175,7 @@ func (d Driver) Describe() (driver.Info, error) {
 	}
 	if api.Siblings != "" {
 		info.Workloads = []string{"siblings"}
+		info.WholeContexts = true
 	}
 	if d.Siblings == "" && firstElement.MatchString(d.Value) {
 		info.Warning = fmt.Sprintf("driver.%[1]s.value (%[2]s) reads only the first element of an array, so assay "+

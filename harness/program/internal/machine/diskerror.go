@@ -2,7 +2,6 @@ package machine
 
 import (
 	"cmp"
-
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"

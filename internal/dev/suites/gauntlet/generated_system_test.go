@@ -68,6 +68,8 @@ type faultySystem struct {
 
 func (*faultySystem) Name() string { return "faulty" }
 
+func (*faultySystem) WholeContexts() bool { return true }
+
 func (s *faultySystem) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
 	o, first := s.observerOf(w)
 	if first && s.fakesTime() {
