@@ -193,7 +193,7 @@ func TestDeleteByAReplacedClient(t *testing.T) {
 		s.op(1, history.Delete, 0)
 		s.read(2, 1)
 
-		in := Input{History: &s.h, Account: new(harness.Account), Replicas: [][]harness.Replica{holding(1)}}
+		in := Input{History: &s.h, Account: &harness.Account{WholeContexts: true}, Replicas: [][]harness.Replica{holding(1)}}
 		require.Equal(t, c.want, FreshReadsWith(Options{})(in, Budget{}).Verdict, name)
 		lost := NoLostWritesWith(DurabilityOptions{})(in, Budget{})
 		require.Equal(t, c.want == Broken, lost.Verdict == Broken, name)

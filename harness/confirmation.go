@@ -82,7 +82,8 @@ func (v *recovery) keyFor(op gen.Op, node int) int32 {
 		return op.Key
 	}
 	for _, o := range v.services.Open {
-		if o.Node == node && o.F == op.F && v.awaits(o) {
+		providesContext := op.F == history.ReadAll && o.F == history.Write && o.Key != uptime.AnyKey
+		if o.Node == node && (o.F == op.F || providesContext) && v.awaits(o) {
 			return o.Key
 		}
 	}

@@ -101,10 +101,15 @@ func (r recovery) judgeOutages(res verdict.Result, required []serviceKind) verdi
 			return r.reportOutage(res, o, kind)
 		}
 
-		lasting := o.Ended == history.Never && t.ReachesLimit(o) && o.Calls >= r.minTries
-		if doubt := r.doubt(t, o, chance); doubt != "" && (res.Verdict == verdict.Held || lasting) {
+		doubt := r.doubt(t, o, chance)
+		if doubt == "" {
+			continue
+		}
+		if res.Verdict == verdict.Held {
 			res = undecided(res, r.describe(o, kind)+doubt)
-			res.Unexplained = lasting
+		}
+		if o.Ended == history.Never && t.ReachesLimit(o) && o.Calls >= r.minTries {
+			res.Unexplained = true
 		}
 	}
 	return r.judgeFinalReads(res, t)

@@ -29,6 +29,7 @@ func TestEveryKindOfOperationMustKeepWorking(t *testing.T) {
 		"commits":                      {query, commit, 14, verdict.Broken},
 		"polls":                        {history.Op{F: history.Send}, history.Op{F: history.Poll}, 14, verdict.Broken},
 		"one key":                      {enqueue, history.Op{F: history.Enqueue, Key: 1}, 14, verdict.Broken},
+		"writes of siblings":           {history.Op{F: history.ReadAll}, history.Op{F: history.Write}, 14, verdict.Broken},
 		"a lock":                       {history.Op{F: history.Release}, history.Op{F: history.Acquire}, 14, verdict.Held},
 		"a history that ends too soon": {enqueue, dequeue, 5, verdict.Unknown},
 	} {

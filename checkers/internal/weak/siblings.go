@@ -100,7 +100,8 @@ func (c *causes) seenBy(read int) []int {
 	if c.seen[read] == nil {
 		c.seen[read] = c.writesOf(c.listOf(read), c.At(read).Return)
 		for i, w := range c.seen[read] {
-			if w > read && c.At(w).Process == c.At(read).Process { // It follows the read, despite equal times.
+			// A session's next write follows its read, despite equal times.
+			if w > read && c.At(w).Process == c.At(read).Process && c.At(w).Call >= c.At(read).Return {
 				c.seen[read][i] = c.previous[w]
 			}
 		}

@@ -33,6 +33,9 @@ type Tracker struct {
 
 	elements     map[int32]int // by key: how many a container certainly holds
 	reportsEmpty bool          // a removal has found a container empty, so removals do not wait
+
+	justListed        map[int32]int32 // by process: the key whose values its previous operation has listed
+	lists, overwrites bool            // both mean that keys have siblings
 }
 
 type state struct {
@@ -52,7 +55,10 @@ func (c *counts) rate(assumedFailures int) float64 {
 
 // NewTracker returns a tracker for a system whose outages must be shorter than limit nanoseconds.
 func NewTracker(limit int64) *Tracker {
-	return &Tracker{limit: limit, services: map[Service]*state{}, classes: map[Service]*counts{}, elements: map[int32]int{}}
+	return &Tracker{
+		limit: limit, services: map[Service]*state{}, classes: map[Service]*counts{},
+		elements: map[int32]int{}, justListed: map[int32]int32{},
+	}
 }
 
 // Reset forgets the outages before a time, but not which services have worked, and how reliably.
@@ -67,7 +73,9 @@ func (t *Tracker) Reset(at int64) {
 // Note adds an operation. If a fault may have affected it, only its success counts.
 func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) {
 	excused := faulty || t.mayWait(op)
+	blind := t.addsSibling(op)
 	t.countElements(op)
+	t.noteListing(op)
 	if excused && !op.Served() {
 		return
 	}
@@ -80,7 +88,7 @@ func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) 
 			continue
 		}
 		for _, id.Key = range keysOf(op, txn) {
-			if op.Served() || (nodeServes && t.Worked(id)) {
+			if op.Served() || (nodeServes && !blind && t.Worked(id)) {
 				t.record(id, index, op, faulty)
 			}
 		}
@@ -93,6 +101,23 @@ func (t *Tracker) mayWait(op *history.Op) bool {
 		return !t.reportsEmpty && t.elements[op.Key] == 0
 	}
 	return op.F.MayBlock()
+}
+
+// addsSibling reports whether a write may replace none of its key's siblings. A store may limit their number, and
+// refuse such writes until a client has resolved the conflict.
+func (t *Tracker) addsSibling(op *history.Op) bool {
+	key, listed := t.justListed[op.Process]
+	stale := op.F == history.Write && (!listed || key != op.Key)
+	return t.lists && t.overwrites && (stale || op.F == history.Add)
+}
+
+func (t *Tracker) noteListing(op *history.Op) {
+	t.overwrites = t.overwrites || op.F == history.Write
+	delete(t.justListed, op.Process)
+	if op.F == history.ReadAll && op.Served() {
+		t.lists = true
+		t.justListed[op.Process] = op.Key
+	}
 }
 
 func (t *Tracker) countElements(op *history.Op) {
