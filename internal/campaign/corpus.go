@@ -152,6 +152,7 @@ func WriteCase(dir string, t results.Test) (string, error) {
 	// The file is meant to be committed, so it has only what determines the run.
 	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = formats.Case.Current, time.Time{}, results.Build{}, nil, nil, false
 	t.Standalone = nil
+	t.RejectMasked = false
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}

@@ -90,8 +90,8 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) { return matrix
 //		// goes on.
 //		Progress func(Progress)
 //		Show     func(m *results.Matrix, n int)
-//		// Observe receives each run that tests promises, in order and never concurrently. out is nil if the run
-//		// recorded nothing.
+//		// Observe receives each ordinary run that tests promises, and any other run that fails, in order and never
+//		// concurrently. out is nil if the run recorded nothing.
 //		Observe func(s experiment.Spec, out *trial.Outcome, err error)
 //		// Announce receives a line for each cell's first run that breaks a promise, once that run is saved.
 //		Announce func(line string)

@@ -149,8 +149,6 @@ type Plan struct {
 	// FullWaits is set in test.json, except by earlier versions; see harness.Test.ShortWaits. A specification need
 	// not set it.
 	FullWaits bool `json:"full_waits,omitempty"`
-	// RejectMasked is set for a run that is the only evidence about its faults; see checkers.TestedOptions.
-	RejectMasked bool `json:"reject_masked,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.
@@ -197,6 +195,8 @@ type Test struct {
 	Schedule json.RawMessage `json:"schedule,omitempty"`
 	// Small reports that the run was shrunk for one claim, so it is weak evidence about the others.
 	Small bool `json:"small,omitempty"`
+	// RejectMasked is set for a run that is the only evidence about its faults; see checkers.TestedOptions.
+	RejectMasked bool `json:"reject_masked,omitempty"`
 	// Started is the wall-clock time at which the run began.
 	Started time.Time `json:"started,omitzero"`
 	Assay   Build     `json:"assay,omitzero"`

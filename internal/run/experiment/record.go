@@ -21,6 +21,7 @@ func (r *Run) record(test *harness.Test) results.Test {
 		Plan: r.spec.Plan, Theory: r.theory(), Survives: d.Survives}
 	t.SubjectFile, t.Emulated = r.spec.Subject.File, r.emulation()
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, r.Claims()
+	t.RejectMasked = r.spec.RejectMasked
 	t.DefaultQuorums = r.setting.Quorums != "" && r.hasDefaultQuorums()
 	return t
 }
@@ -72,6 +73,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	s.stored = true
+	s.RejectMasked = t.RejectMasked
 	s.unpaced = !t.PaceStuck && s.needsPacing()
 	s.shortWaits = !t.FullWaits && Simulated(t.World)
 	s.failovers = newFailoverLog()
@@ -128,5 +130,6 @@ func FromFailure(t results.Test, of *subject.Subject) (Spec, error) {
 	s, err := FromRecord(t, []*subject.Subject{of})
 	s.fixedPhases = false
 	s.stored = false
+	s.RejectMasked = false // These faults have sufficed for a failure.
 	return s.WithWaits(), err
 }

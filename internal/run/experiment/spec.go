@@ -40,6 +40,8 @@ type Spec struct {
 	// InSeries marks one of many runs. If it is simulated and Checker is empty, Porcupine cross-checks only a
 	// sample of its keys. Sampled implies it.
 	InSeries bool
+	// RejectMasked marks a run that is the only evidence about its faults; see checkers.TestedOptions.
+	RejectMasked bool
 	// Cutoff ends the faults or the load early. It is not stored, so such a run cannot be saved.
 	Cutoff harness.Cutoff
 

@@ -147,8 +147,8 @@ func TestWhatAnErrorExcuses(t *testing.T) {
 		later         time.Duration // it ends, on a disk that was healed at once
 		want          string
 	}{
-		"a second later":           {later: time.Second, want: "EIO"},
-		"any later":                {later: time.Second + 1},
+		"at the limit":             {later: harness.ShuttingDown, want: "EIO"},
+		"any later":                {later: harness.ShuttingDown + 1},
 		"the runtime gives up":     {after: "fatal error: sync: unlock of unlocked mutex"},
 		"an earlier process's bug": {before: "panic: runtime error: index out of range", want: "EIO"},
 	} {
