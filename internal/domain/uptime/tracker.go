@@ -88,7 +88,10 @@ func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) 
 			continue
 		}
 		for _, id.Key = range keysOf(op, txn) {
-			if op.Served() || (nodeServes && !blind && t.Worked(id)) {
+			if op.F == history.CAS && op.Outcome == history.Fail && !op.Served() {
+				// The key may have another value, or none. Not every client can report that as a mismatch.
+				t.endOutage(t.state(id), op.Return)
+			} else if op.Served() || (nodeServes && !blind && t.Worked(id)) {
 				t.record(id, index, op, faulty)
 			}
 		}

@@ -23,3 +23,13 @@ func TestKeyMayRefuseFurtherSiblings(t *testing.T) {
 		require.Equal(t, outage, tracker.Failing(Service{F: history.Write}), "read by process %d", reader)
 	}
 }
+
+func TestRejectedCompareAndSetIsNoOutageOfItsKey(t *testing.T) {
+	for outcome, outage := range map[history.Outcome]bool{history.Info: true, history.Fail: false} {
+		tracker := NewTracker(100)
+		tracker.Note(0, &history.Op{F: history.CAS, Outcome: history.OK}, nil, false)
+		tracker.Note(1, &history.Op{F: history.CAS, Outcome: outcome, Out: history.Nil, Call: 1}, nil, false)
+
+		require.Equal(t, outage, tracker.Failing(Service{F: history.CAS}), outcome)
+	}
+}

@@ -113,7 +113,7 @@ var releases = []release{
 		},
 	},
 	{
-		name: "b726dfa3", historyVersion: 2, nightlyRuns: 179, failures: 1, huntOps: 26616, huntFailures: 1, hashes: true,
+		name: "b726dfa3", historyVersion: 2, nightlyRuns: 142, failures: 1, huntOps: 26616, huntFailures: 1, hashes: true,
 		turns: true, known: []string{"sim-abd-3-2-2-kill-all-20260101175666"},
 		runs: map[string]storedRun{
 			"bank":     {checkers.Held, "c049e9ea1bfb9da8", 432, "partition partition"},
