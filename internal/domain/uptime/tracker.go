@@ -3,6 +3,7 @@ package uptime
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -72,8 +73,8 @@ func (t *Tracker) Reset(at int64) {
 
 // Note adds an operation. If a fault may have affected it, only its success counts.
 func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) {
-	excused := faulty || t.mayWait(op)
-	blind := t.addsSibling(op)
+	crowded := t.mayBeCrowded(op)
+	excused := faulty || t.mayWait(op) || (crowded && !t.resolvesSiblings(op))
 	t.countElements(op)
 	t.noteListing(op)
 	if excused && !op.Served() {
@@ -91,7 +92,7 @@ func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) 
 			if op.F == history.CAS && op.Outcome == history.Fail && !op.Served() {
 				// The key may have another value, or none. Not every client can report that as a mismatch.
 				t.endOutage(t.state(id), op.Return)
-			} else if op.Served() || (nodeServes && !blind && t.Worked(id)) {
+			} else if op.Served() || (nodeServes && !crowded && t.Worked(id)) {
 				t.record(id, index, op, faulty)
 			}
 		}
@@ -106,12 +107,17 @@ func (t *Tracker) mayWait(op *history.Op) bool {
 	return op.F.MayBlock()
 }
 
-// addsSibling reports whether a write may replace none of its key's siblings. A store may limit their number, and
-// refuse such writes until a client has resolved the conflict.
-func (t *Tracker) addsSibling(op *history.Op) bool {
+// mayBeCrowded reports whether an operation is a write of siblings that did not hang. A store may limit their number or
+// their size, and refuse further ones until a client has resolved the conflict.
+func (t *Tracker) mayBeCrowded(op *history.Op) bool {
+	answered := op.Outcome == history.Fail || op.Return-op.Call < int64(100*time.Millisecond)
+	return t.lists && t.overwrites && answered && (op.F == history.Write || op.F == history.Add)
+}
+
+// resolvesSiblings reports whether a write directly follows a read of its key.
+func (t *Tracker) resolvesSiblings(op *history.Op) bool {
 	key, listed := t.justListed[op.Process]
-	stale := op.F == history.Write && (!listed || key != op.Key)
-	return t.lists && t.overwrites && (stale || op.F == history.Add)
+	return op.F == history.Write && listed && key == op.Key
 }
 
 func (t *Tracker) noteListing(op *history.Op) {

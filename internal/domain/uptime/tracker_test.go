@@ -20,7 +20,8 @@ func TestKeyMayRefuseFurtherSiblings(t *testing.T) {
 			tracker.Note(i, &op, nil, false)
 		}
 
-		require.Equal(t, outage, tracker.Failing(Service{F: history.Write}), "read by process %d", reader)
+		require.Equal(t, outage, tracker.Failing(Service{F: history.Write, Key: AnyKey}), "read by process %d", reader)
+		require.False(t, tracker.Failing(Service{F: history.Write}))
 	}
 }
 
