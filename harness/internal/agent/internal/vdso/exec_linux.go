@@ -18,15 +18,13 @@ func SetAtExec(ctx context.Context, pid int, s Setting) error {
 		if err := ptrace(unix.PTRACE_SEIZE, pid, options); err != nil {
 			return err
 		}
-		for ctx.Err() == nil {
-			var status unix.WaitStatus
-			tid, err := unix.Wait4(-1, &status, unix.WALL|unix.WNOHANG|unix.WNOTHREAD, nil)
-			if err != nil {
-				return nil // No tracee is left.
-			}
+
+		live := tracees{pid: true}
+		for ctx.Err() == nil && len(live) > 0 {
+			tid, status := live.nextStop()
 			if tid == 0 {
 				time.Sleep(pollInterval)
-			} else if err := resume(tid, status, s); err != nil && !Gone(err) {
+			} else if err := live.resume(tid, status, s); err != nil && !Gone(err) {
 				return err
 			}
 		}
@@ -34,16 +32,40 @@ func SetAtExec(ctx context.Context, pid int, s Setting) error {
 	})
 }
 
-// resume continues a thread that has stopped for an event or a signal.
-func resume(tid int, status unix.WaitStatus, s Setting) error {
-	event := status >> 16
-	if event == 0 {
-		return unix.PtraceCont(tid, int(status.StopSignal()))
+// tracees is a set of traced threads. Each is awaited by its id, because the tracer's thread may also be the parent of
+// unrelated processes, which other goroutines have started on it.
+type tracees map[int]bool
+
+// nextStop returns a thread that has stopped, or 0. It removes those that have ended.
+func (t tracees) nextStop() (int, unix.WaitStatus) {
+	for tid := range t {
+		var status unix.WaitStatus
+		changed, err := unix.Wait4(tid, &status, unix.WALL|unix.WNOHANG, nil)
+		if changed == tid && status.Stopped() {
+			return tid, status
+		}
+		if changed == tid || err != nil {
+			delete(t, tid)
+		}
 	}
-	if event == unix.PTRACE_EVENT_EXEC {
+	return 0, 0
+}
+
+// resume continues a thread that has stopped for an event or a signal.
+func (t tracees) resume(tid int, status unix.WaitStatus, s Setting) error {
+	switch status >> 16 {
+	case 0:
+		return unix.PtraceCont(tid, int(status.StopSignal()))
+	case unix.PTRACE_EVENT_EXEC:
 		if err := setStopped(tid, s); err != nil {
 			return err
 		}
+	case unix.PTRACE_EVENT_CLONE, unix.PTRACE_EVENT_FORK, unix.PTRACE_EVENT_VFORK:
+		child, err := unix.PtraceGetEventMsg(tid)
+		if err != nil {
+			return err
+		}
+		t[int(child)] = true
 	}
 	return unix.PtraceCont(tid, 0)
 }
