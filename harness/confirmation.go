@@ -64,6 +64,11 @@ func (v *recovery) awaits(o *uptime.Outage) bool {
 	if !v.requires(o.Service) {
 		return false
 	}
+	if o.OfNewKeys() {
+		_, repeatable := v.keyOf(o)
+		return repeatable && o.Calls >= 2
+	}
+
 	patience := int64(v.patience + 4*v.test.OpTimeout)
 	if o.Key != uptime.AnyKey && !movable(o.F) { // The load may have left the key for good.
 		unlikelyConflicts := o.Calls >= 10 || (o.Calls >= 3 && o.Until-o.To >= int64(v.test.OpTimeout))
@@ -78,14 +83,49 @@ func movable(f history.F) bool { return f != history.Transact && f != history.Tr
 // keyFor returns the key for an operation at a node: one that has an open outage, or else the generator's. After a
 // failure the generator chooses again, which shows whether the node still serves other keys.
 func (v *recovery) keyFor(op gen.Op, node int) int32 {
-	if !v.confirming || !movable(op.F) || v.services.Failing(uptime.Service{Node: node, Key: uptime.AnyKey, F: op.F}) {
+	if !v.confirming || !movable(op.F) {
+		return op.Key
+	}
+
+	op.Key = v.spareAbsentKeys(op.Key)
+	if v.services.Failing(uptime.Service{Node: node, Key: uptime.AnyKey, F: op.F}) {
 		return op.Key
 	}
 	for _, o := range v.services.Open {
 		providesContext := op.F == history.ReadAll && o.F == history.Write && o.Key != uptime.AnyKey
-		if o.Node == node && (o.F == op.F || providesContext) && v.awaits(o) {
-			return o.Key
+		if (o.Node == node || o.FirstWrite()) && (o.F == op.F || providesContext) && v.awaits(o) {
+			key, _ := v.keyOf(o)
+			return key
 		}
 	}
 	return op.Key
+}
+
+// keyOf returns a key on which an outage can be tested, if there is one. The absent keys take turns.
+func (v *recovery) keyOf(o *uptime.Outage) (key int32, ok bool) {
+	if o.Key != uptime.AbsentKeys {
+		return o.Key, true
+	}
+
+	keys := len(v.test.Workload.Keys)
+	for i := range keys {
+		if key := int32((o.Calls + i) % keys); v.services.Absent(key) {
+			return key, true
+		}
+	}
+	return 0, false
+}
+
+// spareAbsentKeys moves the load to a key that has a value while reads of absent keys fail. Its writes would
+// otherwise leave no such key.
+func (v *recovery) spareAbsentKeys(key int32) int32 {
+	needed := func(o *uptime.Outage) bool { return o.Key == uptime.AbsentKeys && v.awaits(o) }
+	if !slices.ContainsFunc(v.services.Open, needed) {
+		return key
+	}
+
+	for key > 0 && v.services.Absent(key) {
+		key--
+	}
+	return key
 }

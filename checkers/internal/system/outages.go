@@ -92,12 +92,13 @@ func (r recovery) judgeOutages(res verdict.Result, required []serviceKind) verdi
 	t := r.track()
 	for _, o := range slices.Concat(t.Long, t.Open) {
 		kind := serviceKind{o.Node, o.F, o.Access == uptime.Writing}
-		if !slices.Contains(required, kind) || (o.Key != uptime.AnyKey && r.damaged) {
+		covered := slices.Contains(required, kind) || o.FirstWrite()
+		if !covered || (o.Key != uptime.AnyKey && r.damaged) || (o.OfNewKeys() && !t.ReachesLimit(o)) {
 			continue
 		}
 
 		chance := t.Chance(o)
-		if t.ReachesLimit(o) && o.Calls >= r.minTries && chance <= byChance {
+		if t.ReachesLimit(o) && o.Calls >= r.minTries && chance <= byChance && !o.FirstWrite() {
 			return r.reportOutage(res, o, kind)
 		}
 
@@ -126,6 +127,9 @@ func (r recovery) doubt(t *uptime.Tracker, o *uptime.Outage, chance float64) str
 
 	if !suspect || !t.Persistent(o) || (!open && o.Calls < r.minTries) {
 		return ""
+	}
+	if o.FirstWrite() {
+		return "; if it limits the number of keys, use fewer (--keys)"
 	}
 	if t.ReachesLimit(o) {
 		return ", possibly by chance"
@@ -166,7 +170,9 @@ func (r recovery) describe(o *uptime.Outage, k serviceKind) string {
 		kind = "read-only " + kind
 	}
 	calls := textfmt.Plural(o.Calls, kind+" operation")
-	if o.Key != uptime.AnyKey {
+	if o.Key == uptime.AbsentKeys {
+		calls += " on absent keys"
+	} else if o.Key != uptime.AnyKey {
 		calls += fmt.Sprintf(" on key %q", r.h.KeyName(o.Key))
 	}
 	end := "the end of the run"

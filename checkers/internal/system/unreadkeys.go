@@ -62,6 +62,7 @@ func (r recovery) judgeFinalReads(res verdict.Result, t *uptime.Tracker) verdict
 		neverAnswered := u.failedFor > 0 || u.key == uptime.AnyKey
 		if res.Verdict == verdict.Held && (reliable || (neverAnswered && t.Worked(reads))) {
 			res = undecided(res, reason)
+			res.Unexplained = reliable && u.failedFor > 0 && r.overloads.explain(r.end, r.end+u.failedFor, u.failedFor, false) == ""
 		}
 	}
 	return res

@@ -32,6 +32,9 @@ type Tracker struct {
 	services map[Service]*state
 	classes  map[Service]*counts
 
+	present    map[int32]bool // the keys that may have a value
+	responsive map[int16]bool // the nodes that have served since the latest fault
+
 	elements     map[int32]int // by key: how many a container certainly holds
 	reportsEmpty bool          // a removal has found a container empty, so removals do not wait
 
@@ -59,6 +62,7 @@ func NewTracker(limit int64) *Tracker {
 	return &Tracker{
 		limit: limit, services: map[Service]*state{}, classes: map[Service]*counts{},
 		elements: map[int32]int{}, justListed: map[int32]int32{},
+		present: map[int32]bool{}, responsive: map[int16]bool{},
 	}
 }
 
@@ -69,6 +73,7 @@ func (t *Tracker) Reset(at int64) {
 	}
 	t.Open, t.Long = nil, nil
 	t.since = at
+	clear(t.responsive)
 }
 
 // Note adds an operation. If a fault may have affected it, only its success counts.
@@ -77,13 +82,22 @@ func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) 
 	excused := faulty || t.mayWait(op) || (crowded && !t.resolvesSiblings(op))
 	t.countElements(op)
 	t.noteListing(op)
+	t.notePresence(op)
+	t.responsive[op.Node] = !faulty && (t.responsive[op.Node] || op.Served())
 	if excused && !op.Served() {
 		return
 	}
 
 	for _, id := range servicesOf(op, txn) {
+		switch op.F {
+		case history.Read:
+			t.noteAbsentRead(id, index, op, faulty)
+		case history.Write, history.Add, history.Enqueue, history.Push, history.Send:
+			t.noteFirstWrite(id, index, op)
+		}
+
 		// A failure is attributed to a key only if the key has worked, and its node serves other keys.
-		nodeServes := t.state(id).lastServed >= t.since && !t.Failing(id)
+		nodeServes := t.serves(id)
 		t.record(id, index, op, faulty)
 		if id.F == history.Transact && id.Access == Any { // Its failures may depend on the access instead of the key.
 			continue
@@ -204,6 +218,9 @@ func (t *Tracker) endOutage(s *state, at int64) {
 func (t *Tracker) Worked(id Service) bool {
 	return t.services[id] != nil && t.services[id].lastServed >= 0
 }
+
+// serves reports whether a service has worked since the latest [Tracker.Reset], and still does.
+func (t *Tracker) serves(id Service) bool { return t.state(id).lastServed >= t.since && !t.Failing(id) }
 
 // Failing reports whether a service has an open outage.
 func (t *Tracker) Failing(id Service) bool {

@@ -9,6 +9,7 @@ import (
 	"log"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/assay-chaos/assay"
@@ -51,7 +52,7 @@ type exchange struct {
 func (o *observer) call(ctx context.Context, node int, kind string, steps ...faulty.Step) (faulty.Answer, error) {
 	x := &exchange{Request: faulty.Request{ID: len(o.exchanges), Steps: steps}, start: o.world.Now()}
 	o.exchanges = append(o.exchanges, x)
-	if kind == o.failure.Op && o.failure.Scope.includes(node) && o.hasBegun(ctx) {
+	if kind == o.failure.Op && o.failure.Scope.includes(node) && o.hasBegun(ctx) && o.affects(steps[0].Key) {
 		x.Symptom = o.failure.Symptom
 	}
 
@@ -65,6 +66,17 @@ func (o *observer) call(ctx context.Context, node int, kind string, steps ...fau
 		o.writes++
 	}
 	return x.answer, x.err
+}
+
+func (o *observer) affects(key string) bool {
+	switch o.failure.Keys {
+	case fewKeys:
+		return strings.HasSuffix(key, "3")
+	case newKeys:
+		wrote := func(x *exchange) bool { return x.Steps[0].Key == key && !x.Steps[0].Reads() && len(x.answer) > 0 }
+		return !slices.ContainsFunc(o.exchanges, wrote)
+	}
+	return true
 }
 
 // hasBegun reports whether the run has reached the onset of the failure, which then lasts for the rest of the run.

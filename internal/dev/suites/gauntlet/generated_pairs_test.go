@@ -19,7 +19,17 @@ type failure struct {
 	Symptom  faulty.Symptom
 	Onset    onset
 	Scope    scope
+	Keys     keySet
 }
+
+// A keySet selects the keys that fail.
+type keySet string
+
+const (
+	allKeys keySet = ""
+	newKeys keySet = ",new-keys" // without an acknowledged write
+	fewKeys keySet = ",few-keys"
+)
 
 // An onset is the point of each run at which a failure begins.
 type onset struct {
@@ -89,7 +99,7 @@ type combination struct {
 }
 
 func (c combination) String() string {
-	return fmt.Sprintf("%s.%s,%s,%s,%s,%s", c.Type, c.Op, c.Symptom, c.Onset, c.Scope, c.frontEnd)
+	return fmt.Sprintf("%s.%s,%s,%s,%s%s,%s", c.Type, c.Op, c.Symptom, c.Onset, c.Scope, c.Keys, c.frontEnd)
 }
 
 // pairs returns each two values of a combination. No two dimensions have a value in common.
@@ -124,7 +134,7 @@ func failuresOf(dataType, op string) (all []failure) {
 		}
 		for _, onset := range onsets {
 			for _, scope := range scopes {
-				all = append(all, failure{dataType, op, symptom, onset, scope})
+				all = append(all, failure{dataType, op, symptom, onset, scope, allKeys})
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/testdata/faulty"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
@@ -50,6 +51,21 @@ func TestGeneratedFailures(t *testing.T) {
 	testsize.Long(t)
 	pairs := allPairs(combinations(dataTypes, campaigns), *pairsSeed)
 	testFailures(t, "sim", testsize.Pick(pairs[:24], pairs))
+}
+
+func TestFailuresOfKeysWithoutAValue(t *testing.T) {
+	testsize.Long(t)
+	var selected []combination
+	for _, f := range []failure{
+		{"register", "write", faulty.Error, onset{}, allNodes, fewKeys},
+		{"register", "write", faulty.Error, onset{Writes: 200}, allNodes, newKeys},
+		{"register", "read", faulty.Error, onset{Restart: true}, oneNode, newKeys},
+	} {
+		for _, frontEnd := range campaigns {
+			selected = append(selected, combination{f, frontEnd})
+		}
+	}
+	testFailures(t, "sim", selected)
 }
 
 // Only programs get the probes of deletes and of procedures. Their budgets use the real clock, so the extent of a
