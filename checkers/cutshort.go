@@ -40,7 +40,7 @@ func dependsOnWait(c Claim, w harness.Wait) bool {
 }
 
 func notAwaited(r Result) Result {
-	reason := "the run stopped waiting because another claim was broken; to decide this one, use run --claims"
+	reason := "the run stopped waiting because another claim was broken, or none needed the wait; to decide this one, use run --claims"
 	if r.Verdict == Broken {
 		reason += ". Until then: " + r.Reason
 	}

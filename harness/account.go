@@ -71,7 +71,8 @@ type Account struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// EndedEarly is why [Test.StopOn], [Test.Brief] or [Options.Unrecovered] ended the run, or "".
 	EndedEarly string `json:"ended_early,omitempty"`
-	// CutShort is the first wait that [Options.Failed] ended before its bound, or "". The later waits were skipped.
+	// CutShort is the first wait that [Options.Failed] or [Test.Unjudged] ended before its bound, or "". The later waits
+	// were skipped.
 	CutShort Wait `json:"cut_short,omitempty"`
 	// Aborted is set if the run ended without its final states, as by cancellation or an error.
 	Aborted *Abort `json:"aborted,omitempty"`
@@ -233,6 +234,9 @@ type Loss struct {
 // ErrWorldLost means that a run ended early because its world is gone or unreachable. It does not
 // indicate a bug in the system under test.
 var ErrWorldLost = errors.New("the world was lost")
+
+// ErrExited is why a node in a real world is not ready if its process ended by itself.
+var ErrExited = errors.New("its process has exited")
 
 // planned returns the test's phases, without those of zero length.
 func (t *Test) planned(script *ScriptRecord) []PlannedPhase {

@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -30,6 +32,8 @@ type failFast struct {
 
 	due int64 // the time of the next check; history.Never if none is scheduled
 	cut Wait  // the first wait that was ended
+	// skipped is the first wait of Test.Unjudged whose condition was not met.
+	skipped Wait
 	// reads are the final reads that show the violation, or nil if it was certain without them.
 	reads [][]Replica
 }
@@ -57,6 +61,17 @@ func (f *failFast) ends(ctx context.Context, w Wait, mayRead bool) bool {
 	}
 	return f.cut != ""
 }
+
+// skips reports whether an unfinished wait may end because no claim needs it.
+func (f *failFast) skips(w Wait) bool {
+	if f.test.judges(w) {
+		return false
+	}
+	f.skipped = cmp.Or(f.skipped, w)
+	return true
+}
+
+func (t *Test) judges(w Wait) bool { return !slices.Contains(t.Unjudged, w) }
 
 func (f *failFast) failed(ctx context.Context, w Wait, mayRead bool) bool {
 	recorded := f.rec.History

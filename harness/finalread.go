@@ -45,9 +45,10 @@ func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool
 		return ctx.Err()
 	}
 	for i, row := range f.rows[:len(f.members)] {
-		if !slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered }) {
+		if !anyUnanswered(row) {
 			continue
 		}
+		se.failFast.skipped = "" // The reads were repeated until their bound after all.
 		se.warn("some keys could not be read back at the end of the run: %v", f.failed[i])
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return !seen.Elsewhere }) {
 			f.rows[i] = nil
@@ -55,6 +56,10 @@ func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool
 	}
 	se.result.FinalReads = f.rows
 	return nil
+}
+
+func anyUnanswered(row []Replica) bool {
+	return slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered })
 }
 
 // finalReader reads the written keys back through clients of its own.
@@ -115,6 +120,9 @@ func (f *finalRead) untilComplete(ctx context.Context, end int64, early *failFas
 		}
 		left := time.Duration(end - f.now())
 		if pending = f.pending(ctx, round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
+			return nil
+		}
+		if !slices.ContainsFunc(f.rows, anyUnanswered) && early.skips(WaitReads) {
 			return nil
 		}
 		if round > 0 && left > 0 && early.ends(ctx, WaitReads, true) {

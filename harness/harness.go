@@ -167,6 +167,9 @@ type Test struct {
 	// The load thins out during a long wait. A Recovery of up to 10 s ends after a second if the system serves,
 	// and the final reads do not wait for nodes that have crashed.
 	Brief bool
+	// Unjudged lists the waits whose bounds no claim needs. Such a wait for recovery ends once every member and every
+	// kind of operation has had a success. The others are skipped; see [Account.CutShort].
+	Unjudged []Wait
 	// PaceStuck thins out the load while a step of a membership change takes longer than all planned phases
 	// together. The change keeps its time limits. Once a brief run has outlasted its planned phases, clients also
 	// pause after each failed operation.

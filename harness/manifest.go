@@ -53,7 +53,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		EndedEarly:    m.stopping.reason,
 		Overloads:     m.overloads.intervals,
 		Settle:        m.test.Settle,
-		CutShort:      m.failFast.cut,
+		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
 	}
 	for _, e := range m.episodes.all() {
 		a.Planned = append(a.Planned, m.plannedFault(e))

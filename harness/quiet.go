@@ -187,6 +187,10 @@ func (q *quiet) awaitAgreement(ctx context.Context) bool {
 		}
 	})
 	from, bound := q.now(), max(q.test.Settle, q.test.RecoverWithin)
+	if !q.test.Quiet.MustConverge && q.test.stepped() && !q.world.Cooperative() {
+		bound = min(bound, 4*q.test.OpTimeout) // The replicas may never agree.
+	}
+
 	var err error
 	waiting := false
 	// Operations may be in flight for one more timeout.

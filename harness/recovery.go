@@ -225,7 +225,7 @@ func (v *recovery) awaitsCall(slots []slot) bool {
 func (v *recovery) recovered(genDone bool) bool {
 	now := v.now()
 	v.waiting = false
-	if genDone {
+	if genDone || (!v.test.judges(WaitRecovery) && now >= v.end && v.servesSomewhere()) {
 		return true
 	}
 	bound := v.begin + int64(v.test.RecoverWithin)
@@ -256,6 +256,17 @@ func (v *recovery) recovered(genDone bool) bool {
 		v.bursts.begin(now)
 	}
 	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(v.patience)))
+}
+
+// servesSomewhere reports whether every member has served some operation, and each kind was served by some member.
+func (v *recovery) servesSomewhere() bool {
+	served := map[history.F]bool{}
+	for k, p := range v.probes {
+		served[k.f] = served[k.f] || p.served
+	}
+
+	silent := slices.ContainsFunc(v.roster.serving(), func(node int) bool { return !v.answered[node] })
+	return !silent && !slices.ContainsFunc(v.kinds, func(f history.F) bool { return !served[f] })
 }
 
 // paceRatio is the length of a wait so far, divided by the pause of a worker.

@@ -370,7 +370,7 @@ func (r *run) recover(ctx context.Context) error {
 	}
 
 	err = r.extendRecovery(ctx)
-	if err != nil || r.test.ShortWaits || r.stopping.stopped || v.unserved {
+	if err != nil || r.test.ShortWaits || r.stopping.stopped || v.unserved || !r.test.judges(WaitRecovery) {
 		return err
 	}
 	return r.confirmService(ctx)

@@ -98,6 +98,7 @@ func (se *settler) watch(ctx context.Context, from int64) (last [][]Replica, set
 			settled = time.Duration(se.now() - from)
 		}
 		over := se.test.Zones.timeOfPoll(began, se.now()) >= end || (err != nil && se.othersSettled(ctx, replicas))
+		over = over || se.failFast.skips(WaitReplicas) || (settled >= 0 && se.failFast.skips(WaitReads))
 		if over || se.failFast.ends(ctx, WaitReplicas, settled >= 0) {
 			if err != nil {
 				se.warn("some keys could not be read back: %v", err)

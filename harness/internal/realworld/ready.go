@@ -113,7 +113,7 @@ func (rd *readiness) askReady(ctx context.Context, n *member, limit time.Duratio
 func (rd *readiness) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {
 	why := context.Cause(ctx)
 	if dead {
-		why = errors.New("its process has exited")
+		why = harness.ErrExited
 	}
 	last := lastAnswer(said, silent)
 	if !dead {

@@ -103,12 +103,40 @@ func (r *Run) setWaits(t *harness.Test) {
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	t.PaceStuck = s.PaceStuck
 	t.ShortWaits = s.shortWaits
+	t.Unjudged = r.unjudgedWaits()
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 	}
 	if !s.fixedPhases && !r.setting.NoFailover {
 		t.FailoverWithin = s.failovers.bound(r.attempt(), s.RecoverWithin)
 	}
+}
+
+// unjudgedWaits returns harness.Test.Unjudged. A simulated history must not depend on the claims.
+func (r *Run) unjudgedWaits() []harness.Wait {
+	if r.world.Simulated || len(r.invariants) > 0 {
+		return nil
+	}
+
+	all := []harness.Wait{harness.WaitRecovery, harness.WaitReplicas, harness.WaitReads}
+	return slices.DeleteFunc(all, func(w harness.Wait) bool {
+		return slices.ContainsFunc(r.claims, func(c checkers.Claim) bool { return needsWait(c, w) })
+	})
+}
+
+func needsWait(c checkers.Claim, w harness.Wait) bool {
+	d, _ := checkers.Define(c)
+	ofSystem := d.Models == nil
+	ofFinalData := checkers.ImpliesDurability(c) || (d.Ending && c != checkers.Recovers && c != checkers.Progresses)
+
+	switch w {
+	case harness.WaitRecovery:
+		return ofSystem && d.Ending
+	case harness.WaitReplicas:
+		return ofFinalData || d.Replicas
+	}
+	ofAgreement := c == checkers.Converges || c == checkers.ConvergesWhenRead || c == checkers.NoPhantoms
+	return ofFinalData || (d.Replicas && !ofAgreement)
 }
 
 // decisiveClaims returns trial.Options.FailFast. An expected violation must not leave the promises undecided.
