@@ -65,13 +65,16 @@ func (n *night) within(until time.Time) time.Time {
 }
 
 // pace returns the time by which a simulated run lengthens a stage.
-func (n *night) pace() time.Duration {
+func (n *night) pace() time.Duration { return cmp.Or(n.paceIn(n.simulated()), 50*time.Millisecond) }
+
+// paceIn returns the time by which a run has lengthened the stage of a world, or 0.
+func (n *night) paceIn(world string) time.Duration {
 	for _, st := range n.summary.Stages {
-		if runs := n.summary.runs(st.Name); st.Name == n.simulated() && runs > 0 {
+		if runs := n.summary.runs(st.Name); st.Name == world && runs > 0 {
 			return max(1, st.Took/time.Duration(runs))
 		}
 	}
-	return 50 * time.Millisecond
+	return 0
 }
 
 // estimate returns how long a run will take, from the latest run in its world.

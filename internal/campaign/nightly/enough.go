@@ -26,6 +26,9 @@ func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
 		if !experiment.Simulated(world) {
 			perRun = 2*n.cfg.DockerDuration + n.overhead[world]
 		}
+		if measured := n.paceIn(world); measured > 0 && !onlyNeeded { // It includes the gain of overlapping.
+			perRun = measured
+		}
 		budget = max(budget, 4*perRun*time.Duration(runs)) // A world is sure of only a quarter of the budget.
 	}
 	return budget

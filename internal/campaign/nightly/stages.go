@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/warm"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -39,14 +40,7 @@ type step struct {
 // steps plans the nightly run. Real-time runs come first, because their length is the hardest to predict.
 func (n *night) steps(ctx context.Context) (steps []step) {
 	if world := n.realTime(); world != "" {
-		runs, hunts := step{n.runs(n.plan(ctx, world), world, true), 50}, step{n.huntInRealTime, 20}
-		if n.simulated() == "" {
-			runs.percent, hunts.percent = 100, 100
-		}
-		if n.cfg.Budget >= n.realHuntBudget() {
-			runs.percent = 25
-		}
-		steps = []step{runs, hunts}
+		steps = n.realTimeSteps(ctx, world)
 	}
 	if world := n.simulated(); world != "" {
 		n.expect(world, huntPart, n.cfg.Settings, "")
@@ -56,6 +50,32 @@ func (n *night) steps(ctx context.Context) (steps []step) {
 		steps = append(steps, []step{{planned, 100}, {further, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {further, 100}}...)
 	}
 	return steps
+}
+
+// realTimeShare is the percentage of the search that the planned runs in real time may take from a simulator.
+const realTimeShare = 65
+
+// realTimeSteps give every setting its aimed runs before any has a hunt or further seeds.
+func (n *night) realTimeSteps(ctx context.Context, world string) []step {
+	series := n.plan(ctx, world)
+	planned := n.runs(series, world, false)
+	further := func(ctx context.Context, until time.Time) error {
+		if series.Left() > 0 {
+			return nil
+		}
+		return n.runs(series, world, true)(ctx, until)
+	}
+	hunts := func(ctx context.Context, until time.Time) error {
+		if series.Left() > 0 {
+			until = n.cfg.now() // This only enters them as omissions.
+		}
+		return n.huntInRealTime(ctx, until)
+	}
+
+	if n.simulated() == "" {
+		return []step{{planned, 100}, {hunts, 100}, {further, 100}}
+	}
+	return []step{{planned, realTimeShare}, {hunts, 20}, {further, 20}}
 }
 
 // The parts of a nightly run that have runs of their own.
@@ -75,6 +95,9 @@ func (n *night) expect(world, name string, rows []string, obstacle string) {
 func (n *night) runStages(parent context.Context) (err error) {
 	ctx, abort := context.WithCancelCause(parent)
 	defer abort(nil)
+	ctx, release := warm.With(ctx)
+	defer release()
+
 	n.abort = abort
 	bounded, cancel := n.withDeadline(ctx, n.deadline())
 	defer cancel()
