@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/workpool"
@@ -17,8 +18,11 @@ type (
 	Delivery = workpool.Delivery
 )
 
-// mostClusters is the default limit on concurrent runs in real time. Each needs one of an engine's few subnets.
-const mostClusters = 8
+// mostClusters is the default limit on the concurrent runs of a process in real time. Each needs one of an engine's few subnets.
+const mostClusters = 12
+
+// machine is shared by all campaigns of the process, such as parallel tests.
+var machine = sync.OnceValue(func() *workpool.Gate { return workpool.NewGate(workpool.ByLoad(), mostClusters) })
 
 // PoolFor returns the pool for a world. In real time, jobs is only a limit: the load of the machine decides.
 func PoolFor(world string, jobs int) Pool {
@@ -29,7 +33,7 @@ func PoolFor(world string, jobs int) Pool {
 	case w.Containers && remoteEngine(): // its load cannot be measured here
 		jobs = cmp.Or(jobs, 1)
 	}
-	return Pool{Jobs: cmp.Or(jobs, mostClusters), Gate: workpool.ByLoad()}
+	return Pool{Jobs: cmp.Or(jobs, mostClusters), Gate: machine()}
 }
 
 func remoteEngine() bool {

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"cmp"
 	"testing"
 	"time"
 
@@ -29,7 +28,7 @@ func (k *test) request() planner.Request {
 	case k.short():
 		r.Limit, r.Flexible = "of -short", k.flags.runs == 0
 	case k.brief():
-		r.Limit = "they need -assay.for in real time"
+		r.Limit = "they need more time (add -assay.for=10m)"
 	}
 	return r
 }
@@ -37,7 +36,7 @@ func (k *test) request() planner.Request {
 // short reports whether -short limits the runs. An expected violation may need all of them.
 func (k *test) short() bool { return testing.Short() && k.opts.breaks == "" }
 
-// brief reports whether the test leaves out the optional entries of the catalogue.
+// brief reports whether the optional entries of the catalogue get only the test's [allowance].
 func (k *test) brief() bool { return !experiment.Simulated(k.base.World) && k.flags.during == 0 }
 
 // budget returns [planner.Series.Admits] for the flags of the test.
@@ -57,13 +56,17 @@ func (k *test) budget() func(*planner.Run) bool {
 // wants reports whether the flags and the timeout permit a run that the verdict does not need, after so many others.
 func (k *test) wants(run *planner.Run, started int) bool {
 	aimed := run.Entry != nil
-	if aimed && (k.flags.runs == 1 || (run.Entry.Optional && k.brief())) {
+	if aimed && (k.flags.runs == 1 || (k.brief() && !k.allowance.admits(run))) {
 		return false
 	}
 
 	chosen := k.flags.runs != 0 || k.flags.during != 0
 	inShort := started < k.runs || (chosen && !aimed) || k.opts.breaks != ""
 	if k.short() && !inShort {
+		return false
+	}
+
+	if k.short() && run.IsProbe() && run.Entry.Optional && !experiment.Simulated(k.base.World) {
 		return false
 	}
 
@@ -79,10 +82,13 @@ func (k *test) searchesOn(length time.Duration) bool {
 	return budgetclock.Since(k.began) < k.flags.during && k.deadline.admitsOptional(length, true)
 }
 
-// jobs returns how many runs the test makes at a time.
+// jobs returns the limit on the test's runs at a time, or 0 for that of its pool.
 func (k *test) jobs() int {
+	if k.flags.jobs != 0 || !experiment.Simulated(k.base.World) {
+		return k.flags.jobs
+	}
 	_, jobs := experiment.Concurrent(k.base, 0)
-	return cmp.Or(k.flags.jobs, jobs)
+	return jobs
 }
 
 // pool returns the workers of the test's series. Simulated runs after the first failure are discarded, because the

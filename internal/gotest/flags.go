@@ -51,7 +51,7 @@ func init() {
 		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+
 			usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 0,
-		"most runs at a time in each test (default: one per processor in a simulator, and otherwise 1)")
+		"most runs at a time in each test (default: one per processor in a simulator, and otherwise as many as fit)")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0,
 		"length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")

@@ -102,6 +102,8 @@ type test struct {
 	began    time.Time
 	progress *progress
 	deadline *deadline
+	// allowance is that of the current world.
+	allowance *allowance
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 
@@ -121,6 +123,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	for _, world := range worlds {
 		k.began = budgetclock.Now()
+		k.allowance = new(allowance)
 		if err := k.prepare(world, workload); err != nil {
 			t.Fatalf("assay: %s", advice(err))
 		}
@@ -168,7 +171,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
-	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t)}
+	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t), allowance: new(allowance)}
 	if len(worlds) > 0 && k.deadline.expired() { // Even planning takes time, and many tests may follow.
 		k.failForTime()
 	}

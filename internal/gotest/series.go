@@ -219,11 +219,13 @@ func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Opti
 	if !k.deadline.admits(campaign.NominalTime(&s)) {
 		return nil, errNoTime
 	}
+	began := time.Now()
 	var loadBegan time.Time // which is after the builds of programs and images
 	o.Progress = func(harness.Snapshot) { loadBegan = cmp.Or(loadBegan, time.Now()) }
 	defer func() {
 		if !loadBegan.IsZero() {
 			k.deadline.observe(campaign.NominalTime(&s), time.Since(loadBegan))
+			k.allowance.observe(loadBegan, time.Since(began))
 		}
 	}()
 	if !k.flags.twice || !experiment.Simulated(s.World) {

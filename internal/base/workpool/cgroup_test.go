@@ -38,7 +38,7 @@ func TestLoadInAContainer(t *testing.T) {
 	}{
 		"other work on the host": {4, 300, 100, 0, true},
 		"a busy host":            {12, 300, 100, 0, false},
-		"a busy container":       {4, 900, 100, 0, false},
+		"a busy container":       {4, 1000, 100, 0, false},
 		"little memory":          {4, 300, 600, 0, false},
 		"reclaimable memory":     {4, 300, 600, 500, true},
 	} {

@@ -2,88 +2,135 @@ package workpool
 
 import (
 	"context"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/warm"
 )
-
-// A Gate decides how many jobs a pool runs at a time.
-type Gate interface {
-	// Reset begins a new measurement.
-	Reset()
-	// Admits reports whether the machine has room for one job more than those that have run since the
-	// previous call of either method.
-	Admits(running int) bool
-}
-
-// gateInterval is the length of a gate's measurements.
-const gateInterval = time.Second
 
 // seat is a job of a pool that has a gate.
 type seat struct {
-	steady   func()
-	first    chan struct{} // closed when all earlier jobs were delivered
-	done     chan struct{}
-	delivery Delivery // valid after done
-	ended    bool     // the pool has seen it end
+	steady, alone, overlapped atomic.Bool
+
+	turn     chan struct{} // closed when the job is alone
+	giveTurn func()
+	delivery Delivery // valid once it has ended
+	ended    bool
 }
 
 type seatKey struct{}
 
-// Steady reports that the job of ctx has finished starting, so that its load can be measured. Until then, a
-// pool with a gate starts no other job. In other pools it has no effect.
+// Steady reports that the job of ctx has finished starting. A pool with a gate overlaps no jobs until one has done so,
+// because the first may build what all of them need, or show that none can start.
 func Steady(ctx context.Context) {
 	if s, ok := ctx.Value(seatKey{}).(*seat); ok {
-		s.steady()
+		s.steady.Store(true)
 	}
 }
 
-// Alone waits until a pool with a gate has delivered all earlier jobs, or ctx is done. The caller must not be
-// steady yet. If it uses the returned context from then on, no other job starts before it ends.
-func Alone(ctx context.Context) context.Context {
+// Alone waits until the other jobs of a pool with a gate have ended, or ctx is done. Until the caller ends, its pool
+// starts no job, and each other pool of the gate runs only one.
+func Alone(ctx context.Context) {
 	s, ok := ctx.Value(seatKey{}).(*seat)
 	if !ok {
-		return ctx
+		return
 	}
+
+	s.alone.Store(true)
 	select {
-	case <-s.first:
+	case <-s.turn:
 	case <-ctx.Done():
 	}
-	return context.WithValue(ctx, seatKey{}, nil)
+}
+
+// Overlapped reports whether the job of ctx has shared the machine with another job of a pool with a gate.
+func Overlapped(ctx context.Context) bool {
+	s, ok := ctx.Value(seatKey{}).(*seat)
+	return ok && s.overlapped.Load() && !s.alone.Load()
 }
 
 // gatedRun is the state of [Pool.Run] with a gate.
 type gatedRun struct {
 	Pool
-	pending       []*seat // undelivered, in the order of their starts
-	running       int
-	starting      *seat // the job that is not yet steady
-	exhausted     bool  // the source has had no job since the latest delivery
-	steady, ended chan *seat
-	jobs          sync.WaitGroup
+	pending   []*seat // undelivered, in the order of their starts
+	warmedUp  bool    // some job has been steady
+	exhausted bool    // the source has had no job since the latest delivery
+	ended     chan *seat
+	jobs      sync.WaitGroup
 }
 
 func (p Pool) runGated(ctx context.Context, next func() Job) {
-	g := gatedRun{Pool: p, steady: make(chan *seat), ended: make(chan *seat, p.Workers())}
+	g := &gatedRun{Pool: p, ended: make(chan *seat, p.Workers())}
+	ctx, release := warm.With(ctx)
 	ctx, cancel := context.WithCancel(ctx)
-	defer g.jobs.Wait() // deferred, because a delivery may end the goroutine
+
+	// These are deferred, because a delivery may end the goroutine.
+	defer release()
+	defer p.Gate.report(g, occupancy{})
+	defer g.jobs.Wait()
 	defer cancel()
-	admitted := true
+
 	for g.deliverEnded() {
-		if admitted && ctx.Err() == nil {
+		if g.admit() && ctx.Err() == nil {
 			g.start(ctx, next())
 		}
-		if g.running == 0 {
+		if len(g.pending) == 0 {
 			return
 		}
-		admitted = g.wait()
+
+		select {
+		case s := <-g.ended:
+			s.ended = true
+		case <-time.After(gateInterval / 5):
+		}
 	}
+
 	cancel()
+	g.jobs.Wait()
 	for _, s := range g.pending {
-		<-s.done
 		if p.Drain && s.delivery != nil {
 			s.delivery()
 		}
 	}
+}
+
+// admit reports whether another job may start. It also lets the first job that waits in [Alone] proceed.
+func (g *gatedRun) admit() bool {
+	o := g.occupancy()
+	g.Gate.report(g, o)
+	if o.running == 0 {
+		return true
+	}
+
+	if !g.Gate.drained() {
+		for _, s := range g.pending {
+			s.overlapped.Store(true)
+		}
+	} else if o.alone == o.running {
+		g.pending[0].giveTurn()
+	}
+	return g.warmedUp && !g.exhausted && o.running < g.Workers() && g.Gate.admits(g.Workers())
+}
+
+func (g *gatedRun) occupancy() (o occupancy) {
+	for _, s := range g.pending {
+		if s.ended {
+			continue
+		}
+
+		o.running++
+		if s.alone.Load() {
+			o.alone++
+		}
+		if s.steady.Load() {
+			g.warmedUp = true
+		} else {
+			o.starting++
+		}
+	}
+	return o
 }
 
 func (g *gatedRun) start(ctx context.Context, job Job) {
@@ -91,62 +138,30 @@ func (g *gatedRun) start(ctx context.Context, job Job) {
 		g.exhausted = true
 		return
 	}
-	s := &seat{first: make(chan struct{}), done: make(chan struct{})}
-	s.steady = sync.OnceFunc(func() {
-		go func() { // the job must not wait for a delivery
-			select {
-			case g.steady <- s:
-			case <-s.done:
-			}
-		}()
-	})
-	if len(g.pending) == 0 {
-		close(s.first)
-	}
+
+	s := &seat{turn: make(chan struct{})}
+	s.giveTurn = sync.OnceFunc(func() { close(s.turn) })
+	s.overlapped.Store(len(g.pending) > 0)
 	g.pending = append(g.pending, s)
-	g.starting = s
-	g.running++
 	g.jobs.Go(func() {
 		s.delivery = job(context.WithValue(ctx, seatKey{}, s))
-		close(s.done)
 		g.ended <- s
 	})
 }
 
-// wait handles one event, and reports whether another job may start.
-func (g *gatedRun) wait() (admitted bool) {
-	var measured <-chan time.Time
-	if g.starting == nil && !g.exhausted && g.running < g.Workers() {
-		measured = time.After(gateInterval)
-	}
-	var s *seat
-	select {
-	case <-measured:
-		return g.Gate.Admits(g.running)
-	case s = <-g.steady:
-	case s = <-g.ended:
-		s.ended = true
-		g.running--
-	}
-	if s == g.starting {
-		g.starting = nil
-	}
-	g.Gate.Reset()
-	return g.running == 0
-}
-
-// deliverEnded delivers the jobs up to the first that is still running. It returns false if the series is over.
+// deliverEnded delivers the jobs that have ended, as far as the order permits. It returns false if the series is over.
 func (g *gatedRun) deliverEnded() (proceed bool) {
-	for len(g.pending) > 0 && g.pending[0].ended {
-		deliver := g.pending[0].delivery
-		g.pending = g.pending[1:]
+	for {
+		i := slices.IndexFunc(g.pending, func(s *seat) bool { return s.ended })
+		if i < 0 || (i > 0 && !g.Unordered) {
+			return true
+		}
+
+		deliver := g.pending[i].delivery
+		g.pending = slices.Delete(g.pending, i, i+1)
 		g.exhausted = false
 		if deliver == nil || !deliver() {
 			return false
 		}
-		if len(g.pending) > 0 {
-			close(g.pending[0].first)
-		}
 	}
-	return true
 }

@@ -54,10 +54,10 @@ func TestGateAndJobsLimitThePool(t *testing.T) {
 					}
 				})
 			}
-			Pool{Jobs: c.jobs, Gate: upTo(c.admitted)}.Run(t.Context(), Each(jobs))
+			Pool{Jobs: c.jobs, Gate: NewGate(upTo(c.admitted), 8)}.Run(t.Context(), Each(jobs))
 			require.Equal(t, []int{0, 1, 2, 3, 4, 5}, delivered)
 			require.Equal(t, c.want, steady.peak)
-			require.Equal(t, 1, starting.peak)
+			require.LessOrEqual(t, starting.peak, memoryReserve)
 		})
 	}
 }
@@ -74,16 +74,39 @@ func TestAloneExcludesEarlierAndLaterJobs(t *testing.T) {
 				return true
 			}
 		}
-		alone := func(ctx context.Context) Delivery { return shared(Alone(ctx)) }
-		Pool{Jobs: 8, Gate: upTo(8)}.Run(t.Context(), Each([]Job{shared, shared, alone, shared, shared}))
+		alone := func(ctx context.Context) Delivery {
+			Alone(ctx)
+			require.False(t, Overlapped(ctx))
+			return shared(ctx)
+		}
+		Pool{Jobs: 8, Gate: NewGate(upTo(8), 8)}.Run(t.Context(), Each([]Job{shared, shared, alone, shared, shared}))
 		require.Equal(t, []int{2, 2, 1, 2, 2}, company)
+	})
+}
+
+func TestPoolsShareTheirGate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var steady gauge
+		job := func(ctx context.Context) Delivery {
+			Steady(ctx)
+			steady.hold(time.Minute)
+			return func() bool { return true }
+		}
+
+		gate := NewGate(upTo(5), 8)
+		var pools sync.WaitGroup
+		for range 2 {
+			pools.Go(func() { Pool{Jobs: 8, Gate: gate}.Run(t.Context(), Each([]Job{job, job, job, job})) })
+		}
+		pools.Wait()
+		require.Equal(t, 5, steady.peak)
 	})
 }
 
 func TestGatedPoolDrainsCancelledJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ends []error
-		Pool{Jobs: 3, Gate: upTo(3), Drain: true}.Run(t.Context(), func() Job {
+		Pool{Jobs: 3, Gate: NewGate(upTo(3), 8), Drain: true}.Run(t.Context(), func() Job {
 			return func(ctx context.Context) Delivery {
 				Steady(ctx)
 				limited, cancel := context.WithTimeout(ctx, time.Minute)
@@ -107,14 +130,14 @@ func TestLoadGate(t *testing.T) {
 		want      bool
 	}{
 		"idle":             {[]float64{30}, 4, 900, true},
-		"busy":             {[]float64{50}, 4, 900, false},
-		"one quiet second": {[]float64{80, 80, 5}, 4, 900, false},
-		"a peak":           {[]float64{5, 5, 70}, 4, 900, false},
-		"a CPU quota":      {[]float64{30}, 2, 900, false},
+		"busy":             {[]float64{65}, 4, 900, false},
+		"one quiet second": {[]float64{100, 100, 5}, 4, 900, false},
+		"a peak":           {[]float64{5, 5, 85}, 4, 900, false},
+		"a CPU quota":      {[]float64{35}, 2, 900, false},
 		"little memory":    {[]float64{30}, 4, 500, false},
 	} {
 		now := usage{processors: 4, available: c.available}
-		gate := loadGate{read: func() usage { return now }, capacity: c.capacity, first: usage{available: 1000}}
+		gate := loadMeter{read: func() usage { return now }, capacity: c.capacity, first: usage{available: 1000}}
 		require.False(t, gate.Admits(2), "without a measurement")
 		var admitted bool
 		for _, busy := range c.busy {

@@ -8,8 +8,10 @@ import (
 )
 
 const (
-	// mostBusy is the share of the processors that jobs may use on average. The rest is for their peaks.
-	mostBusy = 0.7
+	// mostBusy is the share of the processors that jobs may use, including the next one. The rest is for their peaks.
+	mostBusy = 0.9
+	// decay is the weight that the earlier measurements keep at each new one.
+	decay = 0.9
 	// memoryReserve is how many times the memory of an average job must be available to start another.
 	memoryReserve = 3
 )
@@ -43,23 +45,23 @@ func parseUsage(stat, memory string) usage {
 	}
 }
 
-// loadGate attributes all load of the machine to the running jobs, which errs towards fewer of them.
-type loadGate struct {
+// loadMeter attributes all load of the machine to the running jobs, which errs towards fewer of them.
+type loadMeter struct {
 	read            func() usage
 	capacity        float64 // processors that this process may use
 	first, previous usage
-	// Sums over all measurements. Their ratio is the average load of a job, which a quiet second understates.
+	// Weighted sums of the measurements. Their ratio is the average load of a job, which a quiet second understates.
 	load, jobs float64
 }
 
-// ByLoad returns a gate that admits jobs while the machine has processors and memory to spare. Outside Linux it
+// ByLoad returns a meter that admits jobs while the machine has processors and memory to spare. Outside Linux it
 // admits none, so that jobs run one at a time. In a container, the jobs must also fit its limits.
-func ByLoad() Gate {
+func ByLoad() Meter {
 	return byLoad(readUsage, cgroup{os.DirFS("/sys/fs/cgroup")}, runtime.GOMAXPROCS(0), runtime.NumCPU())
 }
 
-func byLoad(read func() usage, group cgroup, maxProcs, processors int) Gate {
-	host := loadGate{read: read, capacity: float64(maxProcs), first: read()}
+func byLoad(read func() usage, group cgroup, maxProcs, processors int) Meter {
+	host := loadMeter{read: read, capacity: float64(maxProcs), first: read()}
 	container := host
 	container.read = func() usage { return group.usage(read()) }
 	container.first = container.read()
@@ -67,34 +69,34 @@ func byLoad(read func() usage, group cgroup, maxProcs, processors int) Gate {
 		host.capacity = float64(processors)
 		container.capacity = min(container.capacity, quota)
 	}
-	return &machineGate{host, container}
+	return &machineMeter{host, container}
 }
 
-// machineGate watches the host as well as the container, because a job may start containers beside this one.
-type machineGate struct{ host, container loadGate }
+// machineMeter watches the host as well as the container, because a job may start containers beside this one.
+type machineMeter struct{ host, container loadMeter }
 
-func (g *machineGate) Reset() {
+func (g *machineMeter) Reset() {
 	g.host.Reset()
 	g.container.Reset()
 }
 
-func (g *machineGate) Admits(running int) bool {
+func (g *machineMeter) Admits(running int) bool {
 	fitsHost := g.host.Admits(running)
 	fitsContainer := g.container.Admits(running)
 	return fitsHost && fitsContainer
 }
 
-func (g *loadGate) Reset() { g.previous = g.read() }
+func (g *loadMeter) Reset() { g.previous = g.read() }
 
-func (g *loadGate) Admits(running int) bool {
+func (g *loadMeter) Admits(running int) bool {
 	before, now, jobs := g.previous, g.read(), float64(running)
 	g.previous = now
 	if now.total <= before.total {
 		return false
 	}
 	load := (now.busy - before.busy) / (now.total - before.total) * float64(now.processors)
-	g.load += load
-	g.jobs += jobs
+	g.load = decay*g.load + load
+	g.jobs = decay*g.jobs + jobs
 	average := g.load / g.jobs
 	expected := max(load, jobs*average) + average
 	memoryPerJob := (g.first.available - now.available) / jobs

@@ -29,8 +29,10 @@ type Pool struct {
 	// them is not lost. Which jobs these are depends on timing.
 	Drain bool
 	// Gate, if not nil, decides how many jobs run at a time, up to Jobs. A job is then created only when it
-	// can start, and Window is not used. See [Steady].
-	Gate Gate
+	// can start, and Window is not used. See [Steady]. Such jobs also share the resources of package warm.
+	Gate *Gate
+	// Unordered lets a pool with a gate deliver each job as soon as it ends.
+	Unordered bool
 }
 
 // Workers returns how many jobs run at a time.

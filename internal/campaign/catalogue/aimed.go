@@ -22,7 +22,8 @@ type Entry struct {
 	Walks      int
 	Sites      harness.SitePattern
 	During     Procedure
-	// Early means that a hunt starts with an optional entry, as it does with the required ones.
+	// Early means that a hunt starts with an optional entry, as it does with the required ones. An aimed entry runs
+	// first in real time.
 	Early bool
 	// StepsOf names the aimed entry whose steps a scenario of hunts shares.
 	StepsOf string

@@ -158,7 +158,8 @@ func (p *realPlanner) dropUnavailable(ctx context.Context, o *observation) bool 
 	if !o.mayLackFault || o.run.Stopped || o.unbuilt != nil || p.probed || h.swarm.faults.named {
 		return false
 	}
-	lost, err := p.probe(workpool.Alone(ctx)) // the faults cannot change under other runs
+	workpool.Alone(ctx) // the faults cannot change under other runs
+	lost, err := p.probe(ctx)
 	if err != nil || len(lost) == 0 {
 		return false // the error of the run is reported
 	}

@@ -57,6 +57,7 @@ func (p *priceRun) run(ctx context.Context, dir *results.Dir) (*trial.Outcome, e
 		p.idle = slices.ContainsFunc(out.Run.Account.Planned, func(f harness.PlannedFault) bool { return f.Idle })
 	}
 	p.done = ctx.Err() == nil
+	p.err = nil // The run may be a repetition.
 	if err != nil {
 		p.err = fmt.Errorf("%s: %w", p.name, err)
 	}

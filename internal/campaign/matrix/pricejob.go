@@ -24,7 +24,8 @@ func (w *sweep) requestPrice(ctx context.Context, r *rowRuns, p *priceRun) {
 		if !run.Ignored {
 			w.showBrokenPrice(ctx, &run)
 		}
-		if p == &r.prices[len(r.prices)-1] && !p.ofClients && splitsIdle(r.prices) {
+		r.pricesEnded++
+		if r.pricesEnded == len(r.prices) && splitsIdle(r.prices) {
 			w.cutClients(ctx, r)
 		}
 		return w.note(ctx, r, &run)
@@ -56,7 +57,11 @@ func (c *Config) runPrice(ctx context.Context, of *rowRuns, p *priceRun, run pla
 	if !experiment.Simulated(s.World) && c.Out != "" {
 		dir, _ = results.Create(c.Out, name) // the runs of the cells have reported an unusable directory
 	}
-	out, err := p.run(workpool.Alone(ctx), dir) // other clusters would add to its latency
+	if p.kind == healthy {
+		workpool.Alone(ctx) // Other clusters would add to its latency.
+	}
+
+	out, err := p.run(ctx, dir)
 	r := run.Classify(ctx, out, err)
 	r.Name, r.Dir, r.Flags, r.Uncounted = name, dir, "the load that measures costs", nil
 	hasFault := func(cl *cell) bool { return s.Nemesis == "" || slices.Contains(cl.kinds, s.Nemesis) }

@@ -14,7 +14,8 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// sweep fills a matrix from the runs of a series. Rows are requested in order, so that each can be shown early.
+// sweep fills a matrix from the runs of a series. Every cell gets one run first. Simulated rows are then completed in
+// order, so that each can be shown early. Rows in real time take turns.
 type sweep struct {
 	*Config
 	m       *results.Matrix
@@ -37,11 +38,13 @@ type rowRuns struct {
 	prices  []priceRun
 	started bool // one of its runs has recorded a history
 	filled  bool // its cells in the matrix are final, except for the paths of counterexamples
+
+	pricesEnded int
 }
 
 // run fills the matrix. An error means that it could not be carried out.
 func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
-	w.series = planner.Series{Ledger: w.m.Ledger, Pool: w.pool()}
+	w.series = planner.Series{Ledger: w.m.Ledger, Pool: w.pool(), InTurns: !experiment.Simulated(w.Base.World)}
 	w.series.Pool.Drain = true
 	w.leaders = map[string]*harness.Leadership{}
 	var prices [][]priceRun

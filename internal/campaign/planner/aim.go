@@ -20,6 +20,10 @@ const seedsPerRound, seedsPerEntry, seedsPerWalk = 100_003, 1000, 41
 func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 	a := r.aimer(round, can)
 	for i, e := range catalogue.Aimed(r.Spec.World) {
+		if can.onlySites && e.Sites == "" {
+			continue
+		}
+
 		fitted := a.fit(e, a.seed(i), "")
 		if round == 0 && fitted == nil {
 			a.enterUnfit(l, e)

@@ -22,6 +22,7 @@ type Plan struct {
 	shares  []*share
 	queue   []Run // probes, and then aimed runs
 	adapted []Run // aimed runs that did not suit the store, in a form that may
+	spoiled []Run // see overlap.go
 	retries Attempts[retryID]
 	refuted []checkers.Claim // unpromised claims that the opening runs broke
 
@@ -55,8 +56,13 @@ func newPlan(l *ledger.Ledger, r Request, shared *scopeState) *Plan {
 	p.Runs = len(p.shares)
 	p.AddRuns(r.Runs - p.Runs)
 	if r.Rounds > 0 {
-		p.enqueue(p.Probes(l, &shared.can))
-		shared.probing += len(p.queue)
+		p.enqueue(p.Probes(l, &shared.can), 0)
+		for _, probe := range p.queue {
+			if p.blocksRounds(&probe) {
+				shared.probing++
+			}
+		}
+
 		// The final specs depend on the probes, and the runs for unpromised claims on the ordinary runs.
 		r.AimAtPromises = true
 		aimed := r.Aim(l, 0, Abilities{})
@@ -139,24 +145,38 @@ func (p *Plan) Left() int {
 func (p *Plan) OrdinaryRuns() tally.Tally { return p.ledger.Counts[p.shares[0].series].Tally }
 
 // enqueue adds the runs that no other plan of the scope has, and enters them.
-func (p *Plan) enqueue(runs []Run) {
+func (p *Plan) enqueue(runs []Run, round int) {
 	for _, run := range runs {
 		id := runID{run.series, run.Spec.Seed, run.Spec.Nemesis}
 		switch {
 		case p.shared.seen[id]:
 			continue
-		case p.rounds >= p.Rounds:
+		case round >= p.Rounds:
 			run.Priority = Further
 		default:
 			p.shared.seen[id] = true
 			p.ledger.Plan(run.series, ledger.Plan{Planned: 1, Obstacle: p.Limit})
 		}
+		run.round = round
 		p.queue = append(p.queue, run)
 	}
+	p.sortQueue()
 }
 
-// opening reports whether an aimed run has to wait: a subject that cannot start needs no probe.
-func (p *Plan) opening() bool { return p.ended < len(p.shares) }
+// opening reports whether an aimed run has to wait for the first ordinary runs. They show whether the subject can
+// start, which in real time the pool awaits, and which unpromised claims need no aimed run.
+func (p *Plan) opening() bool {
+	if p.inRealTime() && !p.compares() {
+		return p.unopened()
+	}
+	return p.ended < len(p.shares)
+}
+
+// unopened reports whether some fault list has not had its first run started.
+func (p *Plan) unopened() bool { return p.ordinary < len(p.shares) }
+
+// compares reports whether aimed runs also check claims that are not promised.
+func (p *Plan) compares() bool { return p.Stated != nil && !p.AimAtPromises }
 
 // addRounds queues the rounds of the catalogue that are due, once the runs on which they depend have ended.
 func (p *Plan) addRounds() {
@@ -171,7 +191,7 @@ func (p *Plan) addRounds() {
 	can.refuted = p.refuted
 	for ; p.rounds < due; p.rounds++ {
 		runs := p.Aim(p.ledger, p.rounds, can)
-		p.enqueue(runs)
+		p.enqueue(runs, p.rounds)
 		if p.rounds == 0 && p.refuted != nil {
 			p.excuseAllBut(runs)
 		}
@@ -200,9 +220,15 @@ func (p *Plan) learn(run *Run, r *Result) {
 	p.noteAttempt(run, r)
 	if run.IsProbe() {
 		run.Learn(r)
+	}
+	if p.blocksRounds(run) {
 		p.shared.probing--
 	}
+
 	for _, other := range p.shared.plans {
+		if run.IsProbe() && !p.blocksRounds(run) {
+			other.addSiteRuns()
+		}
 		other.addRounds()
 	}
 }
@@ -210,6 +236,13 @@ func (p *Plan) learn(run *Run, r *Result) {
 // next returns the first run that can start and that the budget admits.
 func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
 	p.stalled = false
+	if run, ok := p.nextSpoiled(admits); ok {
+		return run, true
+	}
+	if p.inRealTime() {
+		p.addRounds()
+	}
+
 	for i := 0; i < len(p.queue) && !p.opening(); i++ {
 		if run := p.queue[i]; admits(&run) {
 			p.queue = slices.Delete(p.queue, i, i+1)
@@ -217,7 +250,7 @@ func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
 			return run, true
 		}
 	}
-	aimedRunsFollow := p.ordinary >= len(p.shares) && p.rounds < p.Rounds
+	aimedRunsFollow := !p.unopened() && p.rounds < p.Rounds
 	if aimedRunsFollow && p.shared.running > 0 {
 		return Run{}, false
 	}
@@ -230,7 +263,7 @@ func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
 
 func (p *Plan) nextOrdinary(admits func(*Run) bool) (Run, bool) {
 	behind := slices.MinFunc(p.shares, func(a, b *share) int { return a.runs*b.obligations - b.runs*a.obligations })
-	if p.ordinary < len(p.shares) {
+	if p.unopened() {
 		behind = p.shares[p.ordinary]
 	}
 	run := behind.Run
@@ -263,8 +296,7 @@ func (p *Plan) expect(run *Run) {
 	if run.Priority == Further {
 		p.ledger.Plan(run.series, ledger.Plan{Planned: 1})
 	}
-	compares := p.Stated != nil && !p.AimAtPromises
-	if !p.AnyFault || run.Entry == nil || compares {
+	if !p.AnyFault || run.Entry == nil || p.compares() {
 		return
 	}
 	faults, _ := run.Spec.FaultList() // the run is valid

@@ -21,7 +21,8 @@ type Abilities struct {
 	// Steps has the sites at which a procedure creates, truncates, renames or removes a file.
 	Steps map[catalogue.Procedure][]harness.Site
 
-	refuted []checkers.Claim // unpromised claims that need no further counterexample
+	refuted   []checkers.Claim // unpromised claims that need no further counterexample
+	onlySites bool             // selects the entries that depend on Steps
 }
 
 // The size of a probe.
@@ -57,7 +58,16 @@ func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 	p := &prober{Request: r, ledger: l, can: can}
 	p.probeDeletes(calm)
 	p.probeSize(calm)
+
+	general := len(p.runs)
 	p.probeSteps()
+	for _, run := range p.runs[general:] {
+		run.Entry.Optional = true // as are the entries that need them
+	}
+
+	if r.inRealTime() {
+		p.lacks("crashes and delays at single messages", "only a simulator controls each message")
+	}
 	return p.runs
 }
 

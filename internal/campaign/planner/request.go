@@ -9,6 +9,8 @@
 //  4. Ordinary runs with further seeds, and further rounds of aimed runs.
 //  5. Runs for the obligations that still lack evidence, and for the scenarios that missed their situation (retry.go).
 //
+// In real time the stages overlap (order.go), and a run that others have spoiled is repeated alone (overlap.go).
+//
 // An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, except for
 // the promises of aimedonly.go. So an aimed run that does not suit a subject is named, and does not make the verdict
 // unknown. Every run checks the promises that apply to it, and a violation in any of them counts.
@@ -54,8 +56,8 @@ type Request struct {
 
 	// Execute makes and classifies a run, on any goroutine; see [Run.Classify].
 	Execute func(context.Context, Run) Result
-	// Each receives the entered runs on the caller's goroutine, in the order of their starts. It returns false to
-	// end the series.
+	// Each receives the entered runs on the caller's goroutine, simulated ones in the order of their starts. It returns
+	// false to end the series.
 	Each func(Result) (proceed bool)
 	// Dropped receives the runs that do not count, because the series had ended. The default is [Result.Discard].
 	Dropped func(*Result)

@@ -44,6 +44,8 @@ type Run struct {
 	Learn func(*Result)
 
 	series ledger.Series
+	round  int
+	alone  bool   // it repeats a spoiled run
 	step   string // the site of its crash, if the entry has Sites
 	// essential are the faults without whose effect the run has not reached the situation of its scenario.
 	essential []string

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -52,6 +53,7 @@ func (s *Series) Rerun(job campaign.Job) { s.reruns = append(s.reruns, job) }
 
 // Run makes runs until none is left that the budget admits. It may be called again with another budget.
 func (s *Series) Run(ctx context.Context) {
+	s.Pool.Unordered = true
 	s.Pool.Run(ctx, func() (job campaign.Job) {
 		if s.ended || ctx.Err() != nil {
 			return nil
@@ -60,6 +62,10 @@ func (s *Series) Run(ctx context.Context) {
 			job, s.reruns = s.reruns[0], s.reruns[1:]
 			return job
 		}
+		if job := s.open(); job != nil {
+			return job
+		}
+
 		for i, p := range s.plans {
 			if run, ok := p.next(s.admits); ok {
 				if s.InTurns && run.Priority != Needed {
@@ -70,6 +76,20 @@ func (s *Series) Run(ctx context.Context) {
 		}
 		return nil
 	})
+}
+
+// open starts the first run of a fault list that the verdict needs. All of those precede any other run, so that an
+// interrupted series has a result for each request.
+func (s *Series) open() campaign.Job {
+	for _, p := range s.plans {
+		if p.Optional || !p.unopened() {
+			continue
+		}
+		if run, ok := p.nextOrdinary(s.admits); ok {
+			return s.start(p, run)
+		}
+	}
+	return nil
 }
 
 // Conclude keeps a series from holding if it has ended early without a failure.
@@ -85,13 +105,27 @@ func (s *Series) Conclude(ctx context.Context) {
 func (s *Series) admits(run *Run) bool { return s.Admits == nil || s.Admits(run) }
 
 func (s *Series) start(p *Plan, run Run) campaign.Job {
-	run.Index, run.Stated = p.started, p.Stated
-	p.started++
+	if !run.alone {
+		run.Index = p.started
+		run.Stated = p.Stated
+		p.started++
+	}
 	p.shared.running++
+
 	return func(ctx context.Context) campaign.Delivery {
+		if run.alone {
+			workpool.Alone(ctx)
+		}
 		r := p.Execute(ctx, run)
 		r.Number = run.Index
+		repeat := spoiled(ctx, &run, &r)
+
 		return func() bool {
+			if repeat {
+				p.repeatAlone(run, &r)
+				return !s.ended
+			}
+
 			proceed := s.enter(p, &run, r)
 			s.ended = s.ended || !proceed
 			return !s.ended

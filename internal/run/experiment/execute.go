@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/workpool"
@@ -206,6 +207,9 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		}
 		defer release()
 	}
+	if !r.world.Simulated && r.sharesHost() {
+		workpool.Alone(ctx)
+	}
 	if o.Built != nil {
 		o.Built()
 	}
@@ -271,6 +275,15 @@ func (r *Run) warnOnce(o *Options) {
 	if _, printed := warned.LoadOrStore(r.deployed.Warning, true); !printed {
 		o.Logf("%s", r.deployed.Warning)
 	}
+}
+
+// sharesHost reports whether two clusters of the run's system would use the same containers, files or devices.
+func (r *Run) sharesHost() bool {
+	writable := func(m node.Mount) bool { return !m.ReadOnly }
+	shares := func(c node.Container) bool { return len(c.Devices) > 0 || slices.ContainsFunc(c.Mounts, writable) }
+
+	system := r.deployed.System
+	return linked.IsAdopted(system) || slices.ContainsFunc(linked.Containers(system, r.spec.Nodes), shares)
 }
 
 // reportingSteady wraps a progress function, which may be nil, to notify the run's pool when the load begins.

@@ -19,11 +19,13 @@
 #   sites        A pattern. The entry has a run for each matching site, whose name replaces a pattern that is only *.
 #                In files=*, its file does.
 #   during       The procedure with those sites. A probe finds them, under the load of the first such entry.
-#   optional     A Go test in real time leaves the entry out.
+#   early        In real time the entry runs first, so that even a short test has a crash, a partition and skew.
+#   optional     In real time it runs after the others, and a default Go test makes it only if there is time.
 
 - name: power-outages
   doc: All nodes lose power again and again, so that no replica can restore what another has not synced.
   exposes: &everything [linearizable, no-lost-write, converges, recovers]
+  early: true
   steps:
     - await 25-writes
     - briefly power:unsynced:all or power:all or kill:all
@@ -50,6 +52,7 @@
   doc: The leader is cut off until the others serve, and its clients keep reading.
   exposes: *everything
   shape: cluster
+  early: true
   steps:
     - inject partition:one:part=lead or pause:part=lead
     - await 4-writes
@@ -261,6 +264,7 @@
 - name: skew-during-outage
   doc: Clocks are wrong while a node is away, so the writes that it misses have misleading timestamps.
   exposes: *everything
+  early: true
   steps:
     - await 30-writes
     - inject kill:one:part=left or partition:one:part=left or none
@@ -471,7 +475,8 @@
 - name: rare-sites
   doc: Nodes crash at the file operations that they perform least often, including those of the elections that follow.
   exposes: [no-lost-write, recovers]
-  worlds: [program]
+  worlds: [program, docker, local]
+  optional: true
   steps:
     - inject kill:rare or power:rare
     - await hit
@@ -506,12 +511,18 @@
   load: {keys: 1, clients: 96, reads: 0.95, tail-delay: 1s}
   needs: [tail-delay]
 
-- name: hot-key
+- &hot-key
+  name: hot-key
   doc: The load on one key is so dense that reads overlap a write which has reached only some replicas.
   exposes: [linearizable]
   worlds: [program]
   load: {duration: 1s, rate: 4000, keys: 1, clients: 24, reads: 0.8}
   needs: [duration]
+
+- <<: *hot-key
+  worlds: [docker, local]
+  optional: true
+  load: {duration: 4s, rate: 600, keys: 1, clients: 24, reads: 0.8}
 
 - name: missed-writes
   doc: Keys are written so rarely that no later write hides one that a replica has missed.
@@ -522,7 +533,7 @@
 - name: moving-clients
   doc: Clients keep changing nodes, so a stalled node gets its share of the requests.
   exposes: [available]
-  worlds: [sim, program]
+  optional: true
   load: {rate: 300, move-every: 1}
   needs: [move-every]
 
@@ -546,7 +557,8 @@
 - name: lost-only-copy
   doc: A node is lost while all nodes are isolated, with the only copy of some writes.
   exposes: [linearizable, no-lost-write]
-  worlds: [program]
+  worlds: [program, docker, local]
+  optional: true
   faults:
     - [replace:lost@0.6s-3s]
     - [partition:all@0s-1.2s]
@@ -569,7 +581,8 @@
   name: unsynced-replacement
   doc: A node loses power when it has replaced a file. It then has the only reachable copy of some writes.
   exposes: *everything
-  worlds: [program]
+  worlds: [program, docker, local]
+  optional: true
   sites: after-re* # rename or remove
   during: compaction
   steps:
@@ -701,7 +714,7 @@
   doc: All nodes restart on slow links, so that several are candidates at once, and votes arrive in later terms.
   exposes: *everything
   shape: cluster
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - inject link:delay:all:20ms:jitter=400ms
@@ -743,7 +756,7 @@
 - name: hung-writes
   doc: Clients keep reading while every write waits for its disk. Power then fails.
   exposes: [linearizable]
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - await 3-writes
@@ -759,7 +772,7 @@
 - name: skewed-restart
   doc: A node restarts with a wrong clock, so whatever it derives from that clock may repeat or go back.
   exposes: *everything
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - inject clock:jump:-5s:part=lead
@@ -779,7 +792,7 @@
   doc: The leader's writes arrive, and the replies do not. Its successor has them, and gets the repeated requests too.
   exposes: [linearizable, no-lost-write]
   shape: cluster
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - inject partition:deaf:part=lead
@@ -793,7 +806,7 @@
   doc: The followers fall far behind in turn, and catch up. They then have to replace the leader.
   exposes: [progresses]
   shape: cluster
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - inject kill:part=left or power:part=left
@@ -814,7 +827,7 @@
   doc: A former leader with many stranded writes, and a node with a few newer ones, have to serve without the third.
   exposes: [progresses]
   shape: cluster
-  worlds: [program]
+  worlds: [program, docker, local]
   optional: true
   steps:
     - await 100-writes # which show the usual latency
