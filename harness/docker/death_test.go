@@ -55,6 +55,10 @@ func TestMain(m *testing.M) {
 
 // victim starts a world with every fault in force, says which, and waits.
 func victim(ctx context.Context) error {
+	if os.Getenv(envIdle) != "" {
+		return idleVictim(ctx)
+	}
+
 	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Local: os.Getenv(envLocal) != "", Nodes: 3, Spares: 2, FaultyDisks: os.Getenv(envFaultyDisks) != ""})
 	if err != nil {
 		return err

@@ -52,3 +52,9 @@ func (e *engine) Sweep(ctx context.Context, run, keep string) error {
 	}
 	return nil
 }
+
+func (e *engine) SweepUse(ctx context.Context, use string) error {
+	http := e.http()
+	defer http.CloseIdleConnections()
+	return agent.SweepUse(ctx, http, use)
+}

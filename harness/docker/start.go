@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/namespaces"
+	"github.com/assay-chaos/assay/internal/base/warm"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -18,6 +19,12 @@ import (
 func Start(ctx context.Context, cfg Config) (*World, error) {
 	if cfg.Local {
 		return realworld.Start(ctx, "local", cfg.shared(), namespaces.Open)
+	}
+
+	// A warm cluster keeps its connection to the engine, which must therefore have the default options.
+	_, adopts := cfg.System.(linked.AdoptedSystem)
+	if warm.Enabled(ctx) && !adopts && !cfg.Publish && !cfg.Unguarded {
+		return realworld.StartWarm(ctx, "docker", cfg.shared(), cfg.openEngine)
 	}
 	return realworld.Start(ctx, "docker", cfg.shared(), cfg.openEngine)
 }

@@ -78,6 +78,8 @@ func MaybeMain() {
 func SelfIsAgent() bool { return selfIsAgent.Load() }
 
 func run(role string) int {
+	awaitRun()
+
 	// As process 1 of its namespace the agent gets only the signals that it
 	// asks for.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
@@ -87,7 +89,13 @@ func run(role string) int {
 		fmt.Fprintln(os.Stderr, "assay agent:", err)
 		return 2
 	}
-	if err := serve(ctx, r, os.Stdin, os.Stdout); err != nil {
+
+	reset := prepareReset(r)
+	err = serve(ctx, r, os.Stdin, os.Stdout)
+	if err == errReset {
+		err = reset()
+	}
+	if err != nil {
 		fmt.Fprintf(os.Stderr, "assay agent: %s: %v\n", role, err)
 		return 1
 	}

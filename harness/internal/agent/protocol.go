@@ -18,6 +18,8 @@ const (
 	LabelRun  = "assay.run"
 	LabelRole = "assay.role"
 	LabelNode = "assay.node"
+	// LabelUse identifies one of the runs on a warm cluster, which all have the same LabelRun. Shared resources lack it.
+	LabelUse = "assay.use"
 	// LabelGuest on a network is the ID of the harness's own container, which has joined it.
 	LabelGuest = "assay.guest"
 )

@@ -55,6 +55,12 @@ type queue struct {
 	passed, admitted, injected *nftables.Set // see kernelCounts
 }
 
+// The names of the agent's tables.
+const (
+	queueTable = "assay"
+	zoneTable  = "assay_zones"
+)
+
 // The numbers of the agent's queues, which the node is unlikely to use itself.
 const (
 	// The kernel moves packets in batches of up to 64 KiB. One of TCP is as good as a large
@@ -130,7 +136,7 @@ func (q *queue) build(network netip.Prefix) error {
 		return err
 	}
 	q.rules = rules
-	table := &nftables.Table{Family: nftables.TableFamilyIPv4, Name: "assay"}
+	table := &nftables.Table{Family: nftables.TableFamilyIPv4, Name: queueTable}
 	if !q.owned {
 		rules.AddTable(table)
 	} else if err := createOwnedTable(socket, table); err != nil {

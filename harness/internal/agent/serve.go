@@ -63,6 +63,9 @@ func serve(ctx context.Context, p player, in io.Reader, out io.Writer) error {
 	}
 	cancel()
 	pending.Wait()
+	if err == errReset {
+		return err
+	}
 	if over {
 		// The farewell must follow the last response. The harness may be gone.
 		_ = w.respond(0, nil, nil)
@@ -78,6 +81,9 @@ func read(ctx context.Context, in io.Reader, to chan<- Request) error {
 		var q Request
 		if err := json.Unmarshal(lines.Bytes(), &q); err != nil {
 			return fmt.Errorf("read a request: %w", err)
+		}
+		if q.Op == OpReset {
+			return errReset
 		}
 		select {
 		case to <- q:

@@ -23,15 +23,23 @@ import (
 // The client must send every request to the engine, whatever the host in the
 // address. Paths are unversioned: each engine answers in its own version.
 func Sweep(ctx context.Context, engine *http.Client, run, keep string) error {
-	s := sweeper{ctx: ctx, engine: engine, run: run, keep: keep}
+	return sweeper{ctx: ctx, engine: engine, label: LabelRun, run: run, keep: keep}.sweep()
+}
+
+// SweepUse is [Sweep] for the resources with [LabelUse] = use.
+func SweepUse(ctx context.Context, engine *http.Client, use string) error {
+	return sweeper{ctx: ctx, engine: engine, label: LabelUse, run: use}.sweep()
+}
+
+func (s sweeper) sweep() error {
 	for {
 		left, err := s.round()
 		if err == nil && left == 0 {
 			return nil
 		}
 		select {
-		case <-ctx.Done():
-			return fmt.Errorf("remove run %s: some of its resources remain: %w", run, errors.Join(err, ctx.Err()))
+		case <-s.ctx.Done():
+			return fmt.Errorf("remove run %s: some of its resources remain: %w", s.run, errors.Join(err, s.ctx.Err()))
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
@@ -40,6 +48,7 @@ func Sweep(ctx context.Context, engine *http.Client, run, keep string) error {
 type sweeper struct {
 	ctx       context.Context
 	engine    *http.Client
+	label     string // whose value is run
 	run, keep string
 }
 
@@ -124,7 +133,7 @@ func (s sweeper) remove(c listed) error {
 }
 
 func (s sweeper) list(path string, into any) error {
-	return s.listWhere(path, "label", LabelRun+"="+s.run, into)
+	return s.listWhere(path, "label", s.label+"="+s.run, into)
 }
 
 func (s sweeper) listWhere(path, filter, value string, into any) error {

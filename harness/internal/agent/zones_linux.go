@@ -84,7 +84,7 @@ func (z *zoneStage) build() (err error) {
 	if z.rules, err = nftables.New(nftables.AsLasting()); err != nil {
 		return err
 	}
-	table := z.rules.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "assay_zones"})
+	table := z.rules.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: zoneTable})
 	distant := &nftables.Set{
 		Table: table, Name: "distant", KeyType: nftables.MustConcatSetType(nftables.TypeIPAddr, nftables.TypeIPAddr),
 	}

@@ -4,9 +4,11 @@ package realworld
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
@@ -62,6 +64,10 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 
 // prepareImage finds or builds the agents' image.
 func (ag *agents) prepareImage(ctx context.Context) error {
+	if ag.reused() {
+		return nil
+	}
+
 	image, err := AgentImage(ctx, ag.traits.Arch)
 	if err != nil {
 		return err
@@ -70,8 +76,32 @@ func (ag *agents) prepareImage(ctx context.Context) error {
 	return err
 }
 
-// startAgent makes and starts an agent's container, and waits for its greeting.
+// startAgent starts an agent, or takes it from the warm cluster, and waits for its greeting.
 func (ag *agents) startAgent(ctx context.Context, s backend.Spec, role string, hello any) (*channel, *backend.Container, error) {
+	if ag.warm == nil || !slices.Contains(lastingRoles, role) {
+		return ag.createAgent(ctx, s, role, hello)
+	}
+	if a := ag.warm.find(s.Name); a != nil {
+		return a.lend(ctx, hello)
+	}
+
+	delete(s.Labels, agent.LabelUse)
+	var greeting json.RawMessage
+	ch, container, err := ag.createAgent(ctx, s, role, &greeting)
+	if err != nil {
+		if _, inspectErr := ag.runtime.Inspect(ctx, s.Name); !errors.Is(inspectErr, backend.ErrNotFound) {
+			ag.warm.damaged.Store(true)
+		}
+		return nil, nil, err
+	}
+
+	a := &lastingAgent{stream: ch.stream, role: role, container: container, greeted: greeting}
+	ag.warm.add(a)
+	return a.lend(ctx, hello)
+}
+
+// createAgent makes and starts an agent's container, and waits for its greeting.
+func (ag *agents) createAgent(ctx context.Context, s backend.Spec, role string, hello any) (*channel, *backend.Container, error) {
 	s.Agent = true
 	s.Env = maps.Clone(s.Env)
 	if s.Env == nil {
@@ -109,7 +139,7 @@ func labels(run, role string) map[string]string {
 // startHost starts the agent on the engine's machine.
 func (ag *agents) startHost(ctx context.Context) (hello agent.HostHello, err error) {
 	ag.host, _, err = ag.startAgent(ctx, backend.Spec{
-		Name: ag.prefix + "-host", Image: ag.image, Labels: labels(ag.run, agent.RoleHost),
+		Name: ag.shared + "-host", Image: ag.image, Labels: labels(ag.run, agent.RoleHost),
 		Env: map[string]string{
 			agent.EnvTable: "assay_" + ag.run, agent.EnvNetwork: ag.bridge.Subnet.String(),
 			agent.EnvNodes: ag.adoptedAddrs(),
@@ -131,8 +161,11 @@ const (
 
 // mind records a loss if an agent exits unexpectedly.
 func (ag *agents) mind(c *channel, role, node string) {
-	<-c.closed
-	ag.recordLoss(c, role, node)
+	select {
+	case <-c.closed:
+		ag.recordLoss(c, role, node)
+	case <-ag.closed:
+	}
 }
 
 // recordLoss records why the channel to an agent has ended, unless that was expected.

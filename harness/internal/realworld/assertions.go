@@ -30,7 +30,7 @@ const assertionsDir = "/.assay-assertions"
 
 var _ harness.AssertionReporter = (*World)(nil)
 
-func (as *assertions) assertionsVolume() string { return as.prefix + "-assertions" }
+func (as *assertions) assertionsVolume() string { return as.shared + "-assertions" }
 
 func (as *assertions) createAssertionsVolume(ctx context.Context) error {
 	if err := as.runtime.CreateVolume(ctx, as.assertionsVolume(), labels(as.run, backend.RoleNode)); err != nil {

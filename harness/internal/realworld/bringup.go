@@ -43,12 +43,17 @@ func (su *startup) bringUp(ctx context.Context) error {
 	if err := su.reaper.startReaper(ctx); err != nil {
 		return err
 	}
-	if su.bridge, err = su.runtime.CreateNetwork(ctx, su.prefix, labels(su.run, "network")); err != nil {
-		return err
+	if !su.reused() {
+		if su.bridge, err = su.runtime.CreateNetwork(ctx, su.shared, labels(su.run, "network")); err != nil {
+			return err
+		}
 	}
 
 	if err := su.describeNodes(); err != nil {
 		return err
+	}
+	if su.reused() && su.layout() != su.warm.layout {
+		return errUnfit
 	}
 	if images, err = su.images.askImages(unbounded, images); err != nil {
 		return err
@@ -72,7 +77,7 @@ func (su *startup) bringUp(ctx context.Context) error {
 	}
 	err = all(
 		func() error {
-			if su.daemon != nil {
+			if su.daemon != nil && !su.reused() {
 				su.daemon.RemoveLeftovers(ctx, su.cfg.Logf)
 			}
 			return nil
@@ -160,8 +165,13 @@ func (su *startup) startHolder(ctx context.Context, n *member, name string, port
 	s = su.containers.named(s, n)
 	s.Env = map[string]string{agent.EnvNode: l[agent.LabelNode]}
 	s.Caps = []string{"FOWNER"} // to make the file of assertions readable, which the node's user owns
+	s.Sysctls = map[string]string{}
 	if su.reaper.rtoMax {
-		s.Sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
+		s.Sysctls["net.ipv4.tcp_rto_max_ms"] = fmt.Sprint(harness.TCPBackoff.Milliseconds())
+	}
+	if su.warm != nil {
+		s.Caps = append(s.Caps, "NET_ADMIN")            // to end the connections that a node leaves
+		s.Sysctls["net.ipv4.tcp_no_metrics_save"] = "1" // or TCP would remember the delays of an earlier run
 	}
 	if !su.bridge.Direct {
 		s.Publish = ports

@@ -17,9 +17,16 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// A channel sends requests to one agent over its standard input and output. However this process exits,
-// the runtime closes the agent's input.
+// A channel sends the requests of one world to one agent.
 type channel struct {
+	*stream
+	borrowed bool        // the stream belongs to a warm cluster
+	released atomic.Bool // the agent's exit is expected, and is not a loss
+}
+
+// A stream is the connection to an agent's standard input and output. However this process exits,
+// the runtime closes the agent's input.
+type stream struct {
 	name string // of the container, for errors
 	conn backend.Input
 
@@ -32,8 +39,7 @@ type channel struct {
 	closed  chan struct{} // when the agent's output has ended
 	stderr  tail
 
-	released atomic.Bool // its exit is expected, and is not a loss
-	parted   atomic.Bool // it has said farewell
+	parted atomic.Bool // it has said farewell
 }
 
 // openChannel must come before the container's start, so that nothing is missed.
@@ -42,15 +48,15 @@ func (ag *agents) openChannel(ctx context.Context, name, id string) (*channel, e
 	if err != nil {
 		return nil, fmt.Errorf("attach to %s: %w", name, err)
 	}
-	c := &channel{name: name, conn: conn, closed: make(chan struct{}), greeting: make(chan agent.Response, 1)}
+	c := &stream{name: name, conn: conn, closed: make(chan struct{}), greeting: make(chan agent.Response, 1)}
 	c.pending = map[uint64]chan agent.Response{0: c.greeting}
 	lines, out := io.Pipe()
 	go func() { out.CloseWithError(copyOutputs(out, &c.stderr)) }()
 	go c.read(lines)
-	return c, nil
+	return &channel{stream: c}, nil
 }
 
-func (c *channel) read(from *io.PipeReader) {
+func (c *stream) read(from *io.PipeReader) {
 	defer close(c.closed)
 	lines := bufio.NewReader(from)
 	for {
@@ -104,16 +110,36 @@ func (c *channel) call(ctx context.Context, op string, args, into any) error {
 	if err != nil {
 		return fmt.Errorf("agent %s: %s: %w", c.name, op, err)
 	}
-	c.write.Lock()
-	_, err = c.conn.Write(append(line, '\n'))
-	c.write.Unlock()
-	if err != nil {
+	if err := c.send(append(line, '\n')); err != nil {
 		return fmt.Errorf("agent %s: %s: %w: %w%s", c.name, op, errAgentGone, err, c.stderr.note())
 	}
 	return c.await(ctx, op, answer, into)
 }
 
-func (c *channel) await(ctx context.Context, op string, answer <-chan agent.Response, into any) error {
+func (c *channel) send(line []byte) error {
+	c.write.Lock()
+	defer c.write.Unlock()
+	if c.borrowed && c.released.Load() { // The agent may serve another world by now.
+		return io.ErrClosedPipe
+	}
+	_, err := c.conn.Write(line)
+	return err
+}
+
+// prompt writes text to the agent, and waits for a further greeting.
+func (c *stream) prompt(ctx context.Context, op, text string, into any) error {
+	greeting := make(chan agent.Response, 1)
+	c.mu.Lock()
+	c.pending[0] = greeting
+	c.mu.Unlock()
+
+	if err := (&channel{stream: c}).send([]byte(text)); err != nil {
+		return fmt.Errorf("agent %s: %s: %w", c.name, op, err)
+	}
+	return c.await(ctx, op, greeting, into)
+}
+
+func (c *stream) await(ctx context.Context, op string, answer <-chan agent.Response, into any) error {
 	var r agent.Response
 	select {
 	case r = <-answer:
@@ -130,23 +156,32 @@ func (c *channel) await(ctx context.Context, op string, answer <-chan agent.Resp
 	if r.Error != "" {
 		return fmt.Errorf("agent %s: %s: %s", c.name, op, r.Error)
 	}
-	if into == nil {
-		return nil
-	}
-	if err := json.Unmarshal(r.Result, into); err != nil {
+	if err := decode(r.Result, into); err != nil {
 		return fmt.Errorf("agent %s: answer to %s: %w", c.name, op, err)
 	}
 	return nil
 }
 
+// decode unmarshals a result, unless into is nil. Only a [json.RawMessage] accepts a missing result.
+func decode(result json.RawMessage, into any) error {
+	if _, raw := into.(*json.RawMessage); into == nil || (raw && result == nil) {
+		return nil
+	}
+	return json.Unmarshal(result, into)
+}
+
 var errAgentGone = errors.New("the agent has exited")
 
-// close closes the agent's input, which makes the agent undo its faults and exit.
+// close ends the world's use of the agent, and the agent itself unless it is borrowed.
 func (c *channel) close() {
 	c.released.Store(true)
-	_ = c.conn.CloseWrite() // the connection may be gone already
-	c.conn.Close()
+	if !c.borrowed {
+		_ = c.hangUp() // the connection may be gone already
+	}
 }
+
+// hangUp closes the agent's input, which makes the agent undo its faults and exit.
+func (c *stream) hangUp() error { return errors.Join(c.conn.CloseWrite(), c.conn.Close()) }
 
 // tail keeps the last bytes written to it.
 type tail struct {

@@ -30,7 +30,11 @@ type cluster struct {
 	adopter backend.Adopter // likewise
 	traits  backend.Traits
 	run     string // label of everything that belongs to this run
-	prefix  string // of the containers' names
+	prefix  string // of the names of this world's own resources
+	shared  string // the prefix for resources that a warm cluster would keep
+
+	warm *warmCluster // nil if nothing outlives this world
+	use  string       // the value of [agent.LabelUse], with a warm cluster
 
 	// These are set before the first node starts.
 	bridge backend.Network
@@ -148,11 +152,14 @@ func (cl *cluster) lock(number int) (n *member, unlock func(), err error) {
 func (cl *cluster) nodeLabels(role string, n *member) map[string]string {
 	l := labels(cl.run, role)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
+	if cl.warm != nil {
+		l[agent.LabelUse] = cl.use
+	}
 	return l
 }
 
 func (cl *cluster) holderName(n *member) string {
-	return fmt.Sprintf("%s-holder%d", cl.prefix, n.number)
+	return fmt.Sprintf("%s-holder%d", cl.shared, n.number)
 }
 
 func (cl *cluster) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {

@@ -16,7 +16,8 @@ func compose(name, run string, cfg Config, runtime backend.Runtime) *World {
 	adopter, _ := runtime.(backend.Adopter)
 	w.cluster = cluster{
 		cfg: cfg, name: name, exec: w.RealExecutor, runtime: runtime, daemon: daemon, traits: runtime.Traits(),
-		adopter: adopter, run: run, prefix: cfg.Name + "-" + run, closed: make(chan struct{}),
+		adopter: adopter, run: run, prefix: cfg.Name + "-" + run, shared: cfg.Name + "-" + run,
+		closed: make(chan struct{}),
 	}
 	cl, size := &w.cluster, cfg.Nodes+cfg.Spares
 

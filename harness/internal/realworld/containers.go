@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
@@ -95,7 +96,9 @@ func (ct *containers) createDisk(ctx context.Context, n *member, variants []stri
 // fillVolume copies the image's files and owner to a node's empty volume. The runtime does that when it
 // creates a container, so a temporary one is created.
 func (ct *containers) fillVolume(ctx context.Context, s backend.Spec) error {
-	s.Name, s.Labels = s.Name+"-filler", labels(ct.run, backend.RoleNode)
+	s.Name += "-filler"
+	s.Labels = maps.Clone(s.Labels)
+	delete(s.Labels, agent.LabelNode) // Its events are not the node's.
 	c, err := ct.runtime.Create(ctx, s)
 	if err != nil {
 		return err

@@ -41,16 +41,18 @@ func (ev *events) watch(ctx context.Context) {
 
 // see dispatches an event, and ignores those of other runs.
 func (ev *events) see(e backend.Event) {
+	if ev.closing.Load() {
+		return
+	}
+
+	use := e.Labels[agent.LabelUse]
+	own := e.Labels[agent.LabelRun] == ev.run && (use == "" || use == ev.use)
 	switch {
-	case ev.closing.Load():
-	case e.Action == backend.Disconnected:
-		if e.Network == ev.prefix {
-			go ev.tellDisconnected(e.ID)
-		}
-	case e.Labels[agent.LabelRun] != ev.run:
-	case e.Labels[agent.LabelRole] == backend.RoleNode:
+	case e.Action == backend.Disconnected && e.Network == ev.shared:
+		go ev.tellDisconnected(e.ID)
+	case own && e.Labels[agent.LabelRole] == backend.RoleNode:
 		ev.seeNode(e)
-	default:
+	case own:
 		ev.seeAgent(e)
 	}
 }

@@ -68,7 +68,7 @@ func (ds *disks) tryDisks(ctx context.Context, m node.DiskMechanism, s backend.S
 		return d, err
 	}
 	s.Binds = append(binds, s.Binds...)
-	probe := ds.daemon != nil && m != node.UndoLog
+	probe := ds.daemon != nil && m != node.UndoLog && ds.warm.find(s.Name) == nil
 	if probe {
 		s.Env[agent.EnvProbeMount] = "1"
 	}
@@ -101,7 +101,7 @@ func (ds *disks) probePropagation(ctx context.Context, name, dir string) error {
 // shareMounts makes the volume in which the agent mounts the disks. It returns where that is on
 // the engine's machine, and the agent's binds.
 func (ds *disks) shareMounts(ctx context.Context, m node.DiskMechanism) (dir string, binds []backend.Bind, err error) {
-	name := ds.prefix + "-mounts-" + string(m)
+	name := ds.shared + "-mounts-" + string(m)
 	dir, err = ds.runtime.CreateSharedVolume(ctx, name, labels(ds.run, agent.RoleDisks))
 	if err != nil {
 		return "", nil, fmt.Errorf("creating the volume for the disk mounts: %w", err)

@@ -85,7 +85,7 @@ func (ds *disks) startDisks(ctx context.Context) error {
 		return err
 	}
 	d, err := ds.chooseDisks(ctx, backend.Spec{
-		Name: ds.prefix + "-disks", Image: ds.agents.image, Labels: l, Binds: binds,
+		Name: ds.shared + "-disks", Image: ds.agents.image, Labels: l, Binds: binds,
 		HostUsers: true,
 		// To keep the files of any user.
 		Caps: []string{"CHOWN", "DAC_OVERRIDE", "FOWNER"},

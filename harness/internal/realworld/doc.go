@@ -56,6 +56,25 @@
 //
 // A holder has the capability FOWNER, to read its node's assertions.
 //
+// # Warm clusters
+//
+// With [StartWarm], successive worlds of one system and size share the network and all agents except those
+// of clocks. These are named assay-RUN-ROLE. Each world has new node containers, NAME-RUN-USE-nodeN, and with
+// them new logs, clocks, cgroups and plain volumes. All have the same label assay.run, so one reaper guards them.
+//
+// [World.Close] removes the resources with its own label assay.use, and resets each agent that it used. The agents
+// remove their rules, empty the faulty disks and the assertions, and destroy the remaining TCP connections, for which
+// a holder has NET_ADMIN. Each then executes its program again, and has no role until a world needs it. The kernel's
+// statistics, neighbour caches and connection tracking are not reset.
+//
+// The cluster is removed instead in these cases:
+//
+//   - The world has a loss or did not start, or an agent was stopped while it was idle.
+//   - A node or a job has added capabilities, or has changed a file that it shares with its holder, such as /etc/hosts.
+//   - The faulty disks do not use FUSE, or a data directory has extended attributes.
+//   - A connection remains, as it does without the kernel option INET_DIAG_DESTROY, or any other step fails.
+//   - The next world has different host names, ports or data directories.
+//
 // # Partitions
 //
 // Cuts are a set of address pairs in one nftables table of the bridge family, replaced in one

@@ -66,7 +66,7 @@ func (nw *network) startFilters(ctx context.Context) (hello agent.HostHello, err
 		tasks[i] = func() error {
 			l := nw.nodeLabels(agent.RoleFilter, n)
 			nw.filters[i], _, errs[i] = nw.agents.startAgent(ctx, backend.Spec{
-				Name: fmt.Sprintf("%s-filter%d", nw.prefix, i), Image: nw.agents.image, Labels: l,
+				Name: fmt.Sprintf("%s-filter%d", nw.shared, i), Image: nw.agents.image, Labels: l,
 				Env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: nw.bridge.Subnet.String()},
 				Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN"},
 			}, agent.RoleFilter, &hellos[i])
@@ -116,12 +116,4 @@ func (nw *network) onFilters(links []harness.Link, f func(filter *channel, own [
 		tasks = append(tasks, func() error { return f(filter, own) })
 	}
 	return all(tasks...)
-}
-
-func (nw *network) closeFilters() {
-	for _, c := range nw.filters {
-		if c != nil {
-			c.close()
-		}
-	}
 }

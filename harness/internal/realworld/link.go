@@ -70,7 +70,7 @@ func (nw *network) reattachLink(ctx context.Context, n *member) error {
 // attachLink gives a node's current network namespace an agent.
 func (nw *network) attachLink(ctx context.Context, n *member) error {
 	s := backend.Spec{
-		Name: fmt.Sprintf("%s-link%d", nw.prefix, n.number), Image: nw.agents.image,
+		Name: fmt.Sprintf("%s-link%d", nw.shared, n.number), Image: nw.agents.image,
 		Labels:  nw.nodeLabels(agent.RoleLink, n),
 		Env:     map[string]string{agent.EnvNetwork: nw.bridge.Subnet.String()},
 		Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN", "NET_RAW"},

@@ -67,7 +67,7 @@ func (p *processAgents) processAgent(c harness.Capability) (*channel, error) {
 	a.start.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), p.cfg.StartTimeout)
 		defer cancel()
-		s.Name = p.prefix + "-" + strings.ReplaceAll(string(c), " ", "-")
+		s.Name = p.shared + "-" + strings.ReplaceAll(string(c), " ", "-")
 		s.Image, s.Labels = p.agents.image, labels(p.run, agent.RoleProcess)
 		s.PID, s.HostUsers = backend.Host, true
 		if a.channel, a.err = p.startProcessAgent(ctx, s); a.err != nil {

@@ -30,7 +30,7 @@ func (rp *reaper) startReaper(ctx context.Context) error {
 	return rp.daemon.Guard(ctx, func(socket string) error {
 		var hello agent.ReaperHello
 		reaper, _, err := rp.agents.startAgent(ctx, backend.Spec{
-			Name: rp.prefix + "-reaper", Image: rp.agents.image, Labels: labels(rp.run, agent.RoleReaper),
+			Name: rp.shared + "-reaper", Image: rp.agents.image, Labels: labels(rp.run, agent.RoleReaper),
 			Env: map[string]string{agent.EnvRun: rp.run}, HostUsers: true, AutoRemove: true,
 			Binds: []backend.Bind{{Source: socket, Target: agent.EngineSocket}},
 		}, agent.RoleReaper, &hello)

@@ -29,7 +29,7 @@ func TestFailedHeartbeatNamesTheLostEngine(t *testing.T) {
 		cl := &cluster{runtime: lostEngine{}}
 		rp := &reaper{
 			cluster: cl, losses: l, agents: &agents{cluster: cl, losses: l},
-			agent: &channel{conn: brokenInput{}, pending: map[uint64]chan agent.Response{}},
+			agent: &channel{stream: &stream{conn: brokenInput{}, pending: map[uint64]chan agent.Response{}}},
 		}
 		rp.beat()
 		require.ErrorContains(t, l.err(), "the container engine does not respond")

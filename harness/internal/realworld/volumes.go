@@ -28,7 +28,12 @@ func diskRoot(c node.Container) string {
 }
 
 // volumeName returns the name of the volume at the root of a node's disk.
-func (ds *disks) volumeName(n *member) string { return fmt.Sprintf("%s-data%d", ds.prefix, n.number) }
+func (ds *disks) volumeName(n *member) string {
+	if ds.cfg.FaultyDisks { // The volume lasts as long as the disk agent.
+		return fmt.Sprintf("%s-data%d", ds.shared, n.number)
+	}
+	return fmt.Sprintf("%s-data%d", ds.prefix, n.number)
+}
 
 // dataVolumes returns a volume for each data directory, because an engine fills only whole volumes
 // from the image.

@@ -64,6 +64,11 @@ func Start(ctx context.Context, name string, cfg Config, open backend.Open) (*Wo
 	if err != nil {
 		return nil, err
 	}
+	return w.launch(ctx)
+}
+
+// launch brings a new world up, and removes it if that fails.
+func (w *World) launch(ctx context.Context) (*World, error) {
 	if err := w.startup.bringUp(ctx); err != nil {
 		if slices.ContainsFunc(w.nodes, w.logs.hasLog) {
 			err = harness.FailedStart(ctx, w, err)
@@ -85,11 +90,15 @@ func newWorld(ctx context.Context, name string, cfg Config, open backend.Open) (
 	if err != nil {
 		return nil, err
 	}
-	var id [4]byte
-	_, _ = rand.Read(id[:]) // never fails
-	w := compose(name, hex.EncodeToString(id[:]), cfg, runtime)
+	w := compose(name, newRunID(), cfg, runtime)
 	w.events.follow(ctx)
 	return w, nil
+}
+
+func newRunID() string {
+	var id [4]byte
+	_, _ = rand.Read(id[:]) // never fails
+	return hex.EncodeToString(id[:])
 }
 
 // Supports implements [harness.World].

@@ -13,17 +13,21 @@ type Resource interface {
 	Discard()
 }
 
+// maxIdle bounds the idle resources of a context, because each cluster occupies memory and a subnet.
+const maxIdle = 16
+
 type cache struct {
 	mu       sync.Mutex
 	idle     []Resource
 	released bool
+	discards sync.WaitGroup
 }
 
 type cacheKey struct{}
 
 // With returns a context that keeps resources until release is called. If ctx already does, release has no effect.
 func With(ctx context.Context) (_ context.Context, release func()) {
-	if ctx.Value(cacheKey{}) != nil {
+	if Enabled(ctx) {
 		return ctx, func() {}
 	}
 
@@ -35,46 +39,47 @@ func (c *cache) release() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	var discards sync.WaitGroup
 	for _, r := range c.idle {
-		discards.Go(r.Discard)
+		c.discards.Go(r.Discard)
 	}
-	discards.Wait()
+	c.discards.Wait()
 
 	c.idle = nil
 	c.released = true
 }
 
-// Keep offers a resource to later runs. If it returns false, the caller still owns the resource.
+// Enabled reports whether ctx derives from a result of [With].
+func Enabled(ctx context.Context) bool { return ctx.Value(cacheKey{}) != nil }
+
+// Keep offers a resource to later runs, and discards the oldest one if too many are idle. If it returns false, the
+// caller still owns the resource. The context must be [Enabled].
 func Keep(ctx context.Context, r Resource) bool {
-	c, ok := ctx.Value(cacheKey{}).(*cache)
-	if !ok {
+	c := ctx.Value(cacheKey{}).(*cache)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.released {
 		return false
 	}
 
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.released {
-		c.idle = append(c.idle, r)
+	c.idle = append(c.idle, r)
+	if len(c.idle) > maxIdle {
+		c.discards.Go(c.idle[0].Discard)
+		c.idle = slices.Delete(c.idle, 0, 1)
 	}
-	return !c.released
+	return true
 }
 
-// Take returns an idle resource that fits, or nil.
-func Take(ctx context.Context, fits func(Resource) bool) Resource {
-	c, ok := ctx.Value(cacheKey{}).(*cache)
-	if !ok {
-		return nil
-	}
-
+// Take returns the most recently used idle resource that fits. The context must be [Enabled].
+func Take[R Resource](ctx context.Context, fits func(R) bool) (none R, found bool) {
+	c := ctx.Value(cacheKey{}).(*cache)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	i := slices.IndexFunc(c.idle, fits)
-	if i < 0 {
-		return nil
-	}
 
-	r := c.idle[i]
-	c.idle = slices.Delete(c.idle, i, i+1)
-	return r
+	for i, idle := range slices.Backward(c.idle) {
+		if r, ok := idle.(R); ok && fits(r) {
+			c.idle = slices.Delete(c.idle, i, i+1)
+			return r, true
+		}
+	}
+	return none, false
 }

@@ -82,6 +82,8 @@ type Daemon interface {
 	RemoveLeftovers(ctx context.Context, logf Logf)
 	// RemoveLabelled removes the containers that have all of these labels, which include that of a run.
 	RemoveLabelled(ctx context.Context, labels map[string]string) error
+	// SweepUse removes the containers and volumes that one run has added to a warm cluster.
+	SweepUse(ctx context.Context, use string) error
 	// ImageVolumes returns the paths at which an image declares volumes, sorted.
 	ImageVolumes(ctx context.Context, ref string) ([]string, error)
 	// CPUTime returns the CPU time that a container has used since it started.

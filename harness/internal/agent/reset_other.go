@@ -1,0 +1,5 @@
+//go:build !linux
+
+package agent
+
+func prepareReset(player) func() error { return func() error { return errNotLinux } }
