@@ -41,8 +41,12 @@ func preemptionPoint(kind uint32, pc uintptr) {
 	var delay int64
 	sim_preempt(uint32(site), kind, &skip, &delay)
 	passesToSkip[site] = uint16(skip)
+
+	// A goroutine's first sleep allocates its timer. If that goroutine is starting a garbage collection, the allocation
+	// would start another, and wait for itself.
+	mustNotSleep := gp.timer == nil && work.startSema == 0
 	switch {
-	case delay == 0:
+	case delay == 0, delay > 0 && mustNotSleep:
 		Gosched()
 	case delay > 0:
 		timeSleep(delay)
