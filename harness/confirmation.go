@@ -64,12 +64,13 @@ func (v *recovery) awaits(o *uptime.Outage) bool {
 	if !v.requires(o.Service) {
 		return false
 	}
+	patience := int64(v.patience + 4*v.test.OpTimeout)
 	if o.OfNewKeys() {
 		_, repeatable := v.keyOf(o)
-		return repeatable && o.Calls >= 2
+		recurs := o.F == history.CAS && o.Calls >= 10
+		return recurs || (repeatable && o.Calls >= 2 && v.now()-max(o.Until, v.end) < 4*patience)
 	}
 
-	patience := int64(v.patience + 4*v.test.OpTimeout)
 	if o.Key != uptime.AnyKey && !movable(o.F) { // The load may have left the key for good.
 		unlikelyConflicts := o.Calls >= 10 || (o.Calls >= 3 && o.Until-o.To >= int64(v.test.OpTimeout))
 		return unlikelyConflicts && v.now()-o.Until < patience
@@ -94,8 +95,9 @@ func (v *recovery) keyFor(op gen.Op, node int) int32 {
 	for _, o := range v.services.Open {
 		providesContext := op.F == history.ReadAll && o.F == history.Write && o.Key != uptime.AnyKey
 		if (o.Node == node || o.FirstWrite()) && (o.F == op.F || providesContext) && v.awaits(o) {
-			key, _ := v.keyOf(o)
-			return key
+			if key, ok := v.keyOf(o); ok {
+				return key
+			}
 		}
 	}
 	return op.Key
@@ -105,6 +107,10 @@ func (v *recovery) keyFor(op gen.Op, node int) int32 {
 func (v *recovery) keyOf(o *uptime.Outage) (key int32, ok bool) {
 	if o.Key != uptime.AbsentKeys {
 		return o.Key, true
+	}
+
+	if o.F == history.CAS { // Only the generator can make one expect no value.
+		return 0, false
 	}
 
 	keys := len(v.test.Workload.Keys)
@@ -119,7 +125,7 @@ func (v *recovery) keyOf(o *uptime.Outage) (key int32, ok bool) {
 // spareAbsentKeys moves the load to a key that has a value while reads of absent keys fail. Its writes would
 // otherwise leave no such key.
 func (v *recovery) spareAbsentKeys(key int32) int32 {
-	needed := func(o *uptime.Outage) bool { return o.Key == uptime.AbsentKeys && v.awaits(o) }
+	needed := func(o *uptime.Outage) bool { return o.Key == uptime.AbsentKeys && o.F == history.Read && v.awaits(o) }
 	if !slices.ContainsFunc(v.services.Open, needed) {
 		return key
 	}

@@ -129,7 +129,7 @@ func (r recovery) doubt(t *uptime.Tracker, o *uptime.Outage, chance float64) str
 		return ""
 	}
 	if o.FirstWrite() {
-		return "; if it limits the number of keys, use fewer (--keys)"
+		return "; none had succeeded before, so this may be a limit of the store"
 	}
 	if t.ReachesLimit(o) {
 		return ", possibly by chance"

@@ -93,7 +93,9 @@ func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) 
 		case history.Read:
 			t.noteAbsentRead(id, index, op, faulty)
 		case history.Write, history.Add, history.Enqueue, history.Push, history.Send:
-			t.noteFirstWrite(id, index, op)
+			t.noteFirstWrite(id, op.Key, index, op)
+		case history.Delete, history.CAS:
+			t.noteFirstChange(id, index, op)
 		}
 
 		// A failure is attributed to a key only if the key has worked, and its node serves other keys.

@@ -59,6 +59,8 @@ func TestFailuresOfKeysWithoutAValue(t *testing.T) {
 	for _, f := range []failure{
 		{"register", "write", faulty.Error, onset{}, allNodes, fewKeys},
 		{"register", "write", faulty.Error, onset{Writes: 200}, allNodes, newKeys},
+		{"register", "delete", faulty.Error, onset{}, allNodes, fewKeys},
+		{"cas-register", "cas", faulty.Hang, onset{}, allNodes, fewKeys},
 		{"register", "read", faulty.Error, onset{Restart: true}, oneNode, newKeys},
 	} {
 		for _, frontEnd := range campaigns {
