@@ -233,6 +233,17 @@ func (l *plan) spare() int {
 	return n
 }
 
+// restartsUnderSkew reports whether the list asks, with nodes and times, for a crash in the middle of a clock fault.
+// The node then runs at both ends of the clock fault, where that is verified.
+func (l *plan) restartsUnderSkew(crash, skew *planned) bool {
+	explicit := func(p *planned, t harness.Traits) bool {
+		_, named := nodeTarget.In(l.specs[p.spec].draw())
+		return named && p.when.fixed() && l.specs[p.spec].Traits().Any(t)
+	}
+	inside := skew.at < crash.at && crash.end() < skew.end()
+	return inside && explicit(crash, harness.Kills) && explicit(skew, harness.SkewsClock)
+}
+
 // busy reports whether another episode prevents p from using a node.
 func (l *plan) busy(p *planned, node int) bool {
 	strikes := p.kind.On.ofNode()
@@ -242,7 +253,8 @@ func (l *plan) busy(p *planned, node int) bool {
 		if strikes && slices.Contains(c.Remove, node) && q.at < p.at+p.length+l.margin {
 			return true // the node is leaving or has left
 		}
-		if !l.near(p, q) || p.awaits(q) || q.awaits(p) || l.mayStack(p, q) || l.mayStack(q, p) {
+		if !l.near(p, q) || p.awaits(q) || q.awaits(p) || l.mayStack(p, q) || l.mayStack(q, p) ||
+			l.restartsUnderSkew(p, q) {
 			continue
 		}
 		switch _, procedure := q.fault.(harness.Procedure); {

@@ -69,6 +69,17 @@ func TestTimingsThatAreRefused(t *testing.T) {
 	}
 }
 
+func TestNamedNodeRestartsUnderSkew(t *testing.T) {
+	for _, list := range []string{"clock:jump:-5s:n0@0s-12s,kill:n0@3s-4s", "power:n0@3s-4s,clock:jump:n0@0s-12s"} {
+		episodes, err := scheduleOfList(1, list, time.Minute)
+		require.NoError(t, err)
+		require.Len(t, episodes, 2)
+	}
+
+	_, err := scheduleOfList(1, "clock:jump:n0@0s-4s,kill:n0@3s-5s", time.Minute)
+	require.ErrorContains(t, err, "cannot be scheduled", "a stopped node cannot show that its clock was healed")
+}
+
 func TestScheduleFile(t *testing.T) {
 	list, err := ListOf("\ufeff# a night\r\nat 5s for 10s partition majority\r\n\n  every\t2s kill:one # often\nat 0 for 1m disk eio sync")
 	require.NoError(t, err)
