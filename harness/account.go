@@ -63,7 +63,7 @@ type Account struct {
 	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
 	// for a run without faults, and unless the world is a [FileWatcher].
 	Disks []DiskUse `json:"disks,omitempty"`
-	// Sites are the sites that the nodes passed, if the world is a [SiteWorld]. Their times are on the
+	// Sites are the sites that the nodes passed, if the world is a [SiteCounter]. Their times are on the
 	// history's clock, and negative during the first start.
 	Sites []Site `json:"sites,omitempty"`
 	// Interrupted reports that the user or Options.Observe ended the run before its plan was

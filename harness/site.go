@@ -48,10 +48,12 @@ const (
 	Failpoint      SitePoint = "failpoint"     // a comment "// gofail: var NAME TYPE"
 )
 
-var sitePoints = []SitePoint{
+var filePoints = []SitePoint{
 	BeforeWrite, AfterWrite, BeforeTruncate, AfterTruncate, BeforeCreate, AfterCreate, BeforeRename, AfterRename,
-	BeforeRemove, AfterRemove, BeforeSync, AfterSync, AfterSend, BetweenSends, Failpoint,
+	BeforeRemove, AfterRemove, BeforeSync, AfterSync,
 }
+
+var sitePoints = slices.Concat(filePoints, []SitePoint{AfterSend, BetweenSends, Failpoint})
 
 // SitePattern is a [path.Match] pattern for the whole name of a [Site], in which * also matches slashes.
 // The empty pattern matches all sites.
@@ -82,6 +84,15 @@ func (p SitePattern) Validate() error {
 			"where POINT is one of %s", p, sitePoints)
 	}
 	return nil
+}
+
+// CheckFiles returns an error if the pattern can match only messages and failpoints, which a [SiteHolder] does not see.
+func (p SitePattern) CheckFiles() error {
+	if slices.ContainsFunc(filePoints, p.MayMatch) {
+		return nil
+	}
+	return fmt.Errorf("only the program world observes the site %s: use that world, "+
+		"or a file operation such as after-write/*", p)
 }
 
 // A SiteTrap crashes the first of some nodes that passes a site.
@@ -122,7 +133,24 @@ type SiteDelay struct {
 	Choose func(site string) time.Duration
 }
 
-// A SiteWorld is a [World] with [CanAimAtSites].
+// A SiteCounter is a [SiteWorld] or a [SiteHolder].
+type SiteCounter interface {
+	// Sites returns the sites that the nodes have passed so far, by name and node.
+	Sites() []Site
+}
+
+// A SiteHolder is a real [World] with [CanAimAtSites]. It observes only the sites of files. Killing a real process
+// takes time, so the world only holds the node at its site, and the caller then crashes it.
+type SiteHolder interface {
+	World
+	SiteCounter
+	// HoldAt arms a trap, calls armed, and returns the pass that triggers the trap, or nil. Unless the trap has a Lag,
+	// that call and the node's further changes and syncs block until it is killed or the Lease expires.
+	// Rare counts the passes of each node separately. Pass, Seed and Corrupt are ignored.
+	HoldAt(ctx context.Context, trap SiteTrap, armed func() error) (*SitePass, error)
+}
+
+// A SiteWorld is a simulated [World] with [CanAimAtSites].
 type SiteWorld interface {
 	World
 	// Sites returns the sites that the nodes have passed so far, by name and node.
@@ -134,8 +162,9 @@ type SiteWorld interface {
 	SetDelay(ctx context.Context, node int, d SiteDelay, lease time.Duration) error
 }
 
-// ErrNoSites is the error of worlds that lack [CanAimAtSites].
-var ErrNoSites = errors.New("only the program world observes the sites that a node passes: use that world, or a fault at a random time")
+// ErrNoSites is the error of worlds that lack [CanAimAtSites] or [CanDelayFailpoints].
+var ErrNoSites = errors.New("only the program world observes all sites that a node passes: " +
+	"use that world, or a fault at a random time")
 
 // isUnreached returns [PlannedFault.Unreached] for the result of [Triggered.Await].
 func isUnreached(f Fault) bool {
@@ -145,7 +174,7 @@ func isUnreached(f Fault) bool {
 
 // sites returns [Account.Sites].
 func (m *manifest) sites() []Site {
-	w, ok := m.world.(SiteWorld)
+	w, ok := m.world.(SiteCounter)
 	if !ok {
 		return nil
 	}

@@ -247,7 +247,8 @@ const (
 	CanInterruptBoot Capability = "interrupt boot"
 	// CanChooseMoment: the world is a [MomentKiller].
 	CanChooseMoment Capability = "choose moment"
-	// CanAimAtSites: the world is a [SiteWorld]. CanDelayFailpoints: its nodes also have failpoints.
+	// CanAimAtSites: the world is a [SiteWorld] or a [SiteHolder].
+	// CanDelayFailpoints: its nodes also have failpoints.
 	CanAimAtSites      Capability = "aim at sites"
 	CanDelayFailpoints Capability = "delay failpoints"
 	// CanSkewTimers: the monotonic clock can be changed.

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -183,26 +184,39 @@ func (c *SiteCrash) describe(nodes []int, lag time.Duration, site string) string
 // Nodes implements harness.Fault.
 func (c *SiteCrash) Nodes() []int { return c.Targets }
 
-func (c *SiteCrash) checkWorld(w harness.World) error { return w.Supports(harness.CanAimAtSites) }
+func (c *SiteCrash) checkWorld(w harness.World) error {
+	if _, holds := w.(harness.SiteHolder); holds {
+		return cmp.Or(c.checkHoldable(), w.Supports(harness.CanAimAtSites))
+	}
+	return w.Supports(harness.CanAimAtSites)
+}
 
 // Await implements harness.Triggered.
 func (c *SiteCrash) Await(
 	ctx context.Context, w harness.World, window, margin time.Duration,
 ) (harness.Fault, time.Duration) {
-	world, ok := w.(harness.SiteWorld)
+	counter, ok := w.(harness.SiteCounter)
 	if !ok {
 		return &missedCrash{SiteCrash: c, why: harness.ErrNoSites}, 0
 	}
-	before := c.passes(world)
-	crash, err := c.crash(ctx, world, window, margin)
+	before := c.passes(counter)
+
+	var crash *siteCrashed
+	err := harness.ErrNoSites
+	switch w := w.(type) {
+	case harness.SiteWorld:
+		crash, err = c.crash(ctx, w, window, margin)
+	case harness.SiteHolder:
+		crash, err = c.hold(ctx, w, window)
+	}
 	if err != nil {
-		return &missedCrash{SiteCrash: c, why: err, unreached: c.passes(world) == before}, 0
+		return &missedCrash{SiteCrash: c, why: err, unreached: c.passes(counter) == before}, 0
 	}
 	return crash, c.Down
 }
 
 // passes returns how often the targets have passed a matching site.
-func (c *SiteCrash) passes(w harness.SiteWorld) (count uint64) {
+func (c *SiteCrash) passes(w harness.SiteCounter) (count uint64) {
 	for _, s := range w.Sites() {
 		if slices.Contains(c.Targets, s.Node) && c.Site.Match(s.Name) {
 			count += s.Count
@@ -227,12 +241,17 @@ func (c *SiteCrash) crash(ctx context.Context, w harness.SiteWorld, window, marg
 	if felt != nil {
 		kill.felt = felt[slices.Index(c.Targets, pass.Node):][:1]
 	}
-	crash := &siteCrashed{Fault: &kill, kill: &kill, armed: c, pass: *pass, lag: time.Duration(w.Now() - pass.At)}
+	return c.crashed(kill, *pass, time.Duration(w.Now()-pass.At)), err
+}
+
+// crashed returns the fault that results from a pass.
+func (c *SiteCrash) crashed(kill Kill, pass harness.SitePass, lag time.Duration) *siteCrashed {
+	crash := &siteCrashed{Fault: &kill, kill: &kill, armed: c, pass: pass, lag: lag}
 	if c.Power {
 		power := &Power{Kill: kill, Loss: c.Loss, Files: c.Files}
 		crash.Fault, crash.kill = power, &power.Kill
 	}
-	return crash, err
+	return crash
 }
 
 func (c *SiteCrash) trap(nodes []int, patience, lease time.Duration) harness.SiteTrap {
@@ -321,7 +340,7 @@ func (m *missedCrash) Apply(context.Context, harness.World, time.Duration) error
 func (m *missedCrash) ProveApplied(context.Context, harness.World) (string, error) { return "", m.why }
 func (m *missedCrash) ProveInForce(context.Context, harness.World) (string, error) { return "", m.why }
 
-// siteCrashed is a SiteCrash that has crashed a node. It is verified and healed as a [Kill] or a [Power].
+// siteCrashed is a SiteCrash that a node has triggered. It is verified and healed as a [Kill] or a [Power].
 type siteCrashed struct {
 	harness.Fault
 	kill  *Kill // in Fault
@@ -339,6 +358,10 @@ func (c *siteCrashed) Variant() string { return c.armed.Variant() }
 func (c *siteCrashed) String() string  { return c.armed.describe(c.Nodes(), c.lag, c.pass.Site) }
 
 func (c *siteCrashed) Apply(ctx context.Context, w harness.World, lease time.Duration) (err error) {
+	if holder, ok := w.(harness.SiteHolder); ok {
+		return c.applyHeld(ctx, holder, lease)
+	}
+
 	if p, ok := c.Fault.(*Power); ok {
 		err = p.noteLostFiles(ctx, w)
 	}

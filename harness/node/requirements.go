@@ -45,7 +45,7 @@ func Requirement(c harness.Capability) string {
 func NeedsFaultyDisks(c harness.Capability) bool {
 	switch c {
 	case harness.CanLosePower, harness.CanChooseLoss, harness.CanDelayDisk, harness.CanFailDisk, harness.CanRot,
-		harness.CanIgnoreSyncs, harness.CanAlterDisk, harness.CanHangSyncs, harness.CanHangCalls:
+		harness.CanIgnoreSyncs, harness.CanAlterDisk, harness.CanHangSyncs, harness.CanHangCalls, harness.CanAimAtSites:
 		return true
 	}
 	return false

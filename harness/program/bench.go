@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/firstboot"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 )
 
@@ -47,10 +48,9 @@ func (b bench) Restore(ctx context.Context, s *crashpoint.State) error {
 	n.Install(saved.after(s.Crash))
 	n.initialized, n.started, n.upgraded, n.variants = true, true, saved.upgraded, saved.variants
 	// A crash during the recovery then has the number that its pass has in a whole run.
-	b.sites = siteTable{byKey: map[siteKey]*site{}, byName: map[string]*site{}}
+	b.sites = sites.Table{}
 	for name, passes := range saved.passes {
-		counted := &site{name: name, byNode: make([]harness.Site, len(b.nodes))}
-		counted.byNode[s.Node].Count, b.sites.byName[name] = passes, counted
+		b.sites.Named(name, len(b.nodes)).ByNode[s.Node].Count = passes
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/domain/fileclass"
@@ -58,10 +59,10 @@ func (w *World) record(to *crashpoint.Recording, origin int64) {
 }
 
 // pass records the states of new groups at a site that a node is passing.
-func (r *crashRecorder) pass(n *node, s *site, now int64) {
+func (r *crashRecorder) pass(n *node, s *sites.Counter, now int64) {
 	at := time.Duration(now - r.origin)
-	moment, operation, _ := strings.Cut(s.name, "-")
-	onDisk := moment == "before" || moment == "after" && !strings.HasPrefix(s.name, string(harness.AfterSend))
+	moment, operation, _ := strings.Cut(s.Name, "-")
+	onDisk := moment == "before" || moment == "after" && !strings.HasPrefix(s.Name, string(harness.AfterSend))
 	if !onDisk || at <= 0 || at > r.To || !n.started {
 		return
 	}
@@ -96,7 +97,7 @@ func (r *crashRecorder) pass(n *node, s *site, now int64) {
 		if saved == nil {
 			saved = r.save(n, now)
 		}
-		c.Node, c.Site, c.Pass = n.id, s.name, s.byNode[n.id].Count
+		c.Node, c.Site, c.Pass = n.id, s.Name, s.ByNode[n.id].Count
 		r.add(&crashpoint.State{Crash: c.Crash, At: at, Effect: c.kind + " " + c.effect, Disk: saved,
 			Hash: saved.after(c.Crash).Hash(), Damaged: damaged || c.Corrupt != ""})
 	}
@@ -150,8 +151,8 @@ func isStandard(function string) bool {
 func (r *crashRecorder) save(n *node, now int64) *savedDisk {
 	d := &savedDisk{image: n.Image(now), at: now, origin: r.origin, passes: map[string]uint64{},
 		upgraded: n.upgraded, variants: n.variants}
-	for name, s := range n.w.sites.byName {
-		d.passes[name] = s.byNode[n.id].Count
+	for name, s := range n.w.sites.ByName {
+		d.passes[name] = s.ByNode[n.id].Count
 	}
 	r.bytes += d.image.Compact()
 	return d
@@ -220,7 +221,7 @@ func (r *crashRecorder) classesOf(paths []string) []string {
 		if r.classes[p] == "" {
 			parts := strings.Split(fileclass.Of(path.Base(p), "\x00"), "\x00")
 			for i := range parts {
-				parts[i] = unlistable.ReplaceAllString(parts[i], "*")
+				parts[i] = sites.Unlistable.ReplaceAllString(parts[i], "*")
 			}
 			r.classes[p] = strings.Join(parts, "*")
 		}

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
@@ -23,26 +23,26 @@ const forTraps = ^uint64(1)
 type trap struct {
 	pattern harness.SitePattern
 	// fires decides whether a pass of a matching site triggers the trap.
-	fires func(n *node, s *site, now int64) bool
+	fires func(n *node, s *sites.Counter, now int64) bool
 	// holds means that the process stops at the site, so that the caller has to end it.
 	holds bool
 
-	matches map[*site]bool
+	matches map[*sites.Counter]bool
 	wake    func()
 	caught  *harness.SitePass
 }
 
 // pass returns the result of machine.Sites.Pass.
-func (t *trap) pass(n *node, s *site, now int64) (end func()) {
+func (t *trap) pass(n *node, s *sites.Counter, now int64) (end func()) {
 	matches, known := t.matches[s]
 	if !known {
-		matches = t.pattern.Match(s.name)
+		matches = t.pattern.Match(s.Name)
 		t.matches[s] = matches
 	}
 	if t.caught != nil || !matches || !t.fires(n, s, now) {
 		return nil
 	}
-	t.caught = &harness.SitePass{Node: n.id, Site: s.name, Count: s.byNode[n.id].Count, At: now}
+	t.caught = &harness.SitePass{Node: n.id, Site: s.Name, Count: s.ByNode[n.id].Count, At: now}
 	if t.holds {
 		return t.wake
 	}
@@ -71,7 +71,7 @@ func (w *World) await(ctx context.Context, t *trap, nodes []int, patience time.D
 			return ctx.Err()
 		}
 		defer task.Leave(c)
-		t.matches, t.wake = map[*site]bool{}, func() { w.loop.Wake(task) }
+		t.matches, t.wake = map[*sites.Counter]bool{}, func() { w.loop.Wake(task) }
 		for t.caught == nil && c.Err() == nil {
 			task.Park("a node to pass a site")
 		}
@@ -96,7 +96,7 @@ func (w *World) KillAt(ctx context.Context, nodes []int, at harness.Moment, pati
 	}
 	// Initially skip half of the moments. Otherwise the trap would always hit the first of a sequence.
 	choosy := w.loop.After(patience / 4)
-	t := &trap{pattern: harness.SitePattern(point + "/*"), holds: true, fires: func(_ *node, _ *site, now int64) bool {
+	t := &trap{pattern: harness.SitePattern(point + "/*"), holds: true, fires: func(_ *node, _ *sites.Counter, now int64) bool {
 		return now >= choosy || random.Chance(&w.trapRand, 0.5)
 	}}
 	err := w.await(ctx, t, nodes, patience)
@@ -118,13 +118,13 @@ func (w *World) CrashAt(ctx context.Context, c harness.SiteTrap) (*harness.SiteP
 		return nil, fmt.Errorf("program: %w", err)
 	}
 	removes := func(n *node) bool { return !c.Power || c.Loss == harness.LoseAny || n.Exposed(c.Loss) }
-	rarity := newRarity(&w.trapRand, w.cfg.Nodes, w.loop.Now(), c.Patience)
+	rarity := sites.NewRarity(&w.trapRand, w.cfg.Nodes, w.loop.Now(), c.Patience)
 	t := &trap{pattern: c.Site, holds: c.Lag <= 0}
-	t.fires = func(n *node, s *site, now int64) bool {
+	t.fires = func(n *node, s *sites.Counter, now int64) bool {
 		if c.Pass > 0 {
-			return s.byNode[n.id].Count == c.Pass
+			return s.ByNode[n.id].Count == c.Pass
 		}
-		return (!c.Rare || random.Chance(&w.trapRand, rarity.chance(s, now))) && removes(n)
+		return (!c.Rare || random.Chance(&w.trapRand, rarity.Chance(s, now))) && removes(n)
 	}
 	if err := w.await(ctx, t, c.Nodes, c.Patience); err != nil || t.caught == nil {
 		return nil, err
@@ -153,38 +153,4 @@ func (w *World) CrashAt(ctx context.Context, c harness.SiteTrap) (*harness.SiteP
 		return t.caught, nil
 	}
 	return t.caught, w.Kill(ctx, n.id, c.Lease)
-}
-
-// rarity gives the chance that a pass triggers a trap with [harness.SiteTrap.Rare].
-type rarity struct {
-	// first is the chance at a new site. A rare procedure, such as the installation of a snapshot, passes
-	// an unknown number of new sites in a row. This chance therefore varies between traps, so that some
-	// get far into the procedure.
-	first float64
-	// few is the number of passes up to which a site is new: about one for each node.
-	few float64
-	// From closing on all sites are about equally likely, and from closed on any pass triggers the trap.
-	closing, closed int64
-	armed           map[*site]float64 // passes since the trap was armed
-}
-
-func newRarity(r *rand.PCG, nodes int, now int64, patience time.Duration) *rarity {
-	end := now + int64(patience)
-	return &rarity{
-		first: 1 / float64(int(2)<<random.UpTo(r, 3)), few: float64(nodes + 1),
-		closing: end - int64(patience/8), closed: end - int64(patience/16), armed: map[*site]float64{},
-	}
-}
-
-// chance counts a pass. The third power keeps the sum over all passes of a frequent site small.
-func (r *rarity) chance(s *site, now int64) float64 {
-	r.armed[s]++
-	switch {
-	case now >= r.closed:
-		return 1
-	case now >= r.closing:
-		return 1 / r.armed[s]
-	}
-	novelty := min(1, r.few/float64(s.passes))
-	return r.first * novelty * novelty * novelty
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
@@ -43,7 +44,7 @@ type World struct {
 	wideArea         *distance.Network
 	tracer           *tracer // nil without Config.Trace
 	meters           *meters // nil: no code is counted
-	sites            siteTable
+	sites            sites.Table
 	trapRand         rand.PCG
 	crashPoints      *crashRecorder // nil: no states are recorded
 

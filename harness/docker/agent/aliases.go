@@ -307,9 +307,11 @@ type CutLink = agent.CutLink
 //		Seed    uint64            `json:"seed,omitempty"`
 //		Pausing bool              `json:"pausing,omitempty"`
 //		Ended   time.Time         `json:"ended,omitzero"` // by the engine's clock
+//		Now     int64             `json:"now,omitempty"`  // by the world's clock, which the times of sites use
 //
 //		DataDirs   []string           `json:"data_dirs,omitempty"` // Dir, or the directories below it that the node mounts
 //		Alteration harness.Alteration `json:"alteration,omitzero"`
+//		Trap       harness.SiteTrap   `json:"trap,omitzero"`
 //	}
 type DiskArgs = agent.DiskArgs
 

@@ -39,6 +39,11 @@ const (
 	OpLostFiles  = "lost-files"  // → []harness.LostFile
 	OpDiskHits   = "disk-hits"   // → harness.DiskHits, since the previous call
 
+	OpSites     = "sites"      // Now → []harness.Site
+	OpArm       = "arm"        // Trap, Now → nil: on the nodes of the trap, any of which identifies it afterwards
+	OpAwaitTrap = "await-trap" // → nil: waits until the trap is triggered or disarmed
+	OpDisarm    = "disarm"     // → *harness.SitePass
+
 	OpUnsupported = "unsupported" // → string: waits until any node makes a new kind of call that FUSE lacks
 )
 
@@ -51,7 +56,9 @@ type DiskArgs struct {
 	Seed    uint64            `json:"seed,omitempty"`
 	Pausing bool              `json:"pausing,omitempty"`
 	Ended   time.Time         `json:"ended,omitzero"` // by the engine's clock
+	Now     int64             `json:"now,omitempty"`  // by the world's clock, which the times of sites use
 
 	DataDirs   []string           `json:"data_dirs,omitempty"` // Dir, or the directories below it that the node mounts
 	Alteration harness.Alteration `json:"alteration,omitzero"`
+	Trap       harness.SiteTrap   `json:"trap,omitzero"`
 }

@@ -114,6 +114,14 @@ func (s *disks) handle(ctx context.Context, op string, raw json.RawMessage) (res
 			result = d.Probe()
 		case OpDiskFelt:
 			result = d.Felt()
+		case OpSites:
+			result = d.Sites(node, a.Now)
+		case OpArm:
+			faultfs.Arm(s.byNode, a.Trap, a.Now)
+		case OpAwaitTrap:
+			d.AwaitTrap(ctx)
+		case OpDisarm:
+			result = d.Disarm()
 		case OpRefused:
 			result = d.Refused(a.Ended)
 		default:

@@ -41,8 +41,9 @@ func (ds *disks) chooseDisks(ctx context.Context, s backend.Spec) (diskAgent, er
 		}
 		if m != node.FUSE {
 			limit := "with " + string(m) +
-				" the only disk fault is a power loss with random data loss; all others require FUSE"
-			d.limited = errors.New(strings.Join(append([]string{limit}, failures...), "; "))
+				" the only disk fault is a power loss with random data loss; all others, and sites, require FUSE"
+				// With this error, a campaign omits the runs that need more.
+			d.limited = fmt.Errorf("%s (%w)", strings.Join(append([]string{limit}, failures...), "; "), errors.ErrUnsupported)
 			ds.cfg.Logf("%v", d.limited)
 		}
 		return d, nil

@@ -196,6 +196,10 @@
 //   - O_TMPFILE and extended attributes other than user.* are unsupported. A rollback leaves the
 //     attributes of existing directories alone. fstat of a removed directory fails with ESTALE.
 //
+// The FUSE disk also counts the sites of files. When a node triggers a trap, that call and all its further changes and
+// syncs block until it is killed. Its other threads can still send messages, write to mapped memory, change modes and
+// times, and call sync(2). Mapped writes and unlinked files have no sites, and a write that the kernel splits has several.
+//
 // The FUSE disk is tested with Go programs, and has been tried with SQLite in WAL and journal
 // modes.
 //

@@ -121,7 +121,7 @@ func (w *World) Supports(c harness.Capability) error {
 		return cmp.Or(w.network.clientsErr(), w.network.countErr) // no probe can stand in for the counts
 	case harness.CanChooseMoment:
 		return harness.ErrNoMoments
-	case harness.CanAimAtSites, harness.CanDelayFailpoints:
+	case harness.CanDelayFailpoints:
 		return harness.ErrNoSites
 	case harness.CanInterruptBoot:
 		return harness.ErrNoBootFaults

@@ -5,6 +5,8 @@ import (
 	"context"
 	"sync"
 
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -69,6 +71,13 @@ func (h *hunter) aimedAt(number, first, every int) (lead, bool) {
 
 // probe makes and enters a probe of the planner. One with a violation becomes the next run of the hunt.
 func (h *hunter) probe(ctx context.Context, probe planner.Run) {
+	// In real time these probes would take the time of the required scenarios, which come after them.
+	if probe.Spec.CountSites {
+		steps := ledger.Part(campaign.ScopeOf(&h.Base), ledger.Feature, "crashes at each step of a compaction")
+		h.aimedPlan.Plan(steps, ledger.Plan{Obstacle: "in real time, Go tests and nightly runs have them"})
+		return
+	}
+
 	o, out := h.observeWith(ctx, probe.Spec, h.Run)
 	result := probe.Classify(ctx, out, o.err)
 	probe.Learn(&result)

@@ -44,11 +44,11 @@ func (realStrategy) pool(w *swarm, possible []nemesis.Spec) pool {
 		p.targets = []string{"", "", "leader"}
 	}
 	possible = slices.DeleteFunc(possible, func(f nemesis.Spec) bool {
-		return !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced)
+		return !w.storesFiles && f.Traits().Any(harness.OnFiles|harness.LosesUnsynced|harness.AtSite)
 	})
 	p.addAll(possible, func(f nemesis.Spec) bool {
 		unpromised := p.notDurable != nil && f.Traits().Any(harness.OnFiles)
-		return unpromised || f.Traits().Any(harness.NotHunted) || (w.survivable && disablesMajority(f))
+		return unpromised || f.Traits().Any(harness.NotHunted|harness.AtSite) || (w.survivable && disablesMajority(f))
 	})
 	return p
 }

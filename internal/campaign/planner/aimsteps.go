@@ -110,6 +110,10 @@ func (a *aimer) possible(s experiment.Spec, f nemesis.Spec) bool {
 	if _, permitted := a.originsOf(f); !permitted {
 		return false
 	}
+	// Unlike a plain kill, one at a site needs faulty disks in real time.
+	if f.Traits().Any(harness.AtSite) && experiment.CheckDefault(a.Spec, f) != nil {
+		return false
+	}
 	f.When = nemesis.Timing{To: s.During, Rounds: 1}
 	s.Nemesis, s.Claims = nemesis.List([]nemesis.Spec{f}), a.wanted
 	return resolves(&s)

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // mostSteps bounds the sites that get runs of their own.
@@ -20,6 +21,13 @@ const compactOften = "make it compact about every 200 writes"
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
 func (p *prober) probeSteps() {
 	a := p.aimer(0, Abilities{})
+	if why := experiment.CheckDefault(p.Spec, nemesis.Spec{Kind: "kill", Variant: "rare"}); why != nil {
+		if a.wholeKind("kill") != nil || a.wholeKind("power") != nil {
+			p.lacks("crashes at file operations", why.Error())
+		}
+		return
+	}
+
 	probed := map[catalogue.Procedure]bool{}
 	for i, e := range catalogue.Aimed(p.Spec.World) {
 		if e.Sites == "" || probed[e.During] {
@@ -47,12 +55,20 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
 	// If the setting leaves out a variant, the probe uses the first of the others.
 	s.Nemesis, _, _ = strings.Cut(setting.Felt(s.Nemesis), ",")
+	s.CountSites = !experiment.Simulated(s.World)
+
 	name := string(of)
 	entry := probeEntry(name+"-probe", "The run records the file operations of a "+name+".")
 	learn := func(r *Result) {
-		if !p.has("crashes at each step of a "+name, r) {
+		feature := "crashes at each step of a " + name
+		if !p.has(feature, r) {
 			return
 		}
+		if s.CountSites && len(r.Outcome.Run.Account.Sites) == 0 {
+			p.lacks(feature, "no file operation was observed, which requires FUSE and files in the data directory")
+			return
+		}
+
 		faults, started := r.Outcome.Run.History.Faults, firstService(r.Outcome.Run.History)
 		unrelated := func(site harness.Site) bool {
 			if len(faults) == 0 {

@@ -45,6 +45,29 @@ func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 	require.Empty(t, r.Probes(new(ledger.Ledger), new(Abilities)))
 }
 
+func TestRealWorldsHaveOnlyFileSites(t *testing.T) {
+	for list, possible := range map[string]bool{
+		"power:rare":                     true,
+		"kill:site=after-*:again=*/log":  true,
+		"kill:site=after-send/*":         false,
+		"kill:rare:again=failpoint/open": false,
+	} {
+		s := reference(experiment.Local, list)
+		require.Equal(t, possible, resolves(&s), list)
+	}
+}
+
+func TestRealProbesCountSites(t *testing.T) {
+	r := Request{Spec: reference(experiment.Local, "kill,power,partition")}
+	var counting []string
+	for _, run := range r.Probes(new(ledger.Ledger), new(Abilities)) {
+		if run.Spec.CountSites {
+			counting = append(counting, run.Entry.Name)
+		}
+	}
+	require.ElementsMatch(t, []string{"compaction-probe", "recovery-probe", "failover-probe"}, counting)
+}
+
 func TestCompactionSteps(t *testing.T) {
 	write := harness.Site{Name: "after-write/log"}
 	rename := harness.Site{Name: "after-rename/log"}

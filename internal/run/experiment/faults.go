@@ -150,6 +150,9 @@ func (w *World) checkFault(system harness.System, f nemesis.Spec) (err error) {
 	default:
 		err = w.supports(system, needs)
 	}
+	if err == nil && !w.Simulated {
+		err = f.CheckFileSites()
+	}
 	if err != nil {
 		return &faultError{f, err}
 	}

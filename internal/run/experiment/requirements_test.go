@@ -29,7 +29,7 @@ func TestRequirementsAreThoseOfTheDocumentation(t *testing.T) {
 			continue // it needs nothing from the kernel
 		}
 		onlySimulated := a.Fault.Needs() == harness.CanSkewTimers || a.Fault.Needs() == harness.CanChooseMoment ||
-			a.Fault.Needs() == harness.CanAimAtSites || a.Fault.Needs() == harness.CanDelayFailpoints
+			a.Fault.Needs() == harness.CanDelayFailpoints
 		require.Equal(t, onlySimulated, a.Requirement() == "", "docker.Requirement of %s", a.Fault)
 		for _, name := range names.FindAllString(a.Requirement(), -1) {
 			require.True(t, strings.Contains(string(docs), name), "%s needs %s", a.Fault, name)

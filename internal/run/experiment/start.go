@@ -26,7 +26,10 @@ func (r *Run) spares() int { return nemesis.Spares(r.spec.Nodes, r.schedule) }
 
 // needs reports whether a fault of the schedule needs a capability that matches.
 func (r *Run) needs(match func(harness.Capability) bool) bool {
-	return slices.ContainsFunc(r.schedule, func(e harness.Episode) bool { return match(nemesis.SpecOf(e.Fault).Needs()) })
+	return slices.ContainsFunc(r.schedule, func(e harness.Episode) bool {
+		_, atSite := e.Fault.(*nemesis.SiteCrash) // SpecOf omits the option site=.
+		return match(nemesis.SpecOf(e.Fault).Needs()) || (atSite && match(harness.CanAimAtSites))
+	})
 }
 
 func (r *Run) startSim(_ context.Context, o startOptions) (harness.World, error) {
@@ -96,7 +99,8 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 
 func (r *Run) startProcesses(ctx context.Context, o startOptions) (harness.World, error) {
 	config := r.processConfig()
-	config.FaultyDisks, config.Logf = r.needs(node.NeedsFaultyDisks), o.Logf
+	config.FaultyDisks = r.spec.CountSites || r.needs(node.NeedsFaultyDisks)
+	config.Logf = o.Logf
 	return r.world.processes().Start(ctx, config)
 }
 

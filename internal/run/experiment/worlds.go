@@ -150,7 +150,7 @@ func kernelSupports(where string) func(harness.System, harness.Capability) error
 		if c == harness.CanInterruptBoot {
 			return harness.ErrNoBootFaults
 		}
-		if c == harness.CanAimAtSites || c == harness.CanDelayFailpoints {
+		if c == harness.CanDelayFailpoints {
 			return harness.ErrNoSites
 		}
 		if c == harness.CanSkewTimers || c == harness.CanChooseMoment {

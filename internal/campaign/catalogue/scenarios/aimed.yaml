@@ -610,8 +610,10 @@
     - heal behind
     - await read-back
 
-- <<: *unsynced-replacement
+- &interrupted-recovery
+  <<: *unsynced-replacement
   name: interrupted-recovery
+  worlds: [program]
   doc: A node crashes again while it rewrites its files after a crash, and no other replica can repair it.
   sites: "*"
   during: recovery
@@ -625,6 +627,18 @@
     - heal behind
     - await read-back
   load: {rate: 20, burst: 5, keys: 40, reads: 0.2}
+
+- <<: *interrupted-recovery
+  worlds: [docker, local] # which have only the sites of files
+  steps:
+    - *behind
+    - await 40-writes
+    - inject kill:part=lead:site=after-*:again=* as crash
+    - await hit
+    - *ahead
+    - heal crash
+    - heal behind
+    - await read-back
 
 - <<: *unsynced-replacement
   name: interrupted-failover

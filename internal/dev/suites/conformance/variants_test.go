@@ -21,10 +21,11 @@ type variant struct {
 }
 
 var (
-	stateMachines = []string{"sim"}
-	simulators    = []string{"sim", "program"}
-	withoutSites  = []string{"sim", "docker", "local"}
-	realKernels   = []string{"docker", "local"}
+	stateMachines     = []string{"sim"}
+	simulators        = []string{"sim", "program"}
+	withoutSites      = []string{"sim"}
+	withoutFailpoints = []string{"sim", "docker", "local"}
+	realKernels       = []string{"docker", "local"}
 )
 
 var variants = []variant{
@@ -68,7 +69,7 @@ var variants = []variant{
 	{spec: "pause:majority", body: of(pause)},
 	{spec: "pause:all", body: of(pause)},
 	{spec: "pause:sigstop", body: of(pause)},
-	{spec: "pause:failpoint:site=*/get:20ms", body: of(failpointDelay), refusedBy: withoutSites},
+	{spec: "pause:failpoint:site=*/get:20ms", body: of(failpointDelay), refusedBy: withoutFailpoints},
 
 	{spec: "clock:jump", body: of(jump)},
 	{spec: "clock:drift", body: of(drift)},

@@ -21,7 +21,7 @@ import (
 const Members = "join,leave,replace"
 
 // simulatedOnly are the faults that no real machine has.
-const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending,kill:rare,power:rare,pause:failpoint"
+const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending,pause:failpoint"
 
 // alike are variants that differ from another one of their kind only in their targets.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}

@@ -194,7 +194,7 @@ func (n *node) Create(
 		return nil, nil, 0, errno
 	}
 	var f fs.FileHandle
-	child, errno := n.add(name, func() (child *fs.Inode, errno syscall.Errno) {
+	child, errno := n.add(ctx, name, func() (child *fs.Inode, errno syscall.Errno) {
 		child, f, _, errno = n.LoopbackNode.Create(ctx, name, syscall.O_RDWR|syscall.O_EXCL, mode, out)
 		return child, errno
 	})
@@ -214,7 +214,7 @@ func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.En
 	if errno := n.admit(harness.DiskAllocate, name, harness.NoOffset); errno != fs.OK {
 		return nil, errno
 	}
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
+	return n.add(ctx, name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
 }
 
 func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
@@ -259,6 +259,11 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, off int6
 	if errno := n.admitLocked(harness.DiskWrite, "", off); errno != fs.OK || len(data) == 0 {
 		return 0, errno
 	}
+	file := n.self().Path()
+	if errno := d.pass(ctx, harness.BeforeWrite, file); errno != fs.OK {
+		return 0, errno
+	}
+
 	size, err := h.size()
 	if err != nil {
 		return 0, fs.ToErrno(err)
@@ -274,6 +279,7 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, off int6
 	}
 	written, err := u.write(data, off, size)
 	d.Files.wrote(h.ino, written, func() string { return n.Path(n.Root()) })
+	_ = d.pass(ctx, harness.AfterWrite, file)
 	return uint32(written), fs.ToErrno(err)
 }
 
@@ -295,6 +301,22 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 	if errno := n.admitLocked(harness.DiskWrite, "", int64(size)); errno != fs.OK {
 		return errno
 	}
+	from, err := f.(*handle).size()
+	if err != nil {
+		return fs.ToErrno(err)
+	}
+
+	if from > 0 || size > 0 { // As in the program world, O_TRUNC of an empty file is not a site.
+		file := n.self().Path()
+		if errno := d.pass(ctx, harness.BeforeTruncate, file); errno != fs.OK {
+			return errno
+		}
+		if int64(size) < from {
+			d.sites.Find(harness.BeforeTruncate, file, 1).ByNode[0].Shrinks = true
+		}
+		defer d.pass(ctx, harness.AfterTruncate, file)
+	}
+
 	if err := d.resizing(f.(*handle), int64(size)); err != nil {
 		return fs.ToErrno(err)
 	}
@@ -314,10 +336,13 @@ func (d *Disk) resizing(h *handle, to int64) error {
 	return u.resizing(from, to)
 }
 
-func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, mode uint32) syscall.Errno {
+func (n *node) Allocate(ctx context.Context, f fs.FileHandle, off, length uint64, mode uint32) syscall.Errno {
 	d, h, from, to := n.disk, f.(*handle), int64(off), int64(off+length)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if errno := d.awaitThaw(ctx); errno != fs.OK {
+		return errno
+	}
 	if errno := n.admitLocked(harness.DiskWrite, "", from); errno != fs.OK {
 		return errno
 	}
@@ -354,6 +379,11 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall
 	if errno := n.hang(ctx, harness.DiskSync, harness.NoOffset); errno != fs.OK {
 		return errno
 	}
+	file := n.self().Path()
+	if errno := d.pass(ctx, harness.BeforeSync, file); errno != fs.OK {
+		return errno
+	}
+
 	d.spring()
 	began := time.Now()
 	delay := func() time.Duration { return d.model.Delay(n.self()) }
@@ -363,6 +393,12 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall
 	case killed(ctx):
 		return syscall.EINTR
 	}
+	// Another thread may have reached a site during the wait.
+	if errno := d.awaitThaw(ctx); errno != fs.OK {
+		return errno
+	}
+	defer d.pass(ctx, harness.AfterSync, file)
+
 	errno := n.admitLocked(harness.DiskSync, "", harness.NoOffset)
 	if errno == fs.OK && d.model.IgnoreSync(n.self()) {
 		return fs.OK

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 )
 
 const (
@@ -39,6 +41,7 @@ type Disk struct {
 	sentinel            *sentinel    // of the latest mount
 	server              *fuse.Server // nil: it is not mounted
 	cache               pageCache
+	trap                atomic.Pointer[armedTrap] // the latest, which may have ended
 
 	mu      sync.Mutex
 	dir     string              // where the node sees it
@@ -56,6 +59,9 @@ type Disk struct {
 	cached  int // corrupted pages whose intact copy the kernel may still serve
 
 	unmounting bool
+
+	sites       sites.Table // of this node alone
+	frozenUntil time.Time   // the end of the lease of a triggered trap
 }
 
 // A refusal is the latest error that a fault has given to the node's process.
@@ -80,6 +86,7 @@ func New(backing, mountpoint string) *Disk {
 func (d *Disk) Mount(dir string) error {
 	d.mu.Lock()
 	d.dir, d.refused, d.held = dir, refusal{}, time.Time{}
+	d.frozenUntil = time.Time{}
 	d.wake()
 	d.mu.Unlock()
 	if d.server != nil {
@@ -187,6 +194,9 @@ func (d *Disk) ageIfDue() {
 
 // age writes back what is old enough.
 func (d *Disk) age() {
+	if d.frozen() { // The crash must find the disk as it was at the site.
+		return
+	}
 	d.aged = time.Now()
 	d.commit(d.aged.Add(-disk.WriteBack))
 }

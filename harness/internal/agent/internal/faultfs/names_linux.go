@@ -276,7 +276,7 @@ func (n *node) inode() uint64 {
 	return n.StableAttr().Ino
 }
 
-func (n *node) change(c nameChange, do func() syscall.Errno) syscall.Errno {
+func (n *node) change(ctx context.Context, c nameChange, do func() syscall.Errno) syscall.Errno {
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -284,12 +284,24 @@ func (n *node) change(c nameChange, do func() syscall.Errno) syscall.Errno {
 	for _, path := range c.backingPaths() {
 		c.seen = append(c.seen, filepath.Join(d.dir, strings.TrimPrefix(path, d.backing)))
 	}
-	return d.names.record(c, do)
+
+	before, after := c.points()
+	file := c.seen[len(c.seen)-1] // The sites of a rename have the new name.
+	if errno := d.pass(ctx, before, file); errno != fs.OK {
+		return errno
+	}
+	if errno := d.names.record(c, do); errno != fs.OK {
+		return errno
+	}
+	_ = d.pass(ctx, after, file)
+	return fs.OK
 }
 
 // add is change for a call that makes a name.
-func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs.Inode, errno syscall.Errno) {
-	errno = n.change(nameChange{to: n.backingOf(name)}, func() syscall.Errno {
+func (n *node) add(
+	ctx context.Context, name string, do func() (*fs.Inode, syscall.Errno),
+) (child *fs.Inode, errno syscall.Errno) {
+	errno = n.change(ctx, nameChange{to: n.backingOf(name)}, func() syscall.Errno {
 		child, errno = do()
 		return errno
 	})
@@ -297,26 +309,26 @@ func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs
 }
 
 func (n *node) Mknod(ctx context.Context, name string, mode, dev uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, dev, out) })
+	return n.add(ctx, name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, dev, out) })
 }
 
 func (n *node) Symlink(ctx context.Context, target, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, target, name, out) })
+	return n.add(ctx, name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, target, name, out) })
 }
 
 func (n *node) Link(ctx context.Context, target fs.InodeEmbedder, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, target, name, out) })
+	return n.add(ctx, name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, target, name, out) })
 }
 
 func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
-	return n.change(nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
+	return n.change(ctx, nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
 }
 
 func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
-	return n.change(nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
+	return n.change(ctx, nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
 }
 
 func (n *node) Rename(ctx context.Context, name string, dir fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
 	c := nameChange{from: n.backingOf(name), to: dir.(*node).backingOf(newName), exchange: flags&unix.RENAME_EXCHANGE != 0}
-	return n.change(c, func() syscall.Errno { return n.LoopbackNode.Rename(ctx, name, dir, newName, flags) })
+	return n.change(ctx, c, func() syscall.Errno { return n.LoopbackNode.Rename(ctx, name, dir, newName, flags) })
 }

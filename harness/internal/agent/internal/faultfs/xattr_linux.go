@@ -119,8 +119,8 @@ func (n *node) Listxattr(_ context.Context, into []byte) (uint32, syscall.Errno)
 	return uint32(len(names)), errno
 }
 
-func (n *node) Setxattr(_ context.Context, name string, value []byte, flags uint32) syscall.Errno {
-	errno := n.changeXattr(name, func(path string) error { return unix.Setxattr(path, name, value, int(flags)) })
+func (n *node) Setxattr(ctx context.Context, name string, value []byte, flags uint32) syscall.Errno {
+	errno := n.changeXattr(ctx, name, func(path string) error { return unix.Setxattr(path, name, value, int(flags)) })
 	if errno == fs.OK {
 		n.disk.Files.wrote(n.inode(), len(name)+len(value), func() string { return n.Path(n.Root()) })
 	}
@@ -128,18 +128,21 @@ func (n *node) Setxattr(_ context.Context, name string, value []byte, flags uint
 	return n.disk.noteUnsupported(fmt.Sprintf("setxattr in the namespace %q", space), errno)
 }
 
-func (n *node) Removexattr(_ context.Context, name string) syscall.Errno {
-	return n.changeXattr(name, func(path string) error { return unix.Removexattr(path, name) })
+func (n *node) Removexattr(ctx context.Context, name string) syscall.Errno {
+	return n.changeXattr(ctx, name, func(path string) error { return unix.Removexattr(path, name) })
 }
 
 // changeXattr changes an attribute by calling do, and adds the change to the journal of names.
-func (n *node) changeXattr(name string, do func(path string) error) syscall.Errno {
+func (n *node) changeXattr(ctx context.Context, name string, do func(path string) error) syscall.Errno {
 	if !strings.HasPrefix(name, userSpace) {
 		return syscall.EOPNOTSUPP
 	}
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if errno := d.awaitThaw(ctx); errno != fs.OK {
+		return errno
+	}
 	if errno := n.admitLocked(harness.DiskWrite, "", harness.NoOffset); errno != fs.OK {
 		return errno
 	}
