@@ -31,6 +31,7 @@ func warmScope(t *testing.T) func(docker.Config) *docker.World {
 		if cfg.System == nil {
 			cfg.System = testSystem{}
 		}
+		cfg.Logf = t.Logf
 		w, err := docker.Start(ctx, cfg)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, w.Close(ctx)) })
@@ -115,6 +116,30 @@ func requireFresh(t *testing.T, w *docker.World, links []harness.Link) {
 	require.NoError(t, err, "no rule is left")
 }
 
+// The engine must fill and own a reused volume as it does a new one. Init fails if its file exists.
+func TestWarmDisksAreInitializedAgain(t *testing.T) {
+	t.Parallel()
+	start := warmScope(t)
+
+	var runs []string
+	for _, user := range []string{"1000", "1001"} {
+		system := adjustedSystem{adjust: func(c *docker.Container) {
+			c.User = user
+			c.Init = []string{"/testnode", "prepare", "/data"}
+			c.ExtraDataDirs = []string{"/var/wal"}
+		}}
+		w := start(docker.Config{Nodes: 1, System: system, FaultyDisks: true, DiskMechanism: docker.FUSE})
+		runs = append(runs, w.Run())
+
+		_, err := get(t.Context(), w.Addr(0), "/file", url.Values{"path": {"/var/wal/old"}})
+		require.ErrorContains(t, err, "no such file")
+		_, err = get(t.Context(), w.Addr(0), "/file", url.Values{"path": {"/var/wal/old"}, "value": {"old"}})
+		require.NoError(t, err)
+		require.NoError(t, w.Close(t.Context()))
+	}
+	require.Equal(t, runs[0], runs[1])
+}
+
 // adjustedSystem is the test system with a different container.
 type adjustedSystem struct {
 	testSystem
@@ -138,6 +163,12 @@ func TestWarmClusterIsDiscarded(t *testing.T) {
 	requireLoss(t, lost, false)
 	require.NoError(t, lost.Close(ctx))
 	require.Empty(t, leftOf(t, lost.Run()), "after a loss")
+
+	edited := start(plain)
+	_, err := get(ctx, edited.Addr(0), "/file", url.Values{"path": {"/etc/hosts"}, "value": {"# edited"}})
+	require.NoError(t, err)
+	require.NoError(t, edited.Close(ctx))
+	require.Empty(t, leftOf(t, edited.Run()), "after a change to a file of the holder")
 
 	idle := start(plain)
 	require.NoError(t, idle.Close(ctx))
