@@ -64,10 +64,6 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 
 // prepareImage finds or builds the agents' image.
 func (ag *agents) prepareImage(ctx context.Context) error {
-	if ag.reused() {
-		return nil
-	}
-
 	image, err := AgentImage(ctx, ag.traits.Arch)
 	if err != nil {
 		return err

@@ -75,7 +75,6 @@ func (wc *warmCluster) startWorld(ctx context.Context, name string, cfg Config) 
 	w.prefix = cfg.Name + "-" + w.use
 	w.shared = "assay-" + wc.run
 	w.bridge = wc.bridge
-	w.agents.image = wc.agentImage
 	w.events.follow(ctx)
 	return w.launch(ctx)
 }
@@ -121,7 +120,6 @@ func (w *World) recycle(ctx context.Context) bool {
 	}
 
 	w.warm.bridge = w.bridge
-	w.warm.agentImage = w.agents.image
 	w.warm.layout = w.layout()
 	return warm.Keep(w.warm.scope, w.warm)
 }

@@ -25,9 +25,8 @@ type warmCluster struct {
 	uses   int
 
 	// The first world sets these.
-	agentImage string
-	bridge     backend.Network
-	layout     string // see [cluster.layout]
+	bridge backend.Network
+	layout string // see [cluster.layout]
 
 	hasDisks bool        // it has a disk agent
 	damaged  atomic.Bool // the start of an agent has failed, and may have left its container
