@@ -74,3 +74,15 @@ func TestCrashEndsTheWaitForRecovery(t *testing.T) {
 	require.Less(t, out.History.End(), int64(time.Minute))
 	requireOnlyBroken(t, verdicts, checkers.NoCrash)
 }
+
+func TestUnjudgedWaitsAreSkipped(t *testing.T) {
+	for _, system := range []forgetful{{}, {opaque: true}, {diverges: true}} {
+		out, verdicts := judged(t, system, harness.Options{}, func(test *harness.Test) {
+			test.Workload.Generator = gen.Rate(200, mix())
+			test.Unjudged = []harness.Wait{harness.WaitReads}
+		})
+		require.Equal(t, system.diverges, verdicts[checkers.Converges] == checkers.Broken)
+		require.Equal(t, harness.WaitReads, out.Account.CutShort)
+		require.Equal(t, checkers.Unknown, verdicts[checkers.NoLostWrites])
+	}
+}

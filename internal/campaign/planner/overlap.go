@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/workpool"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
@@ -47,8 +48,9 @@ func (p *Plan) repeatAlone(run Run, r *Result) {
 	p.shared.running--
 
 	run.alone = true
-	if r.Err != nil && !p.Optional { // The error may be real, so the campaign must not hold without the repetition.
+	if r.Err != nil { // The error may be real, so the campaign must not hold without the repetition.
 		run.Priority = Needed
+		p.ledger.Plan(run.series, ledger.Plan{Needed: true})
 	}
 	p.spoiled = append(p.spoiled, run)
 }
