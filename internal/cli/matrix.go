@@ -129,7 +129,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes = cfg.DefaultMixes([]matrix.Mix{matrix.MixOf("all")})
 				}
-				say.line("runs %s: about %s in total and up to 4 per row for aimed runs, or less if several fit at once",
+				say.line("runs %s: about %s in total and up to 8 per row for aimed runs, or less if several fit at once",
 					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(format, verbose)

@@ -28,7 +28,7 @@ func (k *test) request() planner.Request {
 	case k.short():
 		r.Limit, r.Flexible = "of -short", k.flags.runs == 0
 	case k.brief():
-		r.Limit = "they need more time (add -assay.for=10m)"
+		r.Limit = "they need more time (add -assay.for)"
 	}
 	return r
 }

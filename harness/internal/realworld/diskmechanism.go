@@ -42,7 +42,8 @@ func (ds *disks) chooseDisks(ctx context.Context, s backend.Spec) (diskAgent, er
 		if m != node.FUSE {
 			limit := "with " + string(m) +
 				" the only disk fault is a power loss with random data loss; all others, and sites, require FUSE"
-				// With this error, a campaign omits the runs that need more.
+
+			// With this error, a campaign omits the runs that need more.
 			d.limited = fmt.Errorf("%s (%w)", strings.Join(append([]string{limit}, failures...), "; "), errors.ErrUnsupported)
 			ds.cfg.Logf("%v", d.limited)
 		}

@@ -41,7 +41,7 @@ func TestInterrupted(t *testing.T) {
 	require.Equal(t, results.ExitInterrupted, m.ExitStatus())
 	require.DirExists(t, m.Rows[0].Cells[0].Path)
 	require.Equal(t, "one-one", m.Prices.Rows[0].Name)
-	require.Zero(t, m.Rows[3].Cells[0].Runs, "the settings come one after the other")
+	require.Equal(t, 1, m.Rows[3].Cells[0].Runs, "every cell has a run before any row is completed")
 }
 
 // What the first run of all cannot even begin with, the others would lack too.
