@@ -15,8 +15,8 @@ import (
 // Runs in real time overlap, and may then take resources from each other. Such a run is not entered, but repeated
 // alone. A run with a violation or an anomaly is always entered: the checkers withdraw those that overload explains.
 
-// spoiled reports whether other runs may have kept a run from a verdict.
-func spoiled(ctx context.Context, run *Run, r *Result) bool {
+// disturbed reports whether other runs may have kept a run from a verdict.
+func disturbed(ctx context.Context, run *Run, r *Result) bool {
 	if !workpool.Overlapped(ctx) || r.Unexplained != "" {
 		return false
 	}
@@ -42,7 +42,7 @@ func overloaded(run *harness.Result, strict bool) bool {
 	return lost > time.Duration(run.History.End())/4 || (strict && lost > 0)
 }
 
-// repeatAlone queues a spoiled run again.
+// repeatAlone queues a disturbed run again.
 func (p *Plan) repeatAlone(run Run, r *Result) {
 	r.Discard()
 	p.shared.running--
@@ -52,15 +52,15 @@ func (p *Plan) repeatAlone(run Run, r *Result) {
 		run.Priority = Needed
 		p.ledger.Plan(run.series, ledger.Plan{Needed: true})
 	}
-	p.spoiled = append(p.spoiled, run)
+	p.disturbed = append(p.disturbed, run)
 }
 
-// nextSpoiled returns a run to repeat. Running alone stops all others, so aimed runs wait until those are done.
-func (p *Plan) nextSpoiled(admits func(*Run) bool) (Run, bool) {
-	for i, run := range p.spoiled {
+// nextDisturbed returns a run to repeat. Running alone stops all others, so aimed runs wait until those are done.
+func (p *Plan) nextDisturbed(admits func(*Run) bool) (Run, bool) {
+	for i, run := range p.disturbed {
 		urgent := run.Entry == nil || run.IsProbe() || run.Priority == Needed
 		if (urgent || len(p.queue) == 0) && admits(&run) {
-			p.spoiled = slices.Delete(p.spoiled, i, i+1)
+			p.disturbed = slices.Delete(p.disturbed, i, i+1)
 			return run, true
 		}
 	}

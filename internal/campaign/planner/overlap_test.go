@@ -33,7 +33,7 @@ func servedWith(a harness.Account) *trial.Outcome {
 	return &trial.Outcome{Run: &harness.Result{History: &history.History{Ops: ops}, Account: &a}}
 }
 
-func TestOnlySpoiledRunsAreRepeatedAlone(t *testing.T) {
+func TestOnlyDisturbedRunsAreRepeatedAlone(t *testing.T) {
 	overloaded := servedWith(harness.Account{Overloads: []harness.Overload{{Delay: time.Second}}})
 	failed := ledger.Run{Findings: []ledger.Finding{{}}}
 	broken := ledger.Run{Findings: []ledger.Finding{{Kind: failure.Kind{Claim: checkers.Linearizable}}}}

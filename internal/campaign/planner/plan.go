@@ -19,12 +19,12 @@ type Plan struct {
 	ledger *ledger.Ledger
 	shared *scopeState
 
-	shares  []*share
-	queue   []Run // probes, and then aimed runs
-	adapted []Run // aimed runs that did not suit the store, in a form that may
-	spoiled []Run // see overlap.go
-	retries Attempts[retryID]
-	refuted []checkers.Claim // unpromised claims that the opening runs broke
+	shares    []*share
+	queue     []Run // probes, and then aimed runs
+	adapted   []Run // aimed runs that did not suit the store, in a form that may
+	disturbed []Run // see overlap.go
+	retries   Attempts[retryID]
+	refuted   []checkers.Claim // unpromised claims that the opening runs broke
 
 	aimedPromises []aimedPromise
 
@@ -236,7 +236,7 @@ func (p *Plan) learn(run *Run, r *Result) {
 // next returns the first run that can start and that the budget admits.
 func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
 	p.stalled = false
-	if run, ok := p.nextSpoiled(admits); ok {
+	if run, ok := p.nextDisturbed(admits); ok {
 		return run, true
 	}
 	if p.inRealTime() {

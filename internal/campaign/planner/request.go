@@ -9,7 +9,7 @@
 //  4. Ordinary runs with further seeds, and further rounds of aimed runs.
 //  5. Runs for the obligations that still lack evidence, and for the scenarios that missed their situation (retry.go).
 //
-// In real time the stages overlap (order.go), and a run that others have spoiled is repeated alone (overlap.go).
+// In real time the stages overlap (order.go), and a run that others have disturbed is repeated alone (overlap.go).
 //
 // An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, except for
 // the promises of aimedonly.go. So an aimed run that does not suit a subject is named, and does not make the verdict

@@ -45,7 +45,7 @@ type Run struct {
 
 	series ledger.Series
 	round  int
-	alone  bool   // it repeats a spoiled run
+	alone  bool   // it repeats a disturbed run
 	step   string // the site of its crash, if the entry has Sites
 	// essential are the faults without whose effect the run has not reached the situation of its scenario.
 	essential []string

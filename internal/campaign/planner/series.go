@@ -118,7 +118,7 @@ func (s *Series) start(p *Plan, run Run) campaign.Job {
 		}
 		r := p.Execute(ctx, run)
 		r.Number = run.Index
-		repeat := spoiled(ctx, &run, &r)
+		repeat := disturbed(ctx, &run, &r)
 
 		return func() bool {
 			if repeat {
