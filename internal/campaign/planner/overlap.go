@@ -58,8 +58,10 @@ func (p *Plan) repeatAlone(run Run, r *Result) {
 // nextDisturbed returns a run to repeat. Running alone stops all others, so aimed runs wait until those are done.
 func (p *Plan) nextDisturbed(admits func(*Run) bool) (Run, bool) {
 	for i, run := range p.disturbed {
-		urgent := run.Entry == nil || run.IsProbe() || run.Priority == Needed
-		if (urgent || len(p.queue) == 0) && admits(&run) {
+		due := run.Entry == nil || run.IsProbe() || len(p.queue) == 0
+
+		// If a budget could refuse a needed repetition, other runs of the series would hide the error.
+		if run.Priority == Needed || (due && admits(&run)) {
 			p.disturbed = slices.Delete(p.disturbed, i, i+1)
 			return run, true
 		}

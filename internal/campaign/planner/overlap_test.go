@@ -108,3 +108,13 @@ func TestEveryRequestGetsARunBeforeAnyGetsTwo(t *testing.T) {
 	series.Run(t.Context())
 	require.Equal(t, []string{"abd", "caspaxos", "abd", "caspaxos"}, order)
 }
+
+func TestNoBudgetHidesTheErrorOfADisturbedRun(t *testing.T) {
+	series := Series{Ledger: new(ledger.Ledger)}
+	p := series.Add(Request{Spec: reference(experiment.Docker, "partition")})
+	p.repeatAlone(Run{Priority: Further}, &Result{Err: context.DeadlineExceeded})
+
+	run, ok := p.next(func(*Run) bool { return false })
+	require.True(t, ok)
+	require.True(t, run.alone)
+}
