@@ -99,18 +99,26 @@ func (p *Partition) clientsStopped(
 
 // clientsBack waits for a message to arrive over a link that was cut.
 func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, error) {
+	await := func(patience time.Duration) (uint64, error) {
+		delivered := func(t harness.Traffic) uint64 { return t.Delivered }
+		back, _, err := p.watchClients(ctx, w, patience, p.restored, nil, delivered)
+		return back, err
+	}
+
 	patience := feltPatience
 	if p.ownClients { // they may be waiting for the healing
 		patience = 0
 	}
-	back, _, err := p.watchClients(ctx, w, patience, p.restored, nil, func(t harness.Traffic) uint64 {
-		return t.Delivered
-	})
+	back, err := await(patience)
 	if err == nil && back == 0 && (routesClients(w) || p.ownClients) {
 		if sent, err := p.sentSinceHealing(ctx, w); err != nil || sent == 0 {
 			return proved(err, "the links are restored, and no client has used them since")
 		}
+
+		// The first message, such as a retransmission, may have been sent after the last sample.
+		back, err = await(feltPatience)
 	}
+
 	if err == nil && back == 0 {
 		err = errors.New("none of the clients' own messages has arrived over the links that were cut")
 	}
