@@ -40,6 +40,9 @@ func (id Service) NeverWaits() bool { return id.F.NeverWaits() || id.Access == R
 // class stands for the same service at all nodes. Services of single keys have a class of their own, because one
 // blocked key looks like sporadic failures of its node.
 func (id Service) class() Service {
+	if id.FirstWrite() { // It has no earlier calls, so the other keys show how reliable it should be.
+		id.Key = 0
+	}
 	return Service{Node: AnyNode, Key: min(id.Key, 0), F: id.F, Access: id.Access}
 }
 

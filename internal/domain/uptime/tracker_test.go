@@ -34,3 +34,17 @@ func TestRejectedCompareAndSetIsNoOutageOfItsKey(t *testing.T) {
 		require.Equal(t, outage, tracker.Failing(Service{F: history.CAS}), outcome)
 	}
 }
+
+func TestFailingCreatesAreComparedWithOtherCompareAndSets(t *testing.T) {
+	tracker := NewTracker(10)
+	for i := range 50 {
+		swap := history.Op{F: history.CAS, Arg: 1, Outcome: history.OK, Call: int64(2 * i)}
+		create := history.Op{F: history.CAS, Arg: history.Nil, Outcome: history.Info, Key: 1, Call: int64(2*i + 1)}
+		tracker.Note(2*i, &swap, nil, false)
+		tracker.Note(2*i+1, &create, nil, false)
+	}
+
+	creates := tracker.Open[0]
+	require.Equal(t, Service{Node: AnyNode, Key: AbsentKeys, F: history.CAS}, creates.Service)
+	require.Less(t, tracker.Chance(creates), 1e-12)
+}

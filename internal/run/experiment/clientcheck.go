@@ -143,19 +143,22 @@ func (r *Run) misdirected(ctx context.Context, out *trial.Outcome, o *Options) e
 		return nil
 	}
 	inspected := slices.ContainsFunc(answers, func(d harness.DeadAnswer) bool { return d.Inspections > 0 })
-	if !inspected && r.reaches(ctx, answers[0].Node, o) {
-		return nil // the client is correct, and only this run is undecided
+	if !inspected {
+		if reached, err := r.reaches(ctx, answers[0].Node, o); reached {
+			return err // The client is correct, and this run is only undecided.
+		}
 	}
 	return cmp.Or(ctx.Err(), fmt.Errorf("%w: %v", clientcheck.ErrClient, answers[0]))
 }
 
 // reaches reports whether the clients use a node in a separate run that has many keys and stops only that node.
 // A client that routes by key appears to ignore a node that owns none of the few keys in use.
-func (r *Run) reaches(ctx context.Context, node int, o *Options) bool {
+// It returns an error if that run breaks a promise.
+func (r *Run) reaches(ctx context.Context, node int, o *Options) (bool, error) {
 	const keysPerNode = 10
 	s := r.spec
 	if s.scripted() || o.player != nil {
-		return false
+		return false, nil
 	}
 	kind := "pause"
 	if slices.ContainsFunc(r.faults, func(f nemesis.Spec) bool { return f.Traits().Any(harness.Kills) }) {
@@ -168,8 +171,18 @@ func (r *Run) reaches(ctx context.Context, node int, o *Options) bool {
 	s.Skew = 0
 	probe, err := s.Resolve()
 	if err != nil {
-		return false
+		return false, nil
 	}
 	out, err := probe.executeOnce(ctx, Options{Clients: o.Clients, Counted: o.Counted || o.Cover != nil})
-	return err == nil && len(out.Run.Account.DeadAnswers) == 0
+	if err != nil || len(out.Run.Account.DeadAnswers) > 0 {
+		return false, nil
+	}
+
+	for _, result := range out.Results {
+		if result.Verdict == checkers.Broken && probe.deployed.Expect(result.Claim).Holds {
+			return true, fmt.Errorf("a check of the client with --keys %d --nemesis %s broke %s: %s",
+				s.Keys, s.Nemesis, result.Claim, result.Reason)
+		}
+	}
+	return true, nil
 }
