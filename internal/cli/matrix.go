@@ -46,7 +46,8 @@ A claim that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
 
 In real time, a cell has one run. With --quorums, or if the runs would take
-over ten minutes, the default mixes omit the single faults.
+over ten minutes, the default mixes omit the single faults. Without --runs, a
+row gets as much time for aimed runs as a Go test.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`
@@ -129,7 +130,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes = cfg.DefaultMixes([]matrix.Mix{matrix.MixOf("all")})
 				}
-				say.line("runs %s: about %s in total and up to 8 per row for aimed runs, or less if several fit at once",
+				say.line("runs %s: up to %s without the aimed runs, and less if several fit at once",
 					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(format, verbose)

@@ -36,7 +36,7 @@ func (k *test) request() planner.Request {
 // short reports whether -short limits the runs. An expected violation may need all of them.
 func (k *test) short() bool { return testing.Short() && k.opts.breaks == "" }
 
-// brief reports whether the optional entries of the catalogue get only the test's [allowance].
+// brief reports whether the optional entries of the catalogue get only the test's [planner.Allowance].
 func (k *test) brief() bool { return !experiment.Simulated(k.base.World) && k.flags.during == 0 }
 
 // budget returns [planner.Series.Admits] for the flags of the test.
@@ -56,7 +56,7 @@ func (k *test) budget() func(*planner.Run) bool {
 // wants reports whether the flags and the timeout permit a run that the verdict does not need, after so many others.
 func (k *test) wants(run *planner.Run, started int) bool {
 	aimed := run.Entry != nil
-	if aimed && (k.flags.runs == 1 || (k.brief() && !k.allowance.admits(run))) {
+	if aimed && (k.flags.runs == 1 || (k.brief() && !k.allowance.Admits(run))) {
 		return false
 	}
 

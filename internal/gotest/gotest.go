@@ -103,7 +103,7 @@ type test struct {
 	progress *progress
 	deadline *deadline
 	// allowance is that of the current world.
-	allowance *allowance
+	allowance *planner.Allowance
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 
@@ -123,7 +123,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	for _, world := range worlds {
 		k.began = budgetclock.Now()
-		k.allowance = new(allowance)
+		k.allowance = new(planner.Allowance)
 		if err := k.prepare(world, workload); err != nil {
 			t.Fatalf("assay: %s", advice(err))
 		}
@@ -171,7 +171,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
-	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t), allowance: new(allowance)}
+	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t), allowance: new(planner.Allowance)}
 	if len(worlds) > 0 && k.deadline.expired() { // Even planning takes time, and many tests may follow.
 		k.failForTime()
 	}

@@ -225,7 +225,7 @@ func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Opti
 	defer func() {
 		if !loadBegan.IsZero() {
 			k.deadline.observe(campaign.NominalTime(&s), time.Since(loadBegan))
-			k.allowance.observe(loadBegan, time.Since(began))
+			k.allowance.Observe(loadBegan, time.Since(began))
 		}
 	}()
 	if !k.flags.twice || !experiment.Simulated(s.World) {

@@ -16,12 +16,12 @@ import (
 func processorTime(proc string, tree []proctree.Process) (uint64, error) {
 	var sum uint64
 	for _, p := range tree {
-		threads, err := filepath.Glob(filepath.Join(proc, strconv.Itoa(p.PID), "task", "*", "schedstat"))
+		threads, err := filepath.Glob(filepath.Join(proc, strconv.Itoa(p.PID), "task", "*"))
 		if err != nil {
 			return 0, err
 		}
 		for _, t := range threads {
-			ns, err := readSchedstat(t)
+			ns, err := readSchedstat(filepath.Join(t, "schedstat"))
 			if proctree.Gone(err) {
 				continue // the thread has ended
 			}

@@ -58,7 +58,7 @@
 //
 // # Warm clusters
 //
-// With [StartWarm], successive worlds of one system and size share the network and all agents except those
+// With [StartWarm], successive worlds of one size share the network and all agents except those
 // of clocks. These are named assay-RUN-ROLE. Each world has new node containers, NAME-RUN-USE-nodeN, and with
 // them new logs, clocks, cgroups and plain volumes. All have the same label assay.run, so one reaper guards them.
 //

@@ -16,7 +16,6 @@ import (
 
 // clusterKind is what worlds must have in common to share a warm cluster, as far as their Config shows it.
 type clusterKind struct {
-	system    string
 	addresses int
 	disks     node.DiskMechanism
 }
@@ -32,7 +31,7 @@ func StartWarm(ctx context.Context, name string, cfg Config, open backend.Open) 
 		return nil, err
 	}
 
-	kind := clusterKind{cfg.System.Name(), cfg.Nodes + cfg.Spares, cfg.DiskMechanism}
+	kind := clusterKind{cfg.Nodes + cfg.Spares, cfg.DiskMechanism}
 	if wc := takeCluster(ctx, kind, cfg); wc != nil {
 		if w, err := wc.startWorld(ctx, name, cfg); !errors.Is(err, errUnfit) {
 			return w, err

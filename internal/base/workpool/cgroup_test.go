@@ -37,8 +37,8 @@ func TestLoadInAContainer(t *testing.T) {
 		want                      bool
 	}{
 		"other work on the host": {4, 300, 100, 0, true},
-		"a busy host":            {12, 300, 100, 0, false},
-		"a busy container":       {4, 1000, 100, 0, false},
+		"a busy host":            {14, 300, 100, 0, false},
+		"a busy container":       {4, 1800, 100, 0, false},
 		"little memory":          {4, 300, 600, 0, false},
 		"reclaimable memory":     {4, 300, 600, 500, true},
 	} {

@@ -130,10 +130,10 @@ func TestLoadGate(t *testing.T) {
 		want      bool
 	}{
 		"idle":             {[]float64{30}, 4, 900, true},
-		"busy":             {[]float64{65}, 4, 900, false},
-		"one quiet second": {[]float64{100, 100, 5}, 4, 900, false},
-		"a peak":           {[]float64{5, 5, 85}, 4, 900, false},
-		"a CPU quota":      {[]float64{35}, 2, 900, false},
+		"busy":             {[]float64{90}, 4, 900, false},
+		"one quiet second": {[]float64{100, 100, 100, 100, 60}, 4, 900, false},
+		"a peak":           {[]float64{5, 5, 90}, 4, 900, false},
+		"a CPU quota":      {[]float64{45}, 2, 900, false},
 		"little memory":    {[]float64{30}, 4, 500, false},
 	} {
 		now := usage{processors: 4, available: c.available}

@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	// mostBusy is the share of the processors that jobs may use, including the next one. The rest is for their peaks.
-	mostBusy = 0.9
+	// mostBusy is the share of the processors above which no job is added. The next job is not included, because
+	// on two processors the restarts of one cluster would then exclude a second.
+	mostBusy = 0.85
 	// decay is the weight that the earlier measurements keep at each new one.
 	decay = 0.9
 	// memoryReserve is how many times the memory of an average job must be available to start another.
@@ -98,7 +99,7 @@ func (g *loadMeter) Admits(running int) bool {
 	g.load = decay*g.load + load
 	g.jobs = decay*g.jobs + jobs
 	average := g.load / g.jobs
-	expected := max(load, jobs*average) + average
+	expected := max(load, jobs*average)
 	memoryPerJob := (g.first.available - now.available) / jobs
 	return expected <= mostBusy*g.capacity && now.available >= memoryReserve*memoryPerJob
 }

@@ -23,6 +23,8 @@ type sweep struct {
 	rows    []*rowRuns
 	leaders map[string]*harness.Leadership // by setting
 
+	allowance planner.Allowance
+
 	shown      int // rows that Show has received
 	progress   Progress
 	anyResults bool  // some run has started
@@ -46,6 +48,11 @@ type rowRuns struct {
 func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 	w.series = planner.Series{Ledger: w.m.Ledger, Pool: w.pool(), InTurns: !experiment.Simulated(w.Base.World)}
 	w.series.Pool.Drain = true
+	if w.brief() {
+		w.allowance.Rows = len(rows)
+		w.series.Admits = w.allowance.Admits
+	}
+
 	w.leaders = map[string]*harness.Leadership{}
 	var prices [][]priceRun
 	for own := range slices.Chunk(cells, len(cells)/len(rows)) {
@@ -84,6 +91,9 @@ func (w *sweep) addRow(ctx context.Context, cells []*cell) *rowRuns {
 	w.rows = append(w.rows, r)
 	for _, cl := range tried(r.cells) {
 		request := w.request(cl, r.cells)
+		if w.brief() {
+			w.limit(&request)
+		}
 		request.Each = func(run planner.Result) bool {
 			if !run.Cell.Extra {
 				w.noteOrdinary(r, cl, &run)

@@ -29,7 +29,13 @@ func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
 		if measured := n.paceIn(world); measured > 0 && !onlyNeeded { // It includes the gain of overlapping.
 			perRun = measured
 		}
-		budget = max(budget, 4*perRun*time.Duration(runs)) // A world is sure of only a quarter of the budget.
+
+		// A simulator is sure of a quarter of the budget, and the planned runs in real time of half; see [night.steps].
+		parts := 4
+		if !experiment.Simulated(world) && !onlyNeeded {
+			parts = 2
+		}
+		budget = max(budget, perRun*time.Duration(parts*runs))
 	}
 	return budget
 }

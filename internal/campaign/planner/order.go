@@ -32,6 +32,13 @@ func (p *Plan) blocksRounds(run *Run) bool {
 	return run.IsProbe() && !(p.inRealTime() && run.Entry.Optional)
 }
 
+// aimsFirst reports whether the early entries precede the first ordinary run, which costs as much as all of them.
+func (p *Plan) aimsFirst() bool { return p.inRealTime() && p.Optional && !p.compares() }
+
+func (p *Plan) precedesOpening(run *Run) bool {
+	return p.aimsFirst() && (run.Entry.Early || p.blocksRounds(run))
+}
+
 // addSiteRuns completes the queued rounds with the runs that a later probe has made possible.
 func (p *Plan) addSiteRuns() {
 	can := p.shared.can

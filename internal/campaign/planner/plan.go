@@ -180,7 +180,7 @@ func (p *Plan) compares() bool { return p.Stated != nil && !p.AimAtPromises }
 
 // addRounds queues the rounds of the catalogue that are due, once the runs on which they depend have ended.
 func (p *Plan) addRounds() {
-	if p.Rounds == 0 || p.opening() || p.shared.probing > 0 {
+	if p.Rounds == 0 || (p.opening() && !p.aimsFirst()) || p.shared.probing > 0 {
 		return
 	}
 	due := p.Rounds
@@ -243,14 +243,14 @@ func (p *Plan) next(admits func(*Run) bool) (Run, bool) {
 		p.addRounds()
 	}
 
-	for i := 0; i < len(p.queue) && !p.opening(); i++ {
+	for i := 0; i < len(p.queue) && (!p.opening() || p.precedesOpening(&p.queue[i])); i++ {
 		if run := p.queue[i]; admits(&run) {
 			p.queue = slices.Delete(p.queue, i, i+1)
 			p.expect(&run)
 			return run, true
 		}
 	}
-	aimedRunsFollow := !p.unopened() && p.rounds < p.Rounds
+	aimedRunsFollow := (!p.unopened() || p.aimsFirst()) && p.rounds < p.Rounds
 	if aimedRunsFollow && p.shared.running > 0 {
 		return Run{}, false
 	}

@@ -53,11 +53,12 @@ func read(path string) (Process, error) {
 	return p, cmp.Or(errPID, errParent, errFaults)
 }
 
-// readAll reads the files of a pattern that are still there, and not hidden from the caller.
+// readAll reads the processes or threads whose directories match a pattern, unless they are gone or hidden. A pattern
+// for the files themselves would list each directory, which takes longer than all the rest.
 func readAll(pattern string) (all []Process) {
 	paths, _ := filepath.Glob(pattern) // the patterns are well-formed
 	for _, path := range paths {
-		if p, err := read(path); err == nil {
+		if p, err := read(path + "/stat"); err == nil {
 			all = append(all, p)
 		}
 	}
@@ -76,7 +77,7 @@ func (p Process) Tree() []Process {
 		return nil
 	}
 	children := map[int][]Process{}
-	for _, c := range readAll("/proc/[0-9]*/stat") {
+	for _, c := range readAll("/proc/[0-9]*") {
 		children[c.Parent] = append(children[c.Parent], c)
 	}
 	tree := []Process{p}
@@ -88,7 +89,7 @@ func (p Process) Tree() []Process {
 
 // OldestChild returns the child that was started first. Those of process 1 include orphans.
 func (p Process) OldestChild() (oldest Process, found bool) {
-	for _, c := range readAll("/proc/[0-9]*/stat") {
+	for _, c := range readAll("/proc/[0-9]*") {
 		// The times are decimal numbers, so the shorter one is the earlier.
 		earlier := cmp.Or(cmp.Compare(len(c.started), len(oldest.started)), cmp.Compare(c.started, oldest.started), cmp.Compare(c.PID, oldest.PID)) < 0
 		if c.Parent == p.PID && (!found || earlier) {
@@ -100,7 +101,7 @@ func (p Process) OldestChild() (oldest Process, found bool) {
 
 // Stopped reports whether each of its threads is stopped, or has ended.
 func (p Process) Stopped() bool {
-	for _, thread := range readAll(p.Path("task/*/stat")) {
+	for _, thread := range readAll(p.Path("task/*")) {
 		if !strings.Contains("TtZX", thread.state) {
 			return false
 		}

@@ -1,4 +1,4 @@
-package gotest
+package planner
 
 import (
 	"testing"
@@ -8,23 +8,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 )
 
 func TestAllowanceFollowsTheSpeedOfTheStore(t *testing.T) {
-	required := &planner.Run{Entry: new(catalogue.Entry)}
-	optional := &planner.Run{Entry: &catalogue.Entry{Scenario: catalogue.Scenario{Optional: true}}}
+	required := &Run{Priority: Planned, Entry: new(catalogue.Entry)}
+	optional := &Run{Priority: Planned, Entry: &catalogue.Entry{Scenario: catalogue.Scenario{Optional: true}}}
 
 	for run, end := range map[time.Duration]time.Duration{5 * time.Second: usualLength, time.Minute: usualRuns * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
-			var a allowance
-			a.observe(time.Now(), run)
+			var a Allowance
+			a.Observe(time.Now(), run)
 			time.Sleep(end - 2*run)
-			require.True(t, a.admits(optional))
+			require.True(t, a.Admits(optional))
 
 			time.Sleep(2 * run)
-			require.False(t, a.admits(optional))
-			require.True(t, a.admits(required))
+			require.False(t, a.Admits(optional))
+			require.True(t, a.Admits(required))
 		})
 	}
 }
