@@ -32,6 +32,7 @@ package checkers
 import (
 	"io"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/checkers/internal/online"
@@ -70,6 +71,9 @@ const (
 // Untested is the [Code] of a result that is unknown because the run did not test enough.
 // docs/reference/claims.md lists the other codes.
 const Untested = verdict.Untested
+
+// Overloaded is the [Code] of a result that is unknown because the machine's load may explain a missed bound.
+const Overloaded = code.Overloaded
 
 // The built-in claims. [Define] returns the definition of each.
 const (

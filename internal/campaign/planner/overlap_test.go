@@ -118,3 +118,31 @@ func TestNoBudgetHidesTheErrorOfADisturbedRun(t *testing.T) {
 	require.True(t, ok)
 	require.True(t, run.alone)
 }
+
+func TestOverloadExcusesAMissedBoundOnlyOnce(t *testing.T) {
+	for _, misses := range []int{1, 2} {
+		spec := reference(experiment.Docker, "partition")
+		spec.Setting = "abd"
+		attempts := 0
+		execute := func(_ context.Context, run Run) Result {
+			r := Result{Run: ledger.Run{Series: run.series}, Spec: run.Spec, Outcome: servedWith(harness.Account{})}
+			if run.Entry != nil && run.Entry.Name == "lagging-replica" {
+				attempts++
+				if attempts <= misses {
+					r.Outcome.Results = []checkers.Result{{Claim: checkers.Recovers, Code: checkers.Overloaded}}
+				}
+			}
+			return r
+		}
+
+		// The budget ends with the first attempt, so the queue never becomes empty.
+		series := Series{Ledger: new(ledger.Ledger), Pool: campaign.PoolFor(experiment.Docker, 1)}
+		series.Admits = func(*Run) bool { return attempts == 0 }
+		series.Add(Request{Spec: spec, Budget: Budget{Runs: 1, Rounds: 1}, Execute: execute, Each: untilFailure})
+		series.Run(t.Context())
+
+		require.Equal(t, 2, attempts)
+		count := series.Ledger.Counts[ledger.Part(campaign.ScopeOf(&spec), ledger.Runs, "lagging-replica")]
+		require.Equal(t, misses == 2, count.FirstUnexplained.Reason != "")
+	}
+}

@@ -119,6 +119,9 @@ func (s *Series) start(p *Plan, run Run) campaign.Job {
 		r := p.Execute(ctx, run)
 		r.Number = run.Index
 		repeat := disturbed(ctx, &run, &r)
+		if run.alone {
+			r.Unexplained = cmp.Or(r.Unexplained, missedBound(&r))
+		}
 
 		return func() bool {
 			if repeat {
@@ -139,6 +142,9 @@ func (s *Series) enter(p *Plan, run *Run, r Result) (proceed bool) {
 		return f.Claim != "" && s.Ledger.Failures[ledger.KeyOf(r.Series.Setting, f.Kind)].Runs == 0
 	}
 	if (s.ended || r.Stopped) && !slices.ContainsFunc(r.Findings, isNew) {
+		if run.alone && run.Priority == Needed && !s.ended {
+			s.Ledger.Gap("%s: there was no time to repeat a run that overload had disturbed", run.series)
+		}
 		p.Dropped(&r)
 		return false
 	}

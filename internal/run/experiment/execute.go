@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -277,10 +278,16 @@ func (r *Run) warnOnce(o *Options) {
 	}
 }
 
-// sharesHost reports whether two clusters of the run's system would use the same containers, files or devices.
+// nameOfHost matches the ways in which a container addresses a service on the engine's machine.
+var nameOfHost = regexp.MustCompile(`host\.(docker|containers|testcontainers)\.internal|\b172\.17\.0\.1\b`)
+
+// sharesHost reports whether two clusters of the run's system would use the same containers, files, devices or service.
 func (r *Run) sharesHost() bool {
 	writable := func(m node.Mount) bool { return !m.ReadOnly }
-	shares := func(c node.Container) bool { return len(c.Devices) > 0 || slices.ContainsFunc(c.Mounts, writable) }
+	shares := func(c node.Container) bool {
+		usesService := nameOfHost.MatchString(fmt.Sprint(c.Entrypoint, c.Cmd, c.Env))
+		return usesService || len(c.Devices) > 0 || slices.ContainsFunc(c.Mounts, writable)
+	}
 
 	system := r.deployed.System
 	return linked.IsAdopted(system) || slices.ContainsFunc(linked.Containers(system, r.spec.Nodes), shares)
