@@ -36,8 +36,9 @@ type slot struct {
 	client   Client // nil when there is no connection
 	broken   bool   // the client must be replaced
 	conn     connection
-	fails    int // consecutive failures
-	visited  int // operations invoked at this node; see visit
+	others   []*slot // the clients for other nodes; see [NotLeader]
+	fails    int     // consecutive failures
+	visited  int     // operations invoked at this node; see visit
 	inFlight bool
 	stale    bool // broken is to be set when op has completed
 	reserved bool // a script has not yet received the result of op
@@ -145,6 +146,15 @@ func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
 		}
 	}
 	ctx = WithOpOptions(WithDataType(ctx, cs.test.Workload.Type), s.options)
+	at, err := cs.conns.followLeader(ctx, s, s.writes(), func() error { return cs.attempt(ctx, s, op) })
+	if at != s.node {
+		op.ServedBy(at)
+	}
+	return err
+}
+
+// attempt passes an operation to the slot's client.
+func (cs *clients) attempt(ctx context.Context, s *slot, op *history.Op) error {
 	if op.F == history.Transact {
 		return cs.transact(ctx, s, op)
 	}
@@ -176,6 +186,10 @@ func (cs *clients) invokeClient(ctx context.Context, c Client, key string, op *h
 // closeClient closes the slot's client, if any. It ignores errors, because every request has either been answered or
 // recorded as unknown.
 func (s *slot) closeClient() {
+	for _, other := range s.others {
+		other.closeClient()
+	}
+
 	c := s.client
 	s.client = nil
 	if c != nil {

@@ -15,6 +15,7 @@ import (
 type connector struct {
 	*env
 	epochs epochs
+	routes *leaderRoutes
 }
 
 func (cn *connector) open(ctx context.Context, s *slot) error {
@@ -69,7 +70,7 @@ func (cn *connector) readKey(ctx context.Context, s *slot, f history.F, key int3
 		op.Arg2 = wholeLog
 	}
 	name := cn.keys()[key]
-	err = cn.afterHistory(ctx, s, func(ctx context.Context) error {
+	err = cn.afterHistory(ctx, s, !f.ReadOnly(), func(ctx context.Context) error {
 		if all, ok := s.client.(Lister); ok && f.ReturnsList() {
 			list, err := all.InvokeAll(ctx, name, &op)
 			seen = Replica{Present: list != nil, Values: slices.Clone(list)}
@@ -85,7 +86,7 @@ func (cn *connector) readKey(ctx context.Context, s *slot, f history.F, key int3
 // readInTxn is readKey in a transaction.
 func (cn *connector) readInTxn(ctx context.Context, s *slot, f history.F, key int32) (Replica, error) {
 	txn := []Mop{{F: f, Key: cn.keys()[key], Value: history.Nil}}
-	err := cn.afterHistory(ctx, s, func(ctx context.Context) error { return Transact(ctx, s.client, txn) })
+	err := cn.afterHistory(ctx, s, false, func(ctx context.Context) error { return Transact(ctx, s.client, txn) })
 	if f == history.Read {
 		return unlessGarbled(Replica{Present: txn[0].Value != history.Nil, Value: txn[0].Value}, err)
 	}
@@ -96,14 +97,17 @@ func (cn *connector) readInTxn(ctx context.Context, s *slot, f history.F, key in
 }
 
 // afterHistory connects a slot if necessary, and calls its client within the time limit of an operation.
-func (cn *connector) afterHistory(ctx context.Context, s *slot, call func(context.Context) error) error {
+func (cn *connector) afterHistory(ctx context.Context, s *slot, writes bool, call func(context.Context) error) error {
 	if err := cn.connect(ctx, s); err != nil {
 		return err
 	}
 	ctx, cancel := cn.world.Timeout(ctx, cn.test.OpTimeout)
 	defer cancel()
 	cn.steps.Add(1)
-	return guard("Client.Invoke", func() error { return call(WithDataType(ctx, cn.test.Workload.Type)) })
+	_, err := cn.followLeader(ctx, s, writes, func() error {
+		return guard("Client.Invoke", func() error { return call(WithDataType(ctx, cn.test.Workload.Type)) })
+	})
+	return err
 }
 
 // unlessGarbled turns an answer that cannot be decoded into [history.Garbage].

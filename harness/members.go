@@ -45,9 +45,10 @@ type Reconfiguration interface {
 
 // CheckReconfigurable returns the result of World.Supports for [CanReconfigure].
 func CheckReconfigurable(s System) error {
-	if _, ok := s.(Reconfigurable); !ok {
+	described, optional := s.(interface{ FixedMembers() bool })
+	if _, ok := s.(Reconfigurable); !ok || (optional && described.FixedMembers()) {
 		return fmt.Errorf("the membership of %q cannot be changed: omit the join, leave and replace faults, "+
-			"which a subject file does not support; in Go, implement harness.Reconfigurable", s.Name())
+			"or add the key membership to the subject file; in Go, implement harness.Reconfigurable", s.Name())
 	}
 	return nil
 }

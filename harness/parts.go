@@ -101,7 +101,8 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		env: env, roster: roster, delay: delay, bursts: bursts, ready: ready, patience: t.Recovery,
 		activity: activity, services: uptime.NewTracker(int64(t.RecoverWithin)),
 	}
-	conns := &connector{env: env, epochs: epochs}
+	routes := &leaderRoutes{roster: roster, epochs: epochs, guesses: map[bool]int{}, detours: map[int]detour{}}
+	conns := &connector{env: env, epochs: epochs, routes: routes}
 	clients := &clients{
 		env: env, roster: roster, leaders: leaders, sampler: sampler, quiet: quiet, stopping: stopping,
 		recovery: recovery, conns: conns,

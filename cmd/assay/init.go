@@ -1,6 +1,7 @@
 package main
 
 import (
+	_ "embed"
 	"errors"
 	"fmt"
 	"io"
@@ -32,8 +33,14 @@ the versions of the server's dependencies.`
 // schemaLine makes editors complete and check the file.
 const schemaLine = "# yaml-language-server: $schema=https://raw.githubusercontent.com/assay-chaos/assay/main/subject/subjectfile/assay.schema.json\n"
 
+// The template raft describes the user's own server, so it is no runnable example.
+const raftTemplate = "raft"
+
+//go:embed raft.yaml
+var raftSubject string
+
 func templateNames() []string {
-	names := []string{goTemplate}
+	names := []string{goTemplate, raftTemplate}
 	dirs, _ := examples.Templates.ReadDir(".") // embedded
 	for _, dir := range dirs {
 		names = append(names, dir.Name())
@@ -69,6 +76,8 @@ func initCommand() *cobra.Command {
 				return initGo(c.Context(), out, dir, server)
 			case server != "":
 				return errors.New("--server applies only to the template go")
+			case name == raftTemplate:
+				return initRaft(out, dir)
 			}
 			return initFrom(out, thisMachine(c.Context()), name, dir)
 		},
@@ -76,6 +85,16 @@ func initCommand() *cobra.Command {
 	c.Flags().StringVar(&server, "server", "", "for the template go: the `directory` of the server's main package")
 	c.Flags().BoolVar(&schema, "schema", false, "print the JSON Schema of a subject file instead")
 	return c
+}
+
+func initRaft(out io.Writer, dir string) error {
+	if err := writeNew(out, dir, map[string]string{subjectfile.DefaultName: raftSubject}); err != nil {
+		return err
+	}
+
+	run := results.CommandWith("run", "-f", filepath.Join(dir, subjectfile.DefaultName), "--nemesis", "partition,kill")
+	_, err := fmt.Fprintf(out, "Next: put the server's arguments and API into that file, then: %s\n", textfmt.Command(run))
+	return err
 }
 
 // initFrom copies the files of an example, and adapts its subject file to the machine.

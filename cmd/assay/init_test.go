@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func TestInitOverwritesNothing(t *testing.T) {
@@ -22,4 +23,14 @@ func TestInitOverwritesNothing(t *testing.T) {
 	require.Zero(t, code, stderr)
 	require.FileExists(t, filepath.Join(dir, "new", "assay.yaml"))
 	require.FileExists(t, filepath.Join(dir, "new", "client.py"))
+}
+
+func TestInitRaftWritesAValidFile(t *testing.T) {
+	dir := t.TempDir()
+	_, stderr, code := assay(t, dir, "init", "raft")
+	require.Zero(t, code, stderr)
+
+	setting := subjectfile.Must(t, dir).Settings[0]
+	require.Equal(t, 3, setting.Nodes)
+	require.Empty(t, setting.Nemesis)
 }

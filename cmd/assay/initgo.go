@@ -30,7 +30,7 @@ driver:
 
 roles:
   node:
-    count: 1
+    count: 3 # or 1, if the server does not replicate
     go: %q
     # The server's arguments. Each node has its own address and disk, so all can use the same port.
     # command: --id {{index}} --listen :8080 --dir /data --peers {{each "node" "," "{name}:8080"}}
@@ -53,7 +53,7 @@ import (
 )
 
 func TestFaults(t *testing.T) {
-	assay.Test(t, subjectfile.Must(t, "assay.yaml"), "register", assay.Nemesis("partition,kill,power"))
+	assay.Test(t, subjectfile.Must(t, "assay.yaml"), "register")
 }
 `
 

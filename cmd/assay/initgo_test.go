@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,7 +39,7 @@ func main() {
 }
 `
 
-// The module that init writes finds a server's bug as it is, and leaves the server's module alone.
+// The module that init writes finds a server's bug, and leaves the server's module alone.
 func TestInitGo(t *testing.T) {
 	const module = "module example.org/kv\n\ngo 1.26\n"
 	dir := t.TempDir()
@@ -46,6 +47,12 @@ func TestInitGo(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(volatileServer), 0o644))
 	_, stderr, code := assay(t, dir, "init", "go")
 	require.Zero(t, code, stderr)
+
+	// This server does not replicate.
+	file := filepath.Join(dir, "assaytest", "assay.yaml")
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, bytes.Replace(text, []byte("count: 3"), []byte("count: 1"), 1), 0o644))
 
 	out, err := exec.CommandContext(t.Context(), "go", "-C", filepath.Join(dir, "assaytest"), "test").CombinedOutput()
 	require.Error(t, err, "%s", out)

@@ -38,6 +38,8 @@ type Spec struct {
 	States  []State
 	// Leader, if not nil, asks a node for the leader in place of the driver; see [harness.Led].
 	Leader func(ctx context.Context, t Target) (int, error)
+	// Membership, if not nil, lets nodes join and leave.
+	Membership *Membership
 	// Clients is the program that runs the clients in the program world, and ClientsEnv is added to
 	// its environment. The default is the running program; see [program.WithClients]. A system
 	// with the driver http or redis, and without steps, needs no such program.
@@ -84,6 +86,8 @@ type Role struct {
 	Retry bool
 	// Sequential means that each node first starts when the previous node of the role is ready.
 	Sequential bool
+	// Bootstrap implies Sequential, and the first node must lead before the second starts.
+	Bootstrap bool
 	// Ready, if not nil, must succeed for a node to be ready. A node that serves clients must also
 	// pass the driver's check. Other nodes must by default accept a connection on their first port.
 	Ready Step
@@ -174,7 +178,7 @@ func (s *system) validate() error {
 			scaling = r.Name
 		}
 	}
-	if err := s.validateJobs(); err != nil {
+	if err := errors.Join(s.validateJobs(), s.validateMembership()); err != nil {
 		return err
 	}
 	acyclic := map[string]bool{}

@@ -63,7 +63,7 @@ func (s *system) needsClientProgram() bool {
 	spec := &s.spec
 	checksReadiness := slices.ContainsFunc(spec.Roles, func(r Role) bool { return r.Ready != nil })
 	hasSteps := spec.Setup != nil || spec.Leader != nil || len(spec.Actions) > 0 || len(spec.States) > 0
-	return checksReadiness || hasSteps || spec.Clients.Package != ""
+	return checksReadiness || hasSteps || spec.Membership != nil || spec.Clients.Package != ""
 }
 
 // hosted and ledHosted are the results of OnHost.

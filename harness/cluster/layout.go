@@ -128,9 +128,15 @@ func (s *system) Container(node int, peers []docker.Peer) docker.Container {
 
 // layoutOf returns the nodes with their real addresses.
 func (s *system) layoutOf(peers []docker.Peer) (driver.Cluster, error) {
-	nodes, err := s.spec.layout(len(peers))
+	initial := slices.DeleteFunc(slices.Clone(peers), func(p docker.Peer) bool { return p.Spare })
+	nodes, err := s.spec.layout(len(initial))
 	for i := range nodes {
-		nodes[i].IP = peers[i].Addr
+		nodes[i].IP = initial[i].Addr
+	}
+
+	for _, spare := range peers[len(initial):] {
+		nodes = s.spec.withSpares(nodes, spare.Node+1)
+		nodes[spare.Node].IP = spare.Addr
 	}
 	return nodes, err
 }
@@ -149,13 +155,13 @@ func (s *system) container(node int, nodes driver.Cluster) (docker.Container, er
 	if r.Software.isGo() && len(c.Init) > 0 && len(c.Entrypoint) == 0 { // Init has only the arguments
 		c.Entrypoint, c.Init = []string{programPath}, append([]string{programPath}, c.Init...)
 	}
-	c.Aliases = numbered(c.Aliases, slices.Index(nodes.InRole(r.Name), node))
+	c.Aliases = numbered(c.Aliases, node-nodes.InRole(r.Name)[0])
 	if c.Hostname != "" {
 		c.Aliases = append([]string{nodes[node].Name}, c.Aliases...)
 	}
 	c.Image, c.Hostname = r.Name, cmp.Or(c.Hostname, nodes[node].Name)
 	c.After, c.Until = s.order(r, nodes)
-	if r.Sequential && node > 0 && nodes[node-1].Role == r.Name {
+	if (r.Sequential || r.Bootstrap) && node > 0 && !nodes[node].Spare && nodes[node-1].Role == r.Name {
 		c.After = append(c.After, node-1)
 	}
 	switch {
@@ -197,6 +203,9 @@ func (s *system) target(w harness.World, node int) (Target, error) {
 		clients = simulated.ClientNetwork()
 	}
 	nodes, err := s.spec.layout(w.Nodes())
+	if !s.FixedMembers() {
+		nodes = s.spec.withSpares(nodes, w.Nodes()+w.Spares())
+	}
 	for i := range nodes {
 		nodes[i].IP, nodes[i].Addr = network.NodeAddr(i), network.Addr(i)
 		nodes[i].Network = clients

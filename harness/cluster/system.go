@@ -34,6 +34,7 @@ var _ interface {
 	harness.NodeReadier
 	harness.Preparer
 	harness.Operable
+	harness.Reconfigurable
 	harness.Versioned
 } = (*system)(nil)
 
@@ -96,6 +97,9 @@ func (s *system) NodeReady(ctx context.Context, w harness.World, node int) error
 	// Waiting does not help a driver that can never work. Setup or Open reports the same error at once.
 	if err = s.spec.Driver.Ready(ctx, t.Nodes, node); errors.Is(err, errors.ErrUnsupported) {
 		return nil
+	}
+	if err == nil && r.Bootstrap {
+		return s.checkBootstrapped(ctx, t)
 	}
 	return err
 }

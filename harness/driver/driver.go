@@ -8,6 +8,7 @@ package driver
 import (
 	"context"
 	"net/netip"
+	"regexp"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
@@ -97,6 +98,8 @@ type Node struct {
 	Role string
 	// Serves reports whether the node's role serves clients.
 	Serves bool
+	// Spare means that the node is not a member at the start. Serving and InRole omit it.
+	Spare bool `json:",omitempty"`
 	// Aliases are further names of the node, which it may share with others.
 	Aliases []string
 	// Network is how assay's own drivers reach Addr. Other drivers always get the zero value, the real network.
@@ -104,11 +107,11 @@ type Node struct {
 }
 
 // Serving returns the numbers of the nodes that serve clients.
-func (c Cluster) Serving() []int { return c.where(func(n Node) bool { return n.Serves }) }
+func (c Cluster) Serving() []int { return c.where(func(n Node) bool { return n.Serves && !n.Spare }) }
 
 // InRole returns the numbers of the nodes of a role.
 func (c Cluster) InRole(role string) []int {
-	return c.where(func(n Node) bool { return n.Role == role })
+	return c.where(func(n Node) bool { return n.Role == role && !n.Spare })
 }
 
 // Find returns the node that has a host name or IP address, as another node reported it, or -1.
@@ -121,6 +124,19 @@ func (c Cluster) Find(host string) int {
 		return found[0]
 	}
 	return -1
+}
+
+var hostInText = regexp.MustCompile(`\w+([-.]\w+)*`)
+
+// NamedIn returns the nodes whose host names or IP addresses occur in a text, in ascending order.
+func (c Cluster) NamedIn(text string) (nodes []int) {
+	for _, word := range hostInText.FindAllString(text, -1) {
+		if node := c.Find(word); node >= 0 {
+			nodes = append(nodes, node)
+		}
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
 }
 
 func (c Cluster) where(keep func(Node) bool) (nodes []int) {

@@ -83,7 +83,7 @@ func (a API) Do(ctx context.Context, addr string, r Request, field string) (stri
 		return "", harness.Definite(err)
 	}
 	httponce.NoRepeat(q)
-	response, err := c.do(q)
+	response, err := c.do(q, "")
 	if err == nil && (response.declared || response.code/100 != 2) {
 		err = response.err()
 	}
@@ -268,11 +268,11 @@ func (c *client) change(ctx context.Context, name string, q Request, o operands)
 		return nil, harness.Definite(err)
 	}
 	httponce.NoRepeat(r)
-	return c.do(r)
+	return c.do(r, o.key)
 }
 
 // do sends a request and reads the whole answer. An error is definite if nothing was sent.
-func (c *client) do(r *http.Request) (*answer, error) {
+func (c *client) do(r *http.Request, key string) (*answer, error) {
 	request := r.Method + " " + r.URL.String()
 	resp, sent, err := httponce.Do(c.transport, r)
 	if err != nil {
@@ -292,7 +292,7 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
 	if c.api.Error != "" && meaning == Done {
-		message, _ := jsonfield.Text(body, c.api.Error, true) // a success need not be JSON
+		message, _ := jsonfield.Text(body, withKey(c.api.Error, key), true) // a success need not be JSON
 		if !slices.Contains([]string{"", "false", "0", "[]"}, message) {
 			meaning, declared = Unknown, true
 		}
@@ -301,11 +301,19 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	if entry != nil {
 		entry.Status, entry.Reply = resp.Status, string(body)
 	}
-	return &answer{request, resp.Status, resp.StatusCode, meaning, declared, resp.Header, body,
-		c.api.OmitsEmpty, entry}, nil
+
+	a := &answer{key, request, resp.Status, resp.StatusCode, meaning, declared, resp.Header, body, c.api.OmitsEmpty, entry}
+	if c.api.Screen == nil {
+		return a, nil
+	}
+	if meaning == Absent || meaning == Mismatch {
+		return a, harness.Definite(c.api.Screen(resp, body, nil))
+	}
+	return a, c.api.Screen(resp, body, a.err())
 }
 
 type answer struct {
+	key             string
 	request, status string
 	code            int
 	meaning         Meaning
@@ -353,12 +361,14 @@ func (a *answer) statusError() error {
 
 // text returns the field of the response at a path; see API.Value.
 func (a *answer) text(place string) (string, error) {
-	text, err := jsonfield.Text(a.body, place, a.omitsEmpty)
+	text, err := jsonfield.Text(a.body, withKey(place, a.key), a.omitsEmpty)
 	if err != nil {
 		return "", a.malformed("the answer %q has %w", a.body, err)
 	}
 	return text, nil
 }
+
+func withKey(place, key string) string { return strings.ReplaceAll(place, "{key}", key) }
 
 // Fetch implements [versioned.Store]. A mistake in the API ends the run with a [replylog.ErrClient] if it would
 // fail only some reads, because the checkers would pass the remaining ones.
@@ -367,7 +377,7 @@ func (c *client) Fetch(ctx context.Context, key string) (read versioned.Read, _ 
 	if err != nil {
 		return read, err
 	}
-	a, err := c.do(r)
+	a, err := c.do(r, key)
 	if err != nil {
 		return read, err
 	}
@@ -380,7 +390,7 @@ func (c *client) Fetch(ctx context.Context, key string) (read versioned.Read, _ 
 	case c.api.ContextHeader != "":
 		read.Token = a.header.Get(c.api.ContextHeader)
 	case c.api.ContextField != "":
-		read.Token, _ = jsonfield.Text(a.body, c.api.ContextField, true) // the body of a 404 may have any form
+		read.Token, _ = jsonfield.Text(a.body, withKey(c.api.ContextField, key), true) // the body of a 404 may have any form
 	default:
 		return read, nil
 	}

@@ -71,7 +71,7 @@ type API struct {
 	// Value is where the answer to a read has the value: the name of a field of a
 	// JSON object, or a path such as "node.value" or "kvs.0.value". ""
 	// means the whole body. A JSON string counts as its text. Null and an empty
-	// text mean that the key is absent.
+	// text mean that the key is absent. A path may contain {key}.
 	Value string
 	// Swapped is where the answer to a CAS says true if it was done, for stores
 	// that answer 200 in any case. "" means that the status says it.
@@ -96,6 +96,9 @@ type API struct {
 	Exact bool
 	// Sending, if not nil, is called before each request, with the placeholders replaced.
 	Sending func(context.Context, Request)
+	// Screen, if not nil, sees each response, and the error that its status means, if any. If it returns an error,
+	// such as that one marked with [harness.NotLeader], the request fails with it.
+	Screen func(r *http.Response, body []byte, failure error) error
 	// Transport, if not nil, returns the transport of one client. It must send a request at most once, and call the
 	// hook GotConn of net/http/httptrace before it does. Its method CloseIdleConnections, if any, closes it.
 	Transport func(addr string) http.RoundTripper

@@ -17,7 +17,7 @@ func Clients(s System) harness.System {
 	if hasLifecycle(s) {
 		return withLifecycle(c)
 	}
-	_, changes := s.(harness.Reconfigurable)
+	changes := harness.CheckReconfigurable(s) == nil
 	switch _, leads := s.(harness.Led); {
 	case changes && leads:
 		return struct {
@@ -37,7 +37,7 @@ func Clients(s System) harness.System {
 
 // withLifecycle is [Clients] for a system that has roles, states, actions, a setup step or versions.
 func withLifecycle(c clients) harness.System {
-	_, changes := c.System.(harness.Reconfigurable)
+	changes := harness.CheckReconfigurable(c.System) == nil
 	switch _, leads := c.System.(harness.Led); {
 	case changes && leads:
 		return struct {

@@ -20,6 +20,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // series accumulates what a test reports beside its ledger.
@@ -78,6 +79,10 @@ func (k *test) runAll() {
 		return proceed
 	}
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
+	if !request.AnyFault && !nemesis.IsAll(k.defaultFaults) {
+		planner.ExpectUnchosen(l, k.base)
+	}
+
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
 	plan := runs.Add(request)
 	k.progress.set("building the store for the %s world, and checking its client", k.base.World)

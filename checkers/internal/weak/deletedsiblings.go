@@ -25,7 +25,7 @@ func contextless(in verdict.Input) map[int]bool {
 
 	type client struct {
 		node int16
-		read map[int32]int64 // by key: when it was last read
+		read map[[2]int32]int64 // by key and server: when it was last read
 	}
 	clients := make(map[int32]*client) // by process
 	deletes := make(map[int]bool)
@@ -33,22 +33,27 @@ func contextless(in verdict.Input) map[int]bool {
 		o := &h.Ops[i]
 		c := clients[o.Process]
 		if c == nil || c.node != o.Node {
-			c = &client{o.Node, make(map[int32]int64)}
+			c = &client{o.Node, make(map[[2]int32]int64)}
 			clients[o.Process] = c
 		}
 
 		now := h.RecordedTime(o.Call)
+		server, known := o.Server()
+		if !known {
+			server = int(o.Node)
+		}
+
+		copyOfKey := [2]int32{o.Key, int32(server)} // A redirected operation uses another client.
 		switch o.F {
 		case history.ReadAll:
-			c.read[o.Key] = now
+			c.read[copyOfKey] = now
 		case history.Delete:
-			since, wasRead := c.read[o.Key]
+			since, wasRead := c.read[copyOfKey]
 			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
 			deletes[i] = maySendLess || !wasRead || slices.ContainsFunc(h.Faults, endedSince)
 		}
 
-		server, known := o.Server()
-		if o.Outcome != history.OK || (known && server != int(o.Node) && !o.F.ReadOnly()) {
+		if o.Outcome != history.OK || (server != int(o.Node) && !o.F.ReadOnly()) {
 			delete(clients, o.Process)
 		}
 	}

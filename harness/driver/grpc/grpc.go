@@ -71,6 +71,8 @@ type Driver struct {
 	Base64 bool `yaml:"base64"`
 	// Status is the meaning of status codes, by names such as NOT_FOUND.
 	Status Status `yaml:"status"`
+	// NotLeader is a regular expression for the code and the message with which a node answers that it does not lead.
+	NotLeader string `yaml:"not-leader" json:",omitempty"`
 
 	// Metadata is sent with every request.
 	Metadata map[string]string `yaml:"metadata"`
@@ -101,7 +103,7 @@ func asHTTP(request string) (string, error) {
 func (d Driver) http() (h http.Driver, err error) {
 	h = http.Driver{
 		Delete: "none", Value: d.Value, LocalValue: d.LocalValue, Siblings: d.Siblings,
-		InitialContext: d.InitialContext, Swapped: d.Swapped, Seen: d.Seen,
+		InitialContext: d.InitialContext, Swapped: d.Swapped, Seen: d.Seen, NotLeader: d.NotLeader,
 		Succeeded: d.Succeeded, Error: d.Error, OmitsEmpty: true, Base64: d.Base64,
 		Headers: d.Metadata, RequestHeaders: d.RequestMetadata, SecretHeaders: d.SecretMetadata,
 	}

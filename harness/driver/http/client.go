@@ -26,6 +26,8 @@ func (d Driver) at(c driver.Cluster, node int) (httpkv.API, error) {
 		return a, kvdriver.Permanent(d.named(err))
 	}
 	a.Exact = true
+	declared, _ := kvdriver.NotLeader(d.NotLeader) // Describe has checked it.
+	a.Screen = leaderAnswers{c, node, declared}.screen
 	if a.Transport == nil {
 		a.Transport = func(string) http.RoundTripper { return c[node].Network.HTTP(httponce.NewTransport()) }
 	}
@@ -68,7 +70,7 @@ type client struct {
 	node int
 }
 
-// Invoke implements [harness.Client]. Redirects are not followed, so the client's node responds.
+// Invoke implements [harness.Client]. The run follows a redirect with another client.
 func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 	op.ServedBy(c.node)
 	return c.store.Invoke(ctx, key, op)
@@ -85,6 +87,12 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	case d.ReadyRequest == "":
 		var raw replylog.Entry
 		err = a.Ready(replylog.With(ctx, &raw), c[node].Addr)
+		if _, follows := harness.IsNotLeader(err); follows {
+			return nil
+		}
+		if err != nil && raw.Status != "" && !raw.Malformed && d.NotLeader == "" {
+			err = fmt.Errorf("%w (if followers answer in this way, set the driver's option not-leader)", err)
+		}
 		if raw.Malformed && json.Valid([]byte(raw.Reply)) {
 			return nil // the node serves, and the client check reports the missing field
 		}
@@ -108,6 +116,7 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 	if err != nil {
 		return nil, err
 	}
+	a.Screen = nil
 	return a.Inspect(ctx, c[node].Addr, keys)
 }
 
@@ -121,6 +130,7 @@ func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request s
 	if err != nil {
 		return "", kvdriver.Permanent(d.named(err))
 	}
+	a.Screen = nil // A status page may describe a follower in the same words.
 	return a.Do(ctx, c[node].Addr, r, "")
 }
 

@@ -75,6 +75,9 @@ type Driver struct {
 	Base64 bool `yaml:"base64"`
 	// Status is the meaning of status codes, where it differs from the default.
 	Status Status `yaml:"status"`
+	// NotLeader is a status code, or a regular expression for the status and the body, with which a node answers that it
+	// does not lead. A redirect to a node of the cluster needs none.
+	NotLeader string `yaml:"not-leader" json:",omitempty"`
 
 	// Headers are the headers to send with every request. Content-Type is application/json by default.
 	Headers map[string]string `yaml:"headers"`
@@ -203,6 +206,9 @@ func (d Driver) checkProbes() error {
 		if _, err := parseRequest(option[1]); err != nil && option[1] != "" {
 			return fmt.Errorf("%s: %w", option[0], err)
 		}
+	}
+	if _, err := kvdriver.NotLeader(d.NotLeader); err != nil {
+		return err
 	}
 	_, err := d.leaderRule()
 	return err

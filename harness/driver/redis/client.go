@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Open implements [driver.Driver].
@@ -66,12 +67,16 @@ func (c *client) use(ctx context.Context, key string, primary bool, f func(*conn
 		}
 	}
 	c.last = *cn
+	if entry := replylog.From(ctx); entry != nil {
+		entry.Driver = "redis"
+	}
+
 	// A context that ended just after the reply has closed the socket too.
 	if err = f(*cn); err != nil && !errors.Is(err, errConflict) || ctx.Err() != nil {
 		(*cn).close()
 		*cn = nil
 	}
-	return err
+	return c.driver.markNotLeader(err, c.cluster, c.node)
 }
 
 // read calls f with the connection for reads. Its errors are definite.

@@ -195,7 +195,7 @@ func TestWrongPasswordIsPermanentAndNotRepeated(t *testing.T) {
 
 func TestSetupReportsWhatWaitingCannotResolve(t *testing.T) {
 	for reply, text := range map[string]string{"-NOAUTH": "password", "-DENIED": "protected mode", "-MOVED 1 n1:6379": "Redis Cluster"} {
-		assert.ErrorContains(t, Driver{}.Setup(t.Context(), clusterOf(1, newFake(t, script{"GET": reply}))), text)
+		assert.ErrorContains(t, Driver{}.Setup(t.Context(), clusterOf(1, newFake(t, script{"GET": reply, "INFO": "+cluster_enabled:1"}))), text)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestInvalidOptions(t *testing.T) {
 		`topology is "ring"`:       {Topology: "ring"},
 		`reads is "any"`:           {Reads: "any"},
 		"the topology is replicas": {Topology: replicas, Sentinel: Sentinel{Master: "m"}},
-		"needs the exec driver":    {Commands: basic, Topology: clustered},
+		"topology standalone":      {Commands: basic, Topology: clustered},
 		"neither ROLE nor WAIT":    {Commands: basic, Topology: replicas},
 		"needs a password":         {User: "u"},
 	} {

@@ -35,6 +35,9 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 			placed[i] = d.place(key)
 		}
 		part, err := cn.inspect(ctx, placed)
+		if _, follows := harness.IsNotLeader(d.markNotLeader(err, c, node)); follows {
+			return nil, fmt.Errorf("a follower does not show its own data: %w", errors.ErrUnsupported)
+		}
 		if err != nil {
 			return nil, err
 		}

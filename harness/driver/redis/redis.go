@@ -46,6 +46,9 @@ type Driver struct {
 	// Commands is the commands that the server supports: all commands (the default), all but scripts, so
 	// that compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic).
 	Commands string `yaml:"commands" enum:"all,no-scripts,basic"`
+	// NotLeader is a regular expression for the error with which a standalone node answers that it does not lead. MOVED
+	// to a node of the cluster needs none.
+	NotLeader string `yaml:"not-leader" json:",omitempty"`
 	// User is the ACL user. Empty means the default user.
 	User string `yaml:"user"`
 	// Password is the password for AUTH. Empty means no authentication.
@@ -126,11 +129,13 @@ func (d Driver) check() error {
 		return errors.New("wait.replicas and wait.timeout must not be negative")
 	case d.Commands == basic && (d.topology() != standalone || d.Wait.Replicas > 0):
 		return errors.New("a server with basic commands has neither ROLE nor WAIT: " +
-			"use the topology standalone, without wait; " + movedAdvice)
+			"use the topology standalone, without wait")
 	case d.User != "" && d.Password == "":
 		return errors.New("user needs a password")
 	}
+	_, invalidPattern := kvdriver.NotLeader(d.NotLeader)
 	return errors.Join(
+		invalidPattern,
 		kvdriver.CheckEnum("topology", d.Topology, standalone, replicas, sentinel, clustered),
 		kvdriver.CheckEnum("reads", d.Reads, readPrimary, readOwn),
 		kvdriver.CheckEnum("commands", d.Commands, allCommands, noScripts, basic))

@@ -10,6 +10,7 @@ import (
 
 	redigo "github.com/gomodule/redigo/redis"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 )
@@ -35,13 +36,15 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 		return kvdriver.Permanent(fmt.Errorf("n%d is in protected mode: start it with --protected-mode no, or with a password", node))
 	case hasPrefix(err, "ERR unknown command"):
 		return kvdriver.Permanent(fmt.Errorf("%w: if the node is a sentinel, use the topology sentinel", err))
-	case hasPrefix(err, "MOVED", "CLUSTERDOWN"):
-		return kvdriver.Permanent(fmt.Errorf("%w: for Redis Cluster, set the topology to cluster; %s", err, movedAdvice))
+	case hasPrefix(err, "MOVED", "CLUSTERDOWN") && d.isRedisCluster(ctx, c, node):
+		return kvdriver.Permanent(fmt.Errorf("%w: for Redis Cluster, set the topology to cluster", err))
+	}
+
+	if _, follows := harness.IsNotLeader(d.markNotLeader(err, c, node)); follows {
+		return nil
 	}
 	return err
 }
-
-const movedAdvice = "a server that sends MOVED but has no CLUSTER commands needs the exec driver"
 
 const setupPoll = 100 * time.Millisecond
 
@@ -145,8 +148,8 @@ func (d Driver) memberRole(ctx context.Context, c driver.Cluster, node int) (rol
 	defer cn.close()
 	switch info, err := redigo.String(cn.do(ctx, cmd("CLUSTER", "INFO"))); {
 	case hasPrefix(err, "ERR This instance has cluster support disabled", "ERR unknown command"):
-		return role{}, kvdriver.Permanent(fmt.Errorf("%w: set cluster-enabled yes, or use another topology; %s",
-			err, movedAdvice))
+		return role{}, kvdriver.Permanent(fmt.Errorf("%w: set cluster-enabled yes, or use the topology standalone, "+
+			"which also follows MOVED", err))
 	case err != nil:
 		return role{}, err
 	case !strings.Contains(info, "cluster_state:ok"):

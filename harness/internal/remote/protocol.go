@@ -163,8 +163,9 @@ type abilities struct {
 type failure struct {
 	Text     string         `json:"text"`
 	Definite bool           `json:"definite,omitempty"`
-	Saw      *history.Value `json:"saw,omitempty"` // of a harness.Mismatch
-	Is       int            `json:"is,omitempty"`  // place in tested, from 1
+	Saw      *history.Value `json:"saw,omitempty"`    // of a harness.Mismatch
+	Is       int            `json:"is,omitempty"`     // place in tested, from 1
+	Leader   *int           `json:"leader,omitempty"` // of a harness.NotLeader
 }
 
 // tested are the errors that the runner asks for with errors.Is.
@@ -180,6 +181,9 @@ func failureOf(err error) *failure {
 	f := &failure{Text: err.Error(), Definite: harness.IsDefinite(err)}
 	if saw, ok := harness.Saw(err); ok {
 		f.Saw = &saw
+	}
+	if leader, ok := harness.IsNotLeader(err); ok {
+		f.Leader = &leader
 	}
 	for i, target := range tested {
 		if errors.Is(err, target) {
@@ -201,6 +205,9 @@ func (f *failure) error() error {
 	err := told{text: f.Text}
 	if f.Is > 0 && f.Is <= len(tested) {
 		err.is = tested[f.Is-1]
+	}
+	if f.Leader != nil {
+		err.is = harness.NotLeader(err, *f.Leader)
 	}
 	if f.Definite {
 		return harness.Definite(err)

@@ -49,6 +49,18 @@ func ExpectFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 	}
 }
 
+// ExpectUnchosen enters the kinds of fault that a test with a list of its own lacks, although a default test has them.
+func ExpectUnchosen(l *ledger.Ledger, s experiment.Spec) {
+	for _, kind := range []string{"partition", "kill", "power", "pause", "link", "disk", "clock"} {
+		used, _ := s.FaultList() // an invalid list fails the first run
+		chosen := slices.ContainsFunc(used, func(f nemesis.Spec) bool { return f.Kind == kind })
+		if alone := withFaults(s, []nemesis.Spec{{Kind: kind}}); !chosen && !alone.Unfit() {
+			l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Fault, kind),
+				ledger.Plan{Obstacle: "the test's list of faults omits them"})
+		}
+	}
+}
+
 // ExpectPromises enters the promises of a spec's setting, unless the user chose the claims. Those that get no
 // obligation, because each of the campaign's faults suspends them, are omissions.
 func ExpectPromises(l *ledger.Ledger, s experiment.Spec) {

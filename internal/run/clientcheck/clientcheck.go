@@ -2,7 +2,7 @@
 //
 // The check performs one operation at a time, on keys that the workload does not use. It rejects only replies of the
 // wrong form, and only if they recur on a second key. Errors, stale values and wrong values may be the store's, so
-// they are left to the run and its checkers.
+// they are left to the run and its checkers. The exception is a node that refuses all changes while another serves.
 package clientcheck
 
 import (
@@ -34,6 +34,9 @@ type Check struct {
 	// Keys are those of the workload.
 	Keys      []string
 	OpTimeout time.Duration
+	// MustServe means that every node has to accept changes, or to refer to the leader. ServeWithin is the time for that.
+	MustServe   bool
+	ServeWithin time.Duration
 	// Disposable means that the cluster is discarded afterwards, so the check may kill a node.
 	Disposable bool
 
@@ -54,6 +57,12 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 		a := attempt{Check: c, world: w, nodes: nodes, node: nodes[i%len(nodes)], key: key}
 		err := a.run(ctx)
 		c.Doubt = a.doubt()
+		if err == nil {
+			if err := a.checkOthers(ctx); err != nil {
+				return err
+			}
+		}
+
 		pause := poll
 		switch {
 		case err == nil && c.Disposable && c.inspects():

@@ -94,6 +94,9 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 	}
 	result := s.clientChecks.of(clientUse{s.Subject, s.World, s.Setting, s.Release, plan})
 	check := &clientcheck.Check{Plan: plan, System: r.deployed.System, Keys: test.Workload.Keys, OpTimeout: s.OpTimeout}
+	check.MustServe = slices.Contains(r.claims, checkers.Recovers) && r.deployed.Expect(checkers.Recovers).Holds
+	check.ServeWithin = s.RecoverWithin + s.Duration()
+
 	once := func(ctx context.Context, run func() error) error {
 		err := result.once(ctx, run)
 		if err == nil && ctx.Err() == nil && check.Doubt != nil && o.Logf != nil {

@@ -233,6 +233,11 @@ func (a *assembler) spec() (spec cluster.Spec, err error) {
 			return spec, &Error{Line: given.Line, Err: err}
 		}
 	}
+	if given := a.system.Membership; given != nil {
+		if spec.Membership, err = a.membership(given); err != nil {
+			return spec, &Error{Line: given.Line, Err: err}
+		}
+	}
 	if spec.MaxValueSize, err = a.maxValueSize(); err != nil {
 		return spec, &Error{Text: a.system.MaxValueSize, Err: err}
 	}

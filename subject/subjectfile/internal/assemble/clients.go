@@ -34,11 +34,11 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 	s := a.system
 	view := clientsView{Subject: subjectName, Setting: setting, Env: map[string]string{}, System: format.System{
 		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants,
-		Workload: s.Workload, Leader: s.Leader,
+		Workload: s.Workload, Leader: s.Leader, Membership: s.Membership,
 	}}
 	for _, r := range s.Roles {
 		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients,
-			Ports: r.Value.Ports, Ready: r.Value.Ready,
+			Ports: r.Value.Ports, Ready: r.Value.Ready, Bootstrap: r.Value.Bootstrap,
 			Go: format.Go{Package: cmp.Or(r.Value.Go.Package, "unused")}, Variants: map[string]format.Variant{}}
 		role.Hostname, role.Aliases = r.Value.Hostname, r.Value.Aliases
 		if next := r.Value.Upgrade; next != nil { // the packages are reported as the nodes' versions

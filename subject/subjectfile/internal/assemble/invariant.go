@@ -60,14 +60,14 @@ func (a *assembler) invariant(name string, given format.Invariant, system harnes
 		if err != nil {
 			return nil, err
 		}
-		out, err := s.once(ctx, t, scope{t.Nodes, node, node})
+		out, err := s.once(ctx, t, scope{nodes: t.Nodes, node: node, target: node})
 		switch {
 		case err != nil:
 			return nil, err
 		case len(out) >= maxFacts:
 			return nil, errors.New("the facts have 1 MiB or more: print only the latest ones")
 		}
-		if err := s.checkOutput(strings.TrimSpace(out), scope{t.Nodes, node, node}); err != nil {
+		if err := s.checkOutput(strings.TrimSpace(out), scope{nodes: t.Nodes, node: node, target: node}); err != nil {
 			return nil, err
 		}
 		return parseFacts(out)

@@ -28,7 +28,7 @@ func (a *assembler) leader(l *format.Leader) (func(context.Context, cluster.Targ
 		return nil, err
 	}
 	return func(ctx context.Context, t cluster.Target) (int, error) {
-		in := scope{t.Nodes, t.Node, t.Node}
+		in := scopeOf(t)
 		asked, err := s.nodes(in)
 		if err != nil {
 			return -1, err

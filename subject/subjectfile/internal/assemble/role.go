@@ -32,7 +32,7 @@ import (
 func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err error) {
 	role = cluster.Role{
 		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, Sequential: r.Sequential,
-		Retry: r.Retry, Until: map[string]docker.Stage{},
+		Bootstrap: r.Bootstrap, Retry: r.Retry, Until: map[string]docker.Stage{},
 		Container: docker.Container{Ports: r.Ports, NotData: r.NotData, User: r.User, WorkDir: r.WorkDir,
 			ShmSize:      int64(r.ShmSize),
 			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
@@ -86,7 +86,7 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	}
 	files, err := a.files(r.Files)
 	role.Configure = func(c *docker.Container, node int, nodes driver.Cluster) error {
-		return a.configure(c, r, files, scope{nodes, node, node})
+		return a.configure(c, r, files, scope{nodes: nodes, node: node, target: node})
 	}
 	return role, err
 }
@@ -271,11 +271,9 @@ func (a *assembler) configure(c *docker.Container, r *format.Role, files []file,
 	if err := a.host.Budget.Spend(steps); err != nil {
 		return err
 	}
-	base, err := a.variant(format.Variant{Entrypoint: r.Entrypoint, Command: r.Command, Env: r.Env}, nil, s)
-	if err != nil {
+	if err := a.configureStarts(c, r, s); err != nil {
 		return err
 	}
-	c.Entrypoint, c.Cmd, c.Env, c.Variants = base.Entrypoint, base.Cmd, base.Env, map[string]docker.Variant{}
 	if c.Init, err = a.words(r.Init, s); err != nil {
 		return err
 	}
@@ -302,6 +300,34 @@ func (a *assembler) configure(c *docker.Container, r *format.Role, files []file,
 		}
 		c.Files = append(c.Files, f.File)
 	}
+	return nil
+}
+
+// configureStarts sets the command of a node. That of its first start becomes a variant if it differs.
+func (a *assembler) configureStarts(c *docker.Container, r *format.Role, s scope) error {
+	if r.Bootstrap || a.system.Membership != nil {
+		s.start = new(start)
+	}
+	given := format.Variant{Entrypoint: r.Entrypoint, Command: r.Command, Env: r.Env}
+	base, err := a.variant(given, nil, s)
+	c.Entrypoint = base.Entrypoint
+	c.Cmd = base.Cmd
+	c.Env = base.Env
+	c.Variants = map[string]docker.Variant{}
+	if err != nil || s.start == nil {
+		return err
+	}
+
+	s.start.bootstrapping = s.index(s.node) == 0
+	s.start.joining = s.nodes[s.node].Spare || (r.Bootstrap && !s.start.bootstrapping)
+	first, err := a.variant(given, nil, s)
+	if err != nil || reflect.DeepEqual(first, base) {
+		return err
+	}
+	if _, declared := r.Variants[harness.FirstStart]; declared {
+		return errors.New("use either the variant first, or joining and bootstrapping")
+	}
+	c.Variants[harness.FirstStart] = first
 	return nil
 }
 

@@ -70,7 +70,7 @@ func (a *assembler) steps(given []format.Step, use purpose) (cluster.Step, error
 // performAll runs the step on each of its nodes. It returns the outputs that are not empty, and the
 // target of the next step.
 func (s *step) performAll(ctx context.Context, t cluster.Target) (outputs []string, target int, err error) {
-	nodes, err := s.nodes(scope{t.Nodes, t.Node, t.Node})
+	nodes, err := s.nodes(scopeOf(t))
 	if err != nil {
 		return nil, 0, fmt.Errorf("has no node: %w", err)
 	}
@@ -78,7 +78,7 @@ func (s *step) performAll(ctx context.Context, t cluster.Target) (outputs []stri
 	var highest *big.Int
 	for _, node := range nodes {
 		name := t.Nodes[node].Name
-		out, err := s.perform(ctx, t.At(node), scope{t.Nodes, node, t.Node})
+		out, err := s.perform(ctx, t.At(node), scope{nodes: t.Nodes, node: node, target: t.Node})
 		if err != nil {
 			return nil, 0, fmt.Errorf("on %s: %w", name, err)
 		}
@@ -151,7 +151,7 @@ func (s *step) nodes(in scope) (nodes []int, err error) {
 		return []int{in.target}, nil
 	case "all", "others":
 		for n := range in.nodes {
-			if s.On == "all" || n != in.target {
+			if (s.On == "all" || n != in.target) && !in.nodes[n].Spare {
 				nodes = append(nodes, n)
 			}
 		}

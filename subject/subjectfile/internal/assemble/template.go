@@ -11,6 +11,7 @@ import (
 	"strings"
 	"text/template"
 
+	"github.com/assay-chaos/assay/harness/cluster"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -22,7 +23,14 @@ type scope struct {
 	nodes  driver.Cluster
 	node   int
 	target int // of the action, or else node
+	// start is nil unless the template belongs to a role whose nodes bootstrap or join.
+	start *start
 }
+
+// start describes one start of a node.
+type start struct{ bootstrapping, joining bool }
+
+func scopeOf(t cluster.Target) scope { return scope{nodes: t.Nodes, node: t.Node, target: t.Node} }
 
 // find returns the nodes that a role, a host name or a name such as n0 stands for.
 func (s scope) find(name string) ([]int, error) {
@@ -57,11 +65,20 @@ func (s scope) property(of func(node int) any) func(name ...any) (any, error) {
 	}
 }
 
-func (s scope) index(node int) int { return slices.Index(s.nodes.InRole(s.nodes[node].Role), node) }
+func (s scope) index(node int) int { return node - s.nodes.InRole(s.nodes[node].Role)[0] }
 
-// each joins a pattern for every node of a role.
+// each joins a pattern for every node of a role, or for the others of the current node's role.
 func (s scope) each(role, separator, pattern any) (string, error) {
 	nodes, err := s.find(fmt.Sprint(role))
+	own := s.nodes[s.node]
+	if err != nil && role == "others" {
+		nodes = slices.DeleteFunc(s.nodes.InRole(own.Role), func(n int) bool { return n == s.node })
+		err = nil
+	}
+	if own.Spare && role == own.Role {
+		nodes = append(nodes, s.node)
+	}
+
 	parts := make([]string, len(nodes))
 	for i, n := range nodes {
 		parts[i] = strings.NewReplacer("{name}", s.nodes[n].Name, "{ip}", s.nodes[n].IP.String(),
@@ -87,6 +104,10 @@ func (a *assembler) functions(s scope) template.FuncMap {
 	all := template.FuncMap{"env": a.getenv, "add": add}
 	if s.nodes != nil {
 		maps.Copy(all, s.functions())
+	}
+	if s.start != nil {
+		all["bootstrapping"] = func() bool { return s.start.bootstrapping }
+		all["joining"] = func() bool { return s.start.joining }
 	}
 	for name, value := range a.vars {
 		all[name] = func() any { return value }
@@ -165,6 +186,8 @@ func (a *assembler) expand(text string, s scope) (string, error) {
 	}
 	if m := undefined.FindStringSubmatch(err.Error()); m != nil && m[2] != "" {
 		err = fmt.Errorf("write {{%s}} without a dot", strings.ToLower(m[2]))
+	} else if m != nil && (m[1] == "joining" || m[1] == "bootstrapping") {
+		err = fmt.Errorf(`%s needs the command or the env of a role with "bootstrap: true"`, m[1])
 	} else if m != nil {
 		err = textfmt.Unknown("variable", m[1], slices.Sorted(maps.Keys(functions)))
 	}

@@ -71,6 +71,8 @@ type System struct {
 	Setup []Step `yaml:"setup"`
 	// Operator actions by name, for the fault action:NAME.
 	Actions Named[Action] `yaml:"actions"`
+	// How nodes join and leave, for the faults join, leave and replace.
+	Membership *Membership `yaml:"membership" json:",omitempty"`
 	// States that faults can target, by name. A node is in a state if the step's output matches expect.
 	States Named[Step] `yaml:"states"`
 	// How to ask a node for the leader, so that faults can target it. The default is the driver's way.
@@ -196,6 +198,8 @@ type Role struct {
 	After []Dependency `yaml:"after"`
 	// Whether each node first starts only when the previous one is ready.
 	Sequential bool `yaml:"sequential"`
+	// Whether the first node starts alone, and the others one after another once it leads.
+	Bootstrap bool `yaml:"bootstrap" json:",omitempty"`
 	// Steps that must succeed for a node to be ready. Nodes that serve clients must also pass the
 	// driver's check. Others must by default accept a connection on their first port.
 	Ready []Step `yaml:"ready"`
@@ -370,6 +374,23 @@ type Leader struct {
 	Expect string `yaml:"expect"`
 	// The role whose nodes are asked, or all. The default is the nodes that serve clients.
 	On string `yaml:"on"`
+
+	Line int `yaml:"-" json:"-"`
+}
+
+// Membership has the steps that change the members of a cluster.
+type Membership struct {
+	// The step whose output has the host names or addresses of the members. With expect, a node is a member if that
+	// pattern matches when it is expanded for the node.
+	List Step `yaml:"list"`
+	// A regular expression that the output of list matches while a change is in progress.
+	Changing string `yaml:"changing"`
+	// The steps that add a node. It starts before them, unless one of them is start.
+	Join []Step `yaml:"join"`
+	// The steps that remove a node.
+	Leave []Step `yaml:"leave"`
+	// The steps with which a new node replaces the node named lost. The default is leave, and then join.
+	Replace []Step `yaml:"replace"`
 
 	Line int `yaml:"-" json:"-"`
 }

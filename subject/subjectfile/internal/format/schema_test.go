@@ -188,7 +188,7 @@ func TestSchemaAndReferenceAreCurrent(t *testing.T) {
 	for _, s := range g.structs {
 		types[strings.TrimPrefix(s.String(), "format.")] = s
 	}
-	for _, page := range []string{"docs/reference/subject-file.md", "docs/reference/drivers.md"} {
+	for _, page := range []string{"docs/reference/subject-file.md", "docs/reference/drivers.md", "docs/how-to/leader.md"} {
 		requireCurrent(t, page, func(old string) string {
 			if strings.HasSuffix(page, "drivers.md") {
 				old += g.missingDrivers(old)

@@ -1,0 +1,49 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// checkBootstrapped returns an error while the first node of a role runs alone, and does not lead yet.
+func (s *system) checkBootstrapped(ctx context.Context, t Target) error {
+	nodes := t.Nodes.InRole(t.Nodes[t.Node].Role)
+	runs := func(node int) bool {
+		status, err := t.World.Status(ctx, node)
+		return err == nil && status.Up
+	}
+	if t.Node != nodes[0] || slices.ContainsFunc(nodes[1:], runs) {
+		return nil
+	}
+
+	if err := s.checkLeads(ctx, t); err != nil {
+		return fmt.Errorf("the first node does not lead yet: %w", err)
+	}
+	return nil
+}
+
+// checkLeads asks a node whether it leads. If the system has no such request, the node must accept a write.
+func (s *system) checkLeads(ctx context.Context, t Target) error {
+	if s.leads() {
+		leader, err := s.leader(ctx, t.World, t.Node)
+		if ids, ok := errors.AsType[harness.LeaderIDs](err); ok && ids.Own == ids.Leader {
+			return nil
+		}
+		if err == nil && leader != t.Node {
+			return errors.New("it does not name itself")
+		}
+		return err
+	}
+
+	client, err := s.spec.Driver.Open(ctx, t.Nodes, t.Node)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return client.Invoke(ctx, "bootstrap", &history.Op{F: history.Write, Arg: 1})
+}

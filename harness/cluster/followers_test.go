@@ -1,0 +1,70 @@
+package cluster_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/run/clientcheck"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject/subjectfile"
+)
+
+func followers(t *testing.T, setting string) experiment.Spec {
+	testsize.Long(t)
+	spec := specOf(subjectfile.Must(t, "testdata/followers"), setting)
+	spec.Rate = 300
+	return spec
+}
+
+func TestClientsOfFollowersMustBeServed(t *testing.T) {
+	for setting, want := range map[string]checkers.Verdict{
+		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken,
+	} {
+		spec := followers(t, setting)
+		spec.Nemesis = "kill:n1@1s-2s"
+
+		out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+		require.NoError(t, err)
+		require.Equal(t, want, out.Verdict, out.Story())
+		require.Equal(t, want, out.Result(checkers.Recovers).Verdict, out.Story())
+	}
+}
+
+func TestANodeThatNeverServedIsAProblemOfTheSetup(t *testing.T) {
+	for setting, want := range map[string]string{
+		"undeclared": `(?s)node 1 has accepted no change.*"not-leader: PATTERN".*503 Service Unavailable not the leader`,
+		"elsewhere":  `"elsewhere.invalid:8080" is no node of the cluster`,
+		"outside":    `node 1 has not joined the cluster`,
+	} {
+		_, err := experiment.Execute(t.Context(), followers(t, setting), experiment.Options{})
+		require.ErrorIs(t, err, clientcheck.ErrClient, setting)
+		require.Regexp(t, want, err.Error())
+	}
+}
+
+func TestStepsChangeTheMembers(t *testing.T) {
+	for _, c := range []struct {
+		change nemesis.Members
+		want   string
+	}{
+		{nemesis.Members{What: "join", Add: []int{3}}, "n0 n1 n2 n3"},
+		{nemesis.Members{What: "leave", Remove: []int{1}}, "n0 n2"},
+		{nemesis.Members{What: "replace", Add: []int{3}, Remove: []int{1}}, "n0 n2 n3"},
+		{nemesis.Members{What: "replace", Add: []int{3}, Remove: []int{2}, Lost: true}, "n0 n1 n3"},
+	} {
+		spec := followers(t, "redirect")
+		c.change.Of = []int{0, 1, 2}
+		spec.Schedule = []harness.Episode{{For: time.Second, Fault: &c.change}}
+
+		out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+		require.NoError(t, err)
+		require.Equal(t, checkers.Held, out.Verdict, out.Story())
+		require.Contains(t, out.Run.History.Faults[0].Effect.Evidence, c.want)
+	}
+}

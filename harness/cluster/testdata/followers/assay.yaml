@@ -1,0 +1,25 @@
+name: followers
+driver: {http: {value: "{key}", ready: /leader}}
+roles:
+  node:
+    count: 3
+    go: .
+    bootstrap: true
+    command: -id {{name}} -habit {{habit}} {{if joining}}-join{{end}}
+    ports: [8080]
+    data: /data
+membership:
+  list: GET /members/
+  leave: {http: 'DELETE /members/{{target}}', on: member}
+promises: [linearizable, recovers]
+recover-within: 5s
+settings:
+  redirect: {vars: {habit: redirect}}
+  refuse: {vars: {habit: refuse}, driver: {http: {not-leader: 503}}}
+  undeclared: {vars: {habit: refuse}}
+  elsewhere: {vars: {habit: elsewhere}}
+  loop: {vars: {habit: loop-after-restart}}
+  outside:
+    vars: {habit: outside}
+    driver: {http: {not-leader: not the leader}}
+    leader: {http: GET /leader, field: .}

@@ -1,0 +1,111 @@
+// Command followers is a store whose first node leads for good, and has all data in memory. The others join it once.
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+)
+
+const leader = "node0"
+
+var (
+	self  = flag.String("id", "", "this node's host name")
+	join  = flag.Bool("join", false, "join the leader")
+	habit = flag.String("habit", "", "how followers answer: redirect, refuse, elsewhere, loop-after-restart or outside")
+
+	started         = time.Now()
+	values, members sync.Map
+)
+
+func main() {
+	flag.Parse()
+	members.Store(leader, true)
+	if *join && *habit != "outside" {
+		if _, err := ask(http.MethodPut, "/members/"+*self); err != nil {
+			log.Fatal(err)
+		}
+	}
+
+	// The variant of the first start must not be used again.
+	if err := os.Mkdir("/data/started", 0o755); err != nil && *join {
+		log.Fatal("asked to join twice")
+	}
+
+	http.HandleFunc("/kv/{key}", serveKey)
+	http.HandleFunc("/members/{name...}", serveMembers)
+	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) {
+		if leads() || (*self != leader && *habit != "outside") {
+			fmt.Fprint(w, leader)
+		}
+	})
+	log.Fatal(http.ListenAndServe(":8080", nil))
+}
+
+func leads() bool { return *self == leader && time.Since(started) > time.Second }
+
+func ask(method, path string) ([]byte, error) {
+	request, _ := http.NewRequest(method, "http://"+leader+":8080"+path, nil)
+	reply, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer reply.Body.Close()
+
+	if reply.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s %s: %s", method, path, reply.Status)
+	}
+	return io.ReadAll(reply.Body)
+}
+
+func serveMembers(w http.ResponseWriter, r *http.Request) {
+	switch {
+	case *self != leader && r.Method == http.MethodGet:
+		list, _ := ask(r.Method, r.URL.Path)
+		w.Write(list)
+	case !leads():
+		http.Error(w, "not the leader", http.StatusServiceUnavailable)
+	case r.Method == http.MethodPut:
+		members.Store(r.PathValue("name"), true)
+	case r.Method == http.MethodDelete:
+		members.Delete(r.PathValue("name"))
+	default:
+		for name := range members.Range {
+			fmt.Fprintln(w, name)
+		}
+	}
+}
+
+func serveKey(w http.ResponseWriter, r *http.Request) {
+	key := r.PathValue("key")
+	switch {
+	case !leads():
+		refuse(w, r)
+	case r.Method == http.MethodPut:
+		text, _ := io.ReadAll(r.Body)
+		values.Store(key, string(text))
+	default:
+		value, _ := values.Load(key)
+		json.NewEncoder(w).Encode(map[string]any{key: value})
+	}
+}
+
+func refuse(w http.ResponseWriter, r *http.Request) {
+	host := leader
+	switch {
+	case *habit == "refuse", *habit == "outside":
+		http.Error(w, "not the leader", http.StatusServiceUnavailable)
+		return
+	case *habit == "elsewhere":
+		host = "elsewhere.invalid"
+	case *habit == "loop-after-restart" && !*join:
+		host = *self
+	}
+	http.Redirect(w, r, "http://"+host+":8080"+r.URL.Path, http.StatusTemporaryRedirect)
+}

@@ -1,0 +1,35 @@
+package redis
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	redigo "github.com/gomodule/redigo/redis"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+)
+
+// markNotLeader returns err, with [harness.NotLeader] if a standalone node refers to its leader.
+func (d Driver) markNotLeader(err error, c driver.Cluster, node int) error {
+	reply, ok := errors.AsType[redigo.Error](err)
+	if !ok || d.topology() != standalone {
+		return err
+	}
+
+	leader := kvdriver.LeaderIn(string(reply), c, node)
+	moved := hasPrefix(err, "MOVED") && leader >= 0
+	declared, _ := kvdriver.NotLeader(d.NotLeader) // Describe has checked it.
+	if moved || (declared != nil && declared.MatchString(string(reply))) {
+		return harness.NotLeader(err, leader)
+	}
+	return err
+}
+
+// isRedisCluster distinguishes a node of a Redis Cluster from a server that only borrows its errors.
+func (d Driver) isRedisCluster(ctx context.Context, c driver.Cluster, node int) bool {
+	info, _ := redigo.String(d.ask(ctx, c, node, cmd("INFO", "cluster")))
+	return strings.Contains(info, "cluster_enabled:1")
+}
