@@ -75,18 +75,20 @@ func (s *system) Reconfigure(ctx context.Context, w harness.World, via int, c ha
 		return err
 	}
 
-	t, _ := s.target(w, via) // Members has checked it.
-	step, node := s.spec.Membership.next(view, c)
-	if step == nil {
-		for _, added := range c.Add { // Join may have been interrupted before its start.
-			err = errors.Join(err, w.Start(ctx, added))
+	for _, added := range c.Add {
+		if slices.Contains(view.Nodes, added) {
+			err = errors.Join(err, s.checkJoined(ctx, w, added))
 		}
+	}
+	step, node := s.spec.Membership.next(view, c)
+	if err != nil || step == nil {
 		return err
 	}
 	if view.Changing {
 		return errors.New("a change is under way")
 	}
 
+	t, _ := s.target(w, via) // Members has checked it.
 	t.Nodes[via].Aliases = append(t.Nodes[via].Aliases, MemberAlias)
 	if c.Lost {
 		t.Nodes[c.Remove[0]].Aliases = []string{LostAlias}
@@ -95,6 +97,20 @@ func (s *system) Reconfigure(ctx context.Context, w harness.World, via int, c ha
 		return err
 	}
 	return fmt.Errorf("the steps for %s have succeeded, but the members were still %v", t.Nodes[node].Name, view.Nodes)
+}
+
+// checkJoined returns an error unless a new member runs and lists itself. Until then it may depend on the node that it
+// replaces, or exit because its request to join has failed.
+func (s *system) checkJoined(ctx context.Context, w harness.World, node int) error {
+	if err := w.Start(ctx, node); err != nil {
+		return err
+	}
+
+	own, err := s.Members(ctx, w, node)
+	if err == nil && !slices.Contains(own.Nodes, node) {
+		return fmt.Errorf("n%d does not list itself as a member yet", node)
+	}
+	return err
 }
 
 // next returns the step that a change needs next, and its target. It returns nil if a view shows the whole change.
