@@ -99,6 +99,16 @@ func (e Extent) skip() int { return int(e.Offset % int64(e.Sector)) }
 
 func (e Extent) boundaries() int { return max(e.skip()+e.Length-1, 0) / e.Sector }
 
+// BeforeLastChange returns how many bytes of a write precede the last sector that it changes. A later tear would lose
+// nothing, and a database page often changes only at its beginning.
+func (e Extent) BeforeLastChange(old, written []byte) int {
+	last := len(written) - 1
+	for last > 0 && last < len(old) && old[last] == written[last] {
+		last--
+	}
+	return max((e.skip()+last)/e.Sector*e.Sector-e.skip(), 0)
+}
+
 // Missing returns how many bytes of what was written are not in what is read in its place.
 func Missing(written, read []byte) (n uint64) {
 	for i, b := range written {

@@ -67,6 +67,8 @@ var edits = []edit{
 	{"syscall/net_wasip1.go", "func SetsockoptInt(", "func stdSetsockoptInt("},
 	{"syscall/syscall_wasip1.go", "func Getrlimit(", "func stdGetrlimit("},
 	{"syscall/syscall_wasip1.go", "RLIMIT_NOFILE = iota", "RLIMIT_NOFILE = 7"},
+	// Databases adopt the page size. WebAssembly's would make each of their writes 16 times as large as on Linux.
+	{"runtime/runtime.go", "return int(physPageSize)", "return 4096"},
 	// Signal 0 tests whether a process exists.
 	prologue("syscall/syscall_wasip1.go", "func Kill(pid int, signum Signal) error {",
 		"if signum == 0 && pid == Getpid() { return nil }"),

@@ -135,7 +135,7 @@ func (f *inode) losePower(loss harness.PowerLoss, r *rand.PCG) {
 		switch {
 		case i > 0:
 		case loss == harness.LoseTorn:
-			f.writeAt(torn[:o.Tear(w.Extent())], w.off)
+			f.writeAt(torn[:min(o.Tear(w.Extent()), w.Extent().BeforeLastChange(w.old, torn))], w.off)
 		case loss == harness.LosePadded:
 			f.resize(journal.PaddedSize(lost, func(w write) int64 { return w.size }, size))
 		case loss == harness.LoseAny && r.Uint64()%2 == 0:
