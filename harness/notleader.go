@@ -41,6 +41,8 @@ func IsNotLeader(err error) (leader int, ok bool) {
 type leaderRoutes struct {
 	roster *roster
 	epochs epochs
+	// informed has, by node, the epoch in which it last knew of a leader.
+	informed sync.Map
 
 	mu sync.Mutex
 	// guesses has the next node to try, for writes (true) and for reads. A deposed leader may serve only the latter.
@@ -125,6 +127,10 @@ func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, att
 	at := cn.routes.first(s.node, writes)
 	for redirects := 0; ; redirects++ {
 		err := cn.attemptAt(ctx, s, at, attempt)
+		if leader, refused := IsNotLeader(err); refused && leader < 0 && at == s.node && !cn.mayKnowLeader(ctx, at) {
+			return at, fmt.Errorf("%w (and the node knows of no leader)", err)
+		}
+
 		next := cn.routes.next(s, at, writes, err)
 		if next < 0 || ctx.Err() != nil {
 			return at, err
@@ -134,6 +140,26 @@ func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, att
 		}
 		at = next
 	}
+}
+
+// mayKnowLeader reports false if a node says that it has no leader. A search for the leader would otherwise serve the
+// clients of a node that never rejoins. After any other answer, the node is not asked until its next fault.
+func (cn *connector) mayKnowLeader(ctx context.Context, node int) bool {
+	epoch := cn.epochs[node].Load()
+	led, asks := cn.world.System().(Led)
+	if asked, _ := cn.routes.informed.Load(node); !asks || asked == epoch {
+		return true
+	}
+
+	leader, err := led.Leader(ctx, cn.world, node)
+	ids, byID := errors.AsType[LeaderIDs](err)
+	if (err == nil && leader < 0) || (byID && ids.Leader == "") {
+		return false
+	}
+	if ctx.Err() == nil {
+		cn.routes.informed.Store(node, epoch)
+	}
+	return true
 }
 
 // attemptAt calls attempt while s.client is the slot's client for a node.

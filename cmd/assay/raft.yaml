@@ -6,6 +6,7 @@ driver:
     read: GET /kv/{key} # 200 with the value, or 404
     write: PUT /kv/{key} {value}
     # value: "{key}" # the field with the value, if that is not the whole response
+    # local: GET /kv/{key}?stale # reads a node's own copy, for the promise converges
 
     # How a follower refuses a request: a status code, or a regular expression.
     # A redirect to another node needs no such line.

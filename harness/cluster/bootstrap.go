@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
@@ -46,4 +47,38 @@ func (s *system) checkLeads(ctx context.Context, t Target) error {
 	}
 	defer client.Close()
 	return client.Invoke(ctx, "bootstrap", &history.Op{F: history.Write, Arg: 1})
+}
+
+// awaitFormed waits until the nodes are one cluster, as far as the system can show that.
+func (s *system) awaitFormed(ctx context.Context, t Target) error {
+	for {
+		err := errors.Join(s.checkListed(ctx, t), s.checkOneLeader(ctx, t))
+		if err == nil || t.World.Sleep(ctx, time.Second) != nil {
+			return err
+		}
+	}
+}
+
+func (s *system) checkListed(ctx context.Context, t Target) error {
+	if s.FixedMembers() {
+		return nil
+	}
+
+	view, err := s.spec.Membership.List(ctx, t)
+	if err == nil && !slices.Equal(view.Nodes, t.Nodes.Serving()) {
+		return fmt.Errorf("membership.list shows the nodes %v of %v: check that step, and how nodes join",
+			view.Nodes, t.Nodes.Serving())
+	}
+	return err
+}
+
+func (s *system) checkOneLeader(ctx context.Context, t Target) error {
+	for _, r := range s.spec.Roles {
+		follows := func(node int) bool { return !r.Bootstrap || !s.leads() || s.checkLeads(ctx, t.At(node)) != nil }
+		if leaders := slices.DeleteFunc(t.Nodes.InRole(r.Name), follows); len(leaders) > 1 {
+			return fmt.Errorf("each of the nodes %v leads a cluster of its own: "+
+				"pass the arguments for joining as {{if joining}}…{{end}}", leaders)
+		}
+	}
+	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
-	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject/subjectfile"
@@ -24,7 +23,7 @@ func followers(t *testing.T, setting string) experiment.Spec {
 
 func TestClientsOfFollowersMustBeServed(t *testing.T) {
 	for setting, want := range map[string]checkers.Verdict{
-		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken,
+		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken, "never-rejoin": checkers.Broken,
 	} {
 		spec := followers(t, setting)
 		spec.Nemesis = "kill:n1@1s-2s"
@@ -41,9 +40,10 @@ func TestANodeThatNeverServedIsAProblemOfTheSetup(t *testing.T) {
 		"undeclared": `(?s)node 1 has accepted no change.*"not-leader: PATTERN".*503 Service Unavailable not the leader`,
 		"elsewhere":  `"elsewhere.invalid:8080" is no node of the cluster`,
 		"outside":    `node 1 has not joined the cluster`,
+		"unlisted":   `membership.list shows the nodes \[0\] of \[0 1 2\]`,
 	} {
 		_, err := experiment.Execute(t.Context(), followers(t, setting), experiment.Options{})
-		require.ErrorIs(t, err, clientcheck.ErrClient, setting)
+		require.Error(t, err, setting)
 		require.Regexp(t, want, err.Error())
 	}
 }

@@ -128,6 +128,9 @@ func (s *system) Setup(ctx context.Context, w harness.World) error {
 			return err
 		}
 	}
+	if err := s.awaitFormed(ctx, t); err != nil {
+		return err
+	}
 	return s.spec.Driver.Setup(ctx, t.Nodes)
 }
 

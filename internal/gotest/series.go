@@ -80,8 +80,9 @@ func (k *test) runAll() {
 	}
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
 	if !request.AnyFault && !nemesis.IsAll(k.defaultFaults) {
-		planner.ExpectUnchosen(l, k.base)
+		planner.ExpectUnchosen(l, k.base, "partition", "kill", "power", "pause", "link", "disk", "clock")
 	}
+	planner.ExpectUnchosen(l, k.base, "join", "leave", "replace")
 
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
 	plan := runs.Add(request)

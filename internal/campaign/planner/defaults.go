@@ -49,9 +49,9 @@ func ExpectFaults(l *ledger.Ledger, s experiment.Spec, defaults string) {
 	}
 }
 
-// ExpectUnchosen enters the kinds of fault that a test with a list of its own lacks, although a default test has them.
-func ExpectUnchosen(l *ledger.Ledger, s experiment.Spec) {
-	for _, kind := range []string{"partition", "kill", "power", "pause", "link", "disk", "clock"} {
+// ExpectUnchosen enters those of some kinds of fault that apply to a spec's setting, and that its list lacks.
+func ExpectUnchosen(l *ledger.Ledger, s experiment.Spec, kinds ...string) {
+	for _, kind := range kinds {
 		used, _ := s.FaultList() // an invalid list fails the first run
 		chosen := slices.ContainsFunc(used, func(f nemesis.Spec) bool { return f.Kind == kind })
 		if alone := withFaults(s, []nemesis.Spec{{Kind: kind}}); !chosen && !alone.Unfit() {

@@ -19,7 +19,13 @@ settings:
   undeclared: {vars: {habit: refuse}}
   elsewhere: {vars: {habit: elsewhere}}
   loop: {vars: {habit: loop-after-restart}}
+  unlisted: {vars: {habit: outside}}
   outside:
     vars: {habit: outside}
+    driver: {http: {not-leader: not the leader}}
+    leader: {http: GET /leader, field: .}
+    membership: null
+  never-rejoin:
+    vars: {habit: never-rejoin}
     driver: {http: {not-leader: not the leader}}
     leader: {http: GET /leader, field: .}

@@ -18,7 +18,7 @@ const leader = "node0"
 var (
 	self  = flag.String("id", "", "this node's host name")
 	join  = flag.Bool("join", false, "join the leader")
-	habit = flag.String("habit", "", "how followers answer: redirect, refuse, elsewhere, loop-after-restart or outside")
+	habit = flag.String("habit", "", "how followers behave; see assay.yaml")
 
 	started         = time.Now()
 	values, members sync.Map
@@ -41,7 +41,7 @@ func main() {
 	http.HandleFunc("/kv/{key}", serveKey)
 	http.HandleFunc("/members/{name...}", serveMembers)
 	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) {
-		if leads() || (*self != leader && *habit != "outside") {
+		if leads() || (*self != leader && *habit != "outside" && (*join || *habit != "never-rejoin")) {
 			fmt.Fprint(w, leader)
 		}
 	})
@@ -99,7 +99,7 @@ func serveKey(w http.ResponseWriter, r *http.Request) {
 func refuse(w http.ResponseWriter, r *http.Request) {
 	host := leader
 	switch {
-	case *habit == "refuse", *habit == "outside":
+	case *habit == "refuse", *habit == "outside", *habit == "never-rejoin":
 		http.Error(w, "not the leader", http.StatusServiceUnavailable)
 		return
 	case *habit == "elsewhere":

@@ -23,8 +23,8 @@ func NotLeader(pattern string) (*regexp.Regexp, error) {
 	if err != nil {
 		return nil, fmt.Errorf("not-leader: %w", err)
 	}
-	if compiled.MatchString("") {
-		return nil, fmt.Errorf("not-leader: %q matches every answer", pattern)
+	if compiled.MatchString("200 OK: ") {
+		return nil, fmt.Errorf("not-leader: %q also matches a success", pattern)
 	}
 	return compiled, nil
 }

@@ -139,6 +139,8 @@ func classify(o outcome) (result string, acceptable bool) {
 		return "failed although never triggered", false
 	case passed:
 		return "passed without a proven contradiction", true
+	case strings.Contains(o.stdout+o.stderr, "has accepted no change"):
+		return "ended as a problem of the setup", true
 	case o.status != results.ExitBroken && o.status != results.ExitUnknown:
 		return "ended without a verdict", false
 	case !contradicted:
