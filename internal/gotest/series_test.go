@@ -29,7 +29,7 @@ func TestSuspendedPromiseIsTested(t *testing.T) {
 
 	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Contains(t, out, "Not tested: linearizable")
+	require.Regexp(t, `Not tested: [a-z, ]+ faults;\s+linearizable`, out)
 }
 
 func TestPromiseSuspendedByDeployIsNamed(t *testing.T) {
@@ -47,7 +47,7 @@ func TestPromiseSuspendedByDeployIsNamed(t *testing.T) {
 	t.Setenv(exceptIs, "clock")
 	out, passed := child(t, t.Name(), t.TempDir(), "abd", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Contains(t, out, "Not tested: linearizable")
+	require.Regexp(t, `Not tested: [a-z, ]+ faults;\s+linearizable`, out)
 }
 
 func TestDroppedDefaultIsNamed(t *testing.T) {
@@ -103,7 +103,7 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 }
 
 func TestShortOmitsAimedRuns(t *testing.T) {
-	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short")
+	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short", "-assay.details")
 	require.True(t, passed, out)
 	require.Regexp(t, `Not tested: the aimed runs .*, because of -short`, out)
 	require.Contains(t, out, "and 1 aimed run\n")
@@ -113,7 +113,8 @@ func TestAPassIsBrief(t *testing.T) {
 	t.Setenv(exceptIs, "clock")
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.nemesis=partition,clock,kill", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Regexp(t, `held: .*\n.*\n +Runs in which.*\n( {10}.*\n){4} +Not tested: .*aimed runs.*\n.*-assay.details.*\n--- PASS`, out)
+	require.Regexp(t, `held: .*\n.*\n +Runs in which.*\n( {10}.*\n){4} +Not tested: .*aimed runs.*\n.*\n.*-assay.details.*\n--- PASS`, out)
+	require.Contains(t, out, "Not tested: disk, join, leave, link, pause, power and replace faults;")
 	require.NotRegexp(t, `.{121}`, out)
 }
 
