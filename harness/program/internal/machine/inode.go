@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"bytes"
 	"maps"
 	"math/rand/v2"
 	"path"
@@ -63,7 +64,8 @@ type write struct {
 	old    []byte           // what was there before, from off on
 	cut    map[int64][]byte // or what it cut off, see content.behind
 
-	metadata bool // it changed the size or allocated a page
+	metadata  bool // it changed the size or allocated a page
+	redundant bool // it wrote what was there before
 }
 
 // write writes to the file, as a program does.
@@ -74,7 +76,10 @@ func (f *inode) write(now int64, b []byte, off int64) {
 	old := make([]byte, max(0, min(int64(len(b)), f.size-off)))
 	f.readAt(old, off)
 	end := off + int64(len(b))
-	f.note(now, write{off: off, length: len(b), size: f.size, old: old, metadata: end > f.size || f.isHole(end-1)})
+	f.note(now, write{
+		off: off, length: len(b), size: f.size, old: old,
+		metadata: end > f.size || f.isHole(end-1), redundant: bytes.Equal(old, b),
+	})
 	f.writeAt(b, off)
 }
 
@@ -116,6 +121,9 @@ func (f *inode) undo(w *write) {
 
 // Extent implements [journal.Write].
 func (w write) Extent() outage.Extent {
+	if w.redundant { // A tear would lose nothing. bbolt often ends a transaction with such a page.
+		return outage.Extent{Sector: sector}
+	}
 	return outage.Extent{Offset: w.off, Length: w.length, Sector: sector}
 }
 

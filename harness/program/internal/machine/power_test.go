@@ -62,3 +62,25 @@ func TestPaddingFollowsTruncations(t *testing.T) {
 		return content2bytes(&f.content)
 	})
 }
+
+func TestATearSkipsWritesThatChangeNothing(t *testing.T) {
+	m, clock, open := newDisk(t, 1)
+	f := open("/db")
+	old, changed := bytes.Repeat([]byte{1}, pageSize), bytes.Repeat([]byte{2}, pageSize)
+	f.write(clock.now, old, 0)
+	f.write(clock.now, old, pageSize)
+	syncFile(m, clock, f)
+	syncFile(m, clock, m.disk.root)
+
+	f.write(clock.now, old, pageSize)
+	require.False(t, m.Exposed(harness.LoseTorn))
+
+	f.write(clock.now, changed, 0)
+	f.write(clock.now, old, pageSize)
+	m.PowerOff(harness.LoseTorn)
+
+	left := content2bytes(&f.content)
+	require.Equal(t, changed[0], left[0])
+	require.Equal(t, old[0], left[pageSize-1])
+	require.EqualValues(t, 1, m.Felt().Lost)
+}
