@@ -3,6 +3,7 @@ package defaults
 import (
 	"cmp"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -24,6 +25,23 @@ func TestDefaultTestFindsTheRaftBugs(t *testing.T) {
 	for _, bug := range testsize.Pick(sample, allBugs(t, "testdata/raft/README.md", 10)) {
 		t.Run(bug, func(t *testing.T) {
 			broken, output := goTest(t, "TestOtherStore", "BUG="+bug)
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
+
+func TestRedirectsHideNoRaftBug(t *testing.T) {
+	testsize.Long(t)
+	broken, output := goTest(t, "TestOtherStore", "REDIRECT=true")
+	require.Empty(t, broken, output)
+
+	// Only a forwarded request is ever repeated, so that bug cannot occur.
+	bugs := slices.DeleteFunc(allBugs(t, "testdata/raft/README.md", 10), func(bug string) bool {
+		return bug == "sessions-not-in-snapshot"
+	})
+	for _, bug := range testsize.Pick([]string{"deposed-leader-reads"}, bugs) {
+		t.Run(bug, func(t *testing.T) {
+			broken, output := goTest(t, "TestOtherStore", "REDIRECT=true", "BUG="+bug)
 			require.NotEmpty(t, broken, output)
 		})
 	}
