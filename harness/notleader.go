@@ -127,7 +127,7 @@ func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, att
 	at := cn.routes.first(s.node, writes)
 	for redirects := 0; ; redirects++ {
 		err := cn.attemptAt(ctx, s, at, attempt)
-		if leader, refused := IsNotLeader(err); refused && leader < 0 && at == s.node && !cn.mayKnowLeader(ctx, at) {
+		if _, refused := IsNotLeader(err); refused && at == s.node && !cn.mayKnowLeader(ctx, at) {
 			return at, fmt.Errorf("%w (and the node knows of no leader)", err)
 		}
 
@@ -142,24 +142,49 @@ func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, att
 	}
 }
 
-// mayKnowLeader reports false if a node says that it has no leader. A search for the leader would otherwise serve the
-// clients of a node that never rejoins. After any other answer, the node is not asked until its next fault.
+// mayKnowLeader reports false if a node says that it has no leader. The leader would otherwise serve the clients of a
+// node that never rejoins. Once the answer is certain to be another, the node is not asked until its next fault.
 func (cn *connector) mayKnowLeader(ctx context.Context, node int) bool {
 	epoch := cn.epochs[node].Load()
-	led, asks := cn.world.System().(Led)
-	if asked, _ := cn.routes.informed.Load(node); !asks || asked == epoch {
+	if asked, _ := cn.routes.informed.Load(node); asked == epoch {
 		return true
 	}
 
-	leader, err := led.Leader(ctx, cn.world, node)
-	ids, byID := errors.AsType[LeaderIDs](err)
-	if (err == nil && leader < 0) || (byID && ids.Leader == "") {
-		return false
-	}
-	if ctx.Err() == nil {
+	none, certain := namesNoLeader(ctx, cn.world, node)
+	if !none && certain && ctx.Err() == nil {
 		cn.routes.informed.Store(node, epoch)
 	}
-	return true
+	return !none || !certain
+}
+
+// KnowsNoLeader reports whether a node of a [Led] system says that it has no leader.
+func KnowsNoLeader(ctx context.Context, w World, node int) bool {
+	none, certain := namesNoLeader(ctx, w, node)
+	return none && certain
+}
+
+// namesNoLeader asks a node for its leader. Stores write none as -1, 0 or a word, so an identifier stands for it unless
+// some node has that identifier. The result is not certain if a node has not given its own.
+func namesNoLeader(ctx context.Context, w World, node int) (none, certain bool) {
+	led, ok := w.System().(Led)
+	if !ok {
+		return false, true
+	}
+
+	answer := askLeader(ctx, w, led, node)
+	if answer.ids == nil || !answer.knowsLeader() {
+		return answer.err == nil && !answer.knowsLeader(), true
+	}
+
+	certain = true
+	for other := range w.Nodes() + w.Spares() {
+		theirs := askLeader(ctx, w, led, other)
+		if _, names := answer.vote(other, theirs); names {
+			return false, true
+		}
+		certain = certain && (theirs.ids != nil || other >= w.Nodes())
+	}
+	return true, certain
 }
 
 // attemptAt calls attempt while s.client is the slot's client for a node.

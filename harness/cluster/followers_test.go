@@ -24,6 +24,7 @@ func followers(t *testing.T, setting string) experiment.Spec {
 func TestClientsOfFollowersMustBeServed(t *testing.T) {
 	for setting, want := range map[string]checkers.Verdict{
 		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken, "never-rejoin": checkers.Broken,
+		"identifiers": checkers.Held, "stale-redirect": checkers.Broken,
 	} {
 		spec := followers(t, setting)
 		spec.Nemesis = "kill:n1@1s-2s"
@@ -38,7 +39,9 @@ func TestClientsOfFollowersMustBeServed(t *testing.T) {
 func TestANodeThatNeverServedIsAProblemOfTheSetup(t *testing.T) {
 	for setting, want := range map[string]string{
 		"undeclared": `(?s)node 1 has accepted no change.*"not-leader: PATTERN".*503 Service Unavailable not the leader`,
-		"elsewhere":  `"elsewhere.invalid:8080" is no node of the cluster`,
+		"elsewhere":  `"elsewhere.invalid:8080" is no node's address`,
+		"other-port": `"node0:7000" is no node's address`,
+		"misleading": `node 1 has not joined the cluster`,
 		"outside":    `node 1 has not joined the cluster`,
 		"unlisted":   `membership.list shows the nodes \[0\] of \[0 1 2\]`,
 	} {

@@ -209,6 +209,7 @@ func (s *system) target(w harness.World, node int) (Target, error) {
 	for i := range nodes {
 		nodes[i].IP, nodes[i].Addr = network.NodeAddr(i), network.Addr(i)
 		nodes[i].Network = clients
+		nodes[i].Port = cmp.Or(cmp.Or(s.role(nodes[i].Role).Container.Ports...), s.info.Port)
 	}
 	return Target{World: w, Nodes: nodes, Node: node, system: s}, err
 }

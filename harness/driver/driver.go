@@ -95,6 +95,8 @@ type Node struct {
 	IP   netip.Addr
 	// Addr is the host:port at which clients reach the node's first port.
 	Addr string
+	// Port is the number of that port among the nodes, or 0 if it is unknown.
+	Port int `json:",omitempty"`
 	Role string
 	// Serves reports whether the node's role serves clients.
 	Serves bool

@@ -1,11 +1,14 @@
 package http
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
@@ -31,7 +34,7 @@ func (l leaderAnswers) screen(r *http.Response, body []byte, failure error) erro
 	redirected := failure != nil && location != nil && slices.Contains(redirects, r.StatusCode) &&
 		!strings.HasPrefix(r.Header.Get("Location"), "/")
 	if redirected {
-		if leader := l.cluster.Find(location.Hostname()); leader >= 0 {
+		if leader := l.nodeAt(location); leader >= 0 {
 			return harness.NotLeader(fmt.Errorf("%w (redirected to n%d)", failure, leader), leader)
 		}
 	}
@@ -46,7 +49,24 @@ func (l leaderAnswers) screen(r *http.Response, body []byte, failure error) erro
 	}
 
 	if redirected {
-		return fmt.Errorf("%w (not redirected, because %q is no node of the cluster)", failure, location.Host)
+		return fmt.Errorf("%w (not redirected, because %q is no node's address for clients)", failure, location.Host)
 	}
 	return nil
 }
+
+// nodeAt returns the node that serves clients at a location, or -1. No real client could follow a redirect to another
+// port, such as that of the replication protocol.
+func (l leaderAnswers) nodeAt(location *url.URL) int {
+	node := l.cluster.Find(location.Hostname())
+	if node < 0 || l.cluster[node].Port == 0 {
+		return node
+	}
+
+	port := cmp.Or(location.Port(), defaultPorts[location.Scheme])
+	if port != strconv.Itoa(l.cluster[node].Port) {
+		return -1
+	}
+	return node
+}
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}

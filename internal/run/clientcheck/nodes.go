@@ -74,7 +74,7 @@ func (a *attempt) checkMembership(ctx context.Context, key string) error {
 	writer.key = key
 	r := writer.invoke(ctx, history.Op{F: a.Change, Arg: written})
 	leader, refused := harness.IsNotLeader(r.err)
-	if r.err == nil || (refused && leader >= 0) || errors.Is(r.err, context.DeadlineExceeded) {
+	if r.err == nil || errors.Is(r.err, context.DeadlineExceeded) {
 		return nil
 	}
 	if status, err := a.world.Status(ctx, a.node); err != nil || !status.Up {
@@ -82,7 +82,7 @@ func (a *attempt) checkMembership(ctx context.Context, key string) error {
 	}
 
 	within := textfmt.Span(a.ServeWithin + patience)
-	if refused && a.isOutside(ctx) {
+	if refused && a.isOutside(ctx, leader) {
 		return r.mistake(joining, fmt.Sprintf("node %d has not joined the cluster within %s", a.node, within))
 	}
 	if !refused && a.MustServe {
@@ -92,21 +92,17 @@ func (a *attempt) checkMembership(ctx context.Context, key string) error {
 	return nil
 }
 
-// isOutside reports whether a follower knows of no leader, or lacks the key that the leader has written.
-func (a *attempt) isOutside(ctx context.Context) bool {
-	if led, ok := a.System.(harness.Led); ok {
-		leader := -1
-		r := a.call(ctx, func(ctx context.Context) (_ history.List, err error) {
-			leader, err = led.Leader(ctx, a.world, a.node)
-			return nil, err
-		})
-		if ids, ok := errors.AsType[harness.LeaderIDs](r.err); ok && ids.Leader == "" {
-			return true
-		}
-		if r.err == nil {
-			return leader < 0
-		}
+// isOutside reports whether a follower knows of no leader. If its refusal has named none, it is also outside if it
+// lacks the key that the leader has written. A node that redirects may store only some keys.
+func (a *attempt) isOutside(ctx context.Context, named int) bool {
+	leaderless := false
+	a.call(ctx, func(ctx context.Context) (history.List, error) {
+		leaderless = harness.KnowsNoLeader(ctx, a.world, a.node)
+		return nil, nil
+	})
+	if leaderless || named >= 0 || !a.inspects() {
+		return leaderless
 	}
 
-	return a.inspects() && (a.inspect(ctx, a.node).has(history.Nil) || a.invoke(ctx, history.Op{F: a.Read}).has(history.Nil))
+	return a.inspect(ctx, a.node).has(history.Nil) || a.invoke(ctx, history.Op{F: a.Read}).has(history.Nil)
 }

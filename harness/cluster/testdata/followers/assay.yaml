@@ -29,3 +29,7 @@ settings:
     vars: {habit: never-rejoin}
     driver: {http: {not-leader: not the leader}}
     leader: {http: GET /leader, field: .}
+  other-port: {vars: {habit: other-port}}
+  identifiers: {vars: {habit: redirect}, leader: &ids {http: GET /ids, id: id, field: leader}}
+  misleading: {vars: {habit: misleading}, leader: *ids}
+  stale-redirect: {vars: {habit: stale-redirect}, leader: *ids}

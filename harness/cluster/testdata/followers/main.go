@@ -2,6 +2,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -40,15 +41,23 @@ func main() {
 
 	http.HandleFunc("/kv/{key}", serveKey)
 	http.HandleFunc("/members/{name...}", serveMembers)
-	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) {
-		if leads() || (*self != leader && *habit != "outside" && (*join || *habit != "never-rejoin")) {
-			fmt.Fprint(w, leader)
-		}
+	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, knownLeader()) })
+	http.HandleFunc("/ids", func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(map[string]string{"id": *self, "leader": cmp.Or(knownLeader(), "nobody")})
 	})
 	log.Fatal(http.ListenAndServe(":8080", nil))
 }
 
 func leads() bool { return *self == leader && time.Since(started) > time.Second }
+
+func knownLeader() string {
+	outside := *habit == "outside" || *habit == "misleading"
+	forgets := *habit == "never-rejoin" || *habit == "stale-redirect"
+	if leads() || (*self != leader && !outside && (*join || !forgets)) {
+		return leader
+	}
+	return ""
+}
 
 func ask(method, path string) ([]byte, error) {
 	request, _ := http.NewRequest(method, "http://"+leader+":8080"+path, nil)
@@ -97,15 +106,17 @@ func serveKey(w http.ResponseWriter, r *http.Request) {
 }
 
 func refuse(w http.ResponseWriter, r *http.Request) {
-	host := leader
+	address := leader + ":8080"
 	switch {
 	case *habit == "refuse", *habit == "outside", *habit == "never-rejoin":
 		http.Error(w, "not the leader", http.StatusServiceUnavailable)
 		return
 	case *habit == "elsewhere":
-		host = "elsewhere.invalid"
+		address = "elsewhere.invalid:8080"
+	case *habit == "other-port":
+		address = leader + ":7000"
 	case *habit == "loop-after-restart" && !*join:
-		host = *self
+		address = *self + ":8080"
 	}
-	http.Redirect(w, r, "http://"+host+":8080"+r.URL.Path, http.StatusTemporaryRedirect)
+	http.Redirect(w, r, "http://"+address+r.URL.Path, http.StatusTemporaryRedirect)
 }
