@@ -249,6 +249,23 @@ func TestImpatientClients(t *testing.T) {
 	}
 }
 
+func TestANodeThatServesMustShowItsReplica(t *testing.T) {
+	for name, c := range map[string]struct {
+		account     harness.Account
+		unexplained bool
+	}{
+		"it refuses":       {harness.Account{InspectError: "500"}, true},
+		"it has crashed":   {harness.Account{InspectError: "EOF", Crashes: []harness.Crash{{Node: 1, At: 1 << 40}}}, false},
+		"it is overloaded": {harness.Account{InspectError: "timeout", Overloads: []harness.Overload{{To: 1}}}, false},
+	} {
+		in := Input{History: checktest.Run(), Account: &c.account, Replicas: checktest.ReplicasOf("1", "-", "1")}
+		r := CheckConverges(in, Budget{})
+
+		require.Equal(t, Unknown, r.Verdict, name)
+		require.Equal(t, c.unexplained, r.Unexplained, name)
+	}
+}
+
 func TestRecovers(t *testing.T) {
 	change := func(f func(o *history.Op) bool, outcome history.Outcome) *history.History {
 		h := checktest.Run()

@@ -34,7 +34,33 @@ func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Reason += fmt.Sprintf("; a quiet check waited for %s from %s, without faults or load",
 			view.Span(missed.To-missed.From), view.Clock(missed.From))
 	}
-	return unlessSettledUnderLoad(in, res, 0)
+
+	res = unlessSettledUnderLoad(in, res, 0)
+	res.Unexplained = res.Verdict == verdict.Unknown && withholdsReplica(in)
+	return res
+}
+
+// withholdsReplica reports whether a node has served its clients after the last fault, and then failed every read of
+// its own data. Neither a crash, damaged files nor overload may explain that.
+func withholdsReplica(in verdict.Input) bool {
+	a := in.Account
+	if a == nil || a.InspectError == "" || a.EndedEarly != "" || len(overloadsOf(in)) > 0 {
+		return false
+	}
+	damages := func(f history.Fault) bool { return a.Traits(&f).Any(damagesRecords) }
+	if slices.ContainsFunc(in.History.Faults, damages) {
+		return false
+	}
+
+	healed := healedAt(in)
+	for node, row := range in.Replicas {
+		served := func(o history.Op) bool { return int(o.Node) == node && o.Call >= healed && o.Served() }
+		crashed := func(c harness.Crash) bool { return c.Node == node && c.At >= healed }
+		if row == nil && slices.ContainsFunc(in.History.Ops, served) && !slices.ContainsFunc(a.Crashes, crashed) {
+			return true
+		}
+	}
+	return false
 }
 
 // CheckConvergesWhenRead judges whether the replicas came to hold the same at the

@@ -298,7 +298,7 @@ func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serv
 		}
 		switch {
 		case s.first <= r.bound:
-			slowest = max(slowest, s.first-r.start)
+			slowest = max(slowest, r.firstServed(k, s)-r.healed())
 		case r.onlyConflicts(k, s):
 		case s.tries < r.minTries:
 			if few == "" {
@@ -357,6 +357,17 @@ func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serv
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
 	}
 	return res
+}
+
+// firstServed returns when a service first worked after healing, which may be before the recovery phase.
+func (r recovery) firstServed(k serviceKind, s *seen) int64 {
+	first := s.first
+	for i := range r.h.Ops {
+		if o := &r.h.Ops[i]; r.healed() <= o.Call && o.Return < first && o.Served() && k.includes(r.h, o) {
+			first = o.Return
+		}
+	}
+	return first
 }
 
 // byChance is how unlikely failures in a row have to be to accuse a node. A million runs have

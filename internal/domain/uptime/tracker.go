@@ -243,8 +243,13 @@ func (t *Tracker) Chance(o *Outage) float64 {
 	return math.Pow(t.FailureRate(o.Service), float64(o.Calls))
 }
 
-// ReachesLimit reports whether the calls of an outage span the limit.
-func (t *Tracker) ReachesLimit(o *Outage) bool { return o.To-o.From >= t.limit }
+// ReachesLimit reports whether the calls of an outage span the limit. If a node has not served since the latest
+// [Tracker.Reset], they need only span its end, because its clients may have been waiting for older calls.
+func (t *Tracker) ReachesLimit(o *Outage) bool {
+	end := t.since + t.limit
+	neverRecovered := t.since > 0 && o.Key == AnyKey && !o.Relapse
+	return o.To-o.From >= t.limit || (neverRecovered && o.From < end && end <= o.To)
+}
 
 // Persistent reports whether an outage is more than an isolated failure. Calls that hang are few, so their length
 // counts too.

@@ -1,6 +1,7 @@
 package uptime
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -47,4 +48,25 @@ func TestFailingCreatesAreComparedWithOtherCompareAndSets(t *testing.T) {
 	creates := tracker.Open[0]
 	require.Equal(t, Service{Node: AnyNode, Key: AbsentKeys, F: history.CAS}, creates.Service)
 	require.Less(t, tracker.Chance(creates), 1e-12)
+}
+
+func TestOutageSinceHealingNeedsToSpanOnlyTheEndOfTheLimit(t *testing.T) {
+	for _, c := range []struct {
+		outcome     history.Outcome // of the first call after healing
+		first, last int64
+		reaches     bool
+	}{
+		{history.Info, 160, 210, true},
+		{history.Info, 160, 190, false},
+		{history.Info, 205, 210, false},
+		{history.OK, 160, 210, false},
+	} {
+		tracker := NewTracker(100)
+		tracker.Reset(100)
+		tracker.Note(0, &history.Op{F: history.Write, Outcome: c.outcome, Call: c.first}, nil, false)
+		tracker.Note(1, &history.Op{F: history.Write, Outcome: history.Info, Call: c.last}, nil, false)
+
+		i := slices.IndexFunc(tracker.Open, func(o *Outage) bool { return o.Key == AnyKey })
+		require.Equal(t, c.reaches, tracker.ReachesLimit(tracker.Open[i]), "%+v", c)
+	}
 }
