@@ -291,11 +291,8 @@ func (c *client) do(r *http.Request, key string) (*answer, error) {
 		return nil, fmt.Errorf("%s: %w", request, err)
 	}
 	meaning, declared := c.api.meaning(resp.StatusCode)
-	if c.api.Error != "" && meaning == Done {
-		message, _ := jsonfield.Text(body, withKey(c.api.Error, key), true) // a success need not be JSON
-		if !slices.Contains([]string{"", "false", "0", "[]"}, message) {
-			meaning, declared = Unknown, true
-		}
+	if c.api.Error != "" && meaning == Done && hasError(body, withKey(c.api.Error, key)) {
+		meaning, declared = Unknown, true
 	}
 	entry := replylog.From(r.Context())
 	if entry != nil {
@@ -310,6 +307,14 @@ func (c *client) do(r *http.Request, key string) (*answer, error) {
 		return a, harness.Definite(c.api.Screen(resp, body, nil))
 	}
 	return a, c.api.Screen(resp, body, a.err())
+}
+
+// hasError reports whether one of some fields has a message; see API.Error.
+func hasError(body []byte, places string) bool {
+	return slices.ContainsFunc(strings.Split(places, " or "), func(place string) bool {
+		message, _ := jsonfield.Text(body, place, true) // A success need not be JSON.
+		return !slices.Contains([]string{"", "false", "0", "[]"}, message)
+	})
 }
 
 type answer struct {

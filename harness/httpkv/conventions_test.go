@@ -20,6 +20,16 @@ func TestValuesOfTheErrorField(t *testing.T) {
 	}
 }
 
+func TestSeveralErrorFields(t *testing.T) {
+	for reply, failed := range map[string]bool{
+		`{"results": [{}]}`: false, `{"error": "deposed"}`: true, `{"results": [{"error": "locked"}]}`: true,
+	} {
+		addr := serve(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, reply) })
+		err := open(t, API{Error: "error or results[0].error"}, addr).Put(t.Context(), "k", "1")
+		require.Equal(t, failed, err != nil, reply)
+	}
+}
+
 func TestMultipartSiblingsNeedAnotherDriver(t *testing.T) {
 	header := http.Header{"Content-Type": {"multipart/mixed; boundary=B"}}
 	_, err := newClient(API{Siblings: "*"}, "").values(&answer{code: 300, header: header})

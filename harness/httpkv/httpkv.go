@@ -81,7 +81,7 @@ type API struct {
 	Seen string
 	// Succeeded and Error are for stores that report a failure with a status that means [Done]. Succeeded is where the
 	// answer to a write or a deletion says true, and Error is where any answer has a message if the request failed.
-	// The outcome of such a failure is unknown.
+	// Error may list several places, separated by " or ". The outcome of such a failure is unknown.
 	Succeeded, Error string
 	// Status overrides the default [Meaning] of status codes.
 	Status map[int]Meaning
