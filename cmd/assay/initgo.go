@@ -27,6 +27,7 @@ driver:
   http:
     read: GET /kv/{key}    # 200 with the value, or 404
     write: PUT /kv/{key}   # the body is the value
+    delete: DELETE /kv/{key} # or none
 
 roles:
   node:

@@ -5,6 +5,7 @@ driver:
   http:
     read: GET /kv/{key} # 200 with the value, or 404
     write: PUT /kv/{key} {value}
+    delete: DELETE /kv/{key} # or none
     # value: "{key}" # the field with the value, if that is not the whole response
     # local: GET /kv/{key}?stale # reads a node's own copy, for the promise converges
 

@@ -119,7 +119,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		return
 	}
 	if len(worlds) == 0 {
-		t.Skipf("this test of %s needs containers: go test -tags chaos", s.Name)
+		t.Skipf("this test of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
 	for _, world := range worlds {
 		k.began = budgetclock.Now()

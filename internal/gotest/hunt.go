@@ -25,7 +25,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		return
 	}
 	if len(worlds) == 0 {
-		t.Skipf("this hunt of %s needs containers: go test -tags chaos", s.Name)
+		t.Skipf("this hunt of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
 	k.hunts = true
 	cfg, err := k.prepareHunt(worlds[0], workload)

@@ -63,7 +63,7 @@ func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts .
 		return
 	}
 	if len(worlds) == 0 {
-		t.Skipf("this script of %s needs containers: go test -tags chaos", s.Name)
+		t.Skipf("this script of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
 	for _, world := range worlds {
 		if err := k.prepareScript(world, workload); err != nil {

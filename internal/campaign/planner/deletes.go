@@ -61,7 +61,7 @@ func (p *prober) learnDeletes(r *Result) {
 
 // whyNoDeletes returns "" unless the probe shows a store that has no deletes, as opposed to one whose deletes fail.
 func whyNoDeletes(r *Result) string {
-	const obstacle = "none removed a value in a run without faults"
+	const obstacle = "none removed a value in a run without faults (if they should, declare the driver's delete)"
 	if errors.Is(r.Err, clientcheck.ErrClient) {
 		return obstacle
 	}
@@ -78,7 +78,7 @@ func whyNoDeletes(r *Result) string {
 var (
 	unknownRequest = regexp.MustCompile(
 		`(?i): (405|501)\b|(not |un)(implemented|supported)|(unknown|unrecognized|invalid) (command|method)`)
-	lostConnection = regexp.MustCompile(`\bEOF\b|connection reset`)
+	unavailable = regexp.MustCompile(`\bEOF\b|connection reset|: 50[34]\b|found no leader`)
 )
 
 // lacksDeletes reports whether a healthy store has responded like one that does not know the request. If the subject
@@ -95,13 +95,15 @@ func lacksDeletes(run *harness.Result, declared bool) bool {
 		return !slices.ContainsFunc(deletes, isDeletion) && slices.ContainsFunc(deletes, refused)
 	}
 
-	// A server without the route may send any reply, but it sends one, and goes on serving.
+	// A server without the route may send nearly any reply, but it sends one, and goes on serving. A follower may
+	// refuse a few requests before it knows the leader.
 	answered := func(op history.Op) bool {
 		timedOut := op.Return-op.Call >= int64(run.Account.OpTimeout)
-		return op.Served() || !(timedOut || lostConnection.MatchString(h.Error(&op)))
+		return op.Served() || !(timedOut || unavailable.MatchString(h.Error(&op)))
 	}
 	last := h.Ops[max(0, len(h.Ops)-run.Account.Clients):]
-	responds := slices.ContainsFunc(deletes, answered) && slices.ContainsFunc(last, answered)
+	unanswered := slices.DeleteFunc(slices.Clone(deletes), answered)
+	responds := 2*len(unanswered) < len(deletes) && slices.ContainsFunc(last, answered)
 	return responds && !deletesWork(h)
 }
 

@@ -40,6 +40,7 @@ func TestFailingDeletesAreNotMissingDeletes(t *testing.T) {
 		{reply: "DELETE /k: 500 Internal Server Error: ", ifAssumed: true},
 		{reply: "DELETE /k: 500 Internal Server Error: ", nextReadTook: timeout},
 		{reply: "DELETE /k: EOF"},
+		{reply: "DELETE /k: 503 Service Unavailable: not the leader"},
 		{reply: "context deadline exceeded", took: timeout},
 	} {
 		run := &harness.Result{
