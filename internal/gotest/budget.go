@@ -22,11 +22,12 @@ func (k *test) request() planner.Request {
 	}
 	r.Runs, r.Rounds = k.runs, planner.RoundsFor(k.base.World, k.runs)
 	r.Endless = k.flags.during != 0
+	r.Flexible = k.flags.runs == 0 // A test has so few ordinary runs that chance could leave too many undecided.
 	switch {
 	case k.flags.runs == 1:
 		r.Limit = "of -assay.runs=1"
 	case k.short():
-		r.Limit, r.Flexible = "of -short", k.flags.runs == 0
+		r.Limit = "of -short"
 	case k.brief():
 		r.Limit = "they need more time (add -assay.for)"
 	}

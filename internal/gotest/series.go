@@ -85,14 +85,9 @@ func (k *test) runAll() {
 	planner.ExpectUnchosen(l, k.base, "join", "leave", "replace")
 
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
-	plan := runs.Add(request)
+	runs.Add(request)
 	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
 	runs.Run(k.Context())
-	if k.deadline.cut && k.flags.runs == 0 {
-		// As with -short, one undecided run among so few must not fail the test.
-		plan.Flexible = true
-		runs.Run(k.Context())
-	}
 	runs.Conclude(k.Context())
 	if all.failing != nil {
 		k.reportFailures(all.failing)

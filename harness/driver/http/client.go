@@ -91,7 +91,8 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 			return nil
 		}
 		if err != nil && raw.Status != "" && !raw.Malformed && d.NotLeader == "" {
-			err = fmt.Errorf("%w (if followers answer in this way, set the driver's option not-leader)", err)
+			err = fmt.Errorf("%w (if followers answer in this way, set the driver's option not-leader; "+
+				"to check a status page instead of a key, set ready)", err)
 		}
 		if raw.Malformed && json.Valid([]byte(raw.Reply)) {
 			return nil // the node serves, and the client check reports the missing field
