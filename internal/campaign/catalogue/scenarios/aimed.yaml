@@ -783,11 +783,11 @@
   repeat: 3
   load: {rate: 60, keys: 2, clients: 48, reads: 0.8}
 
+# It is not optional, because no other clock fault reaches a server that reads the time only at its start.
 - name: skewed-restart
   doc: A node restarts with a wrong clock, so whatever it derives from that clock may repeat or go back.
   exposes: *everything
   worlds: [program, docker, local]
-  optional: true
   steps:
     - inject clock:jump:-5s:part=lead
     - briefly kill:part=lead or power:part=lead
