@@ -47,7 +47,7 @@ it, the test has lost its power, and the verdict is unknown.
 
 In real time, a cell has one run. With --quorums, or if the runs would take
 over ten minutes, the default mixes omit the single faults. Without --runs, a
-row gets nearly as much time for aimed runs as a Go test.
+row gets as much time for aimed runs as a Go test.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// brief reports whether each row gets at most as much time for optional runs as a default Go test.
+// brief reports whether each row gets only as much time for optional runs as a default Go test.
 func (c *Config) brief() bool {
 	return !experiment.Simulated(c.Base.World) && c.Runs == 1 && !slices.Contains(c.Pinned, "runs")
 }

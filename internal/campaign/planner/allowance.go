@@ -16,8 +16,7 @@ const (
 // An Allowance limits the optional runs of a default test or matrix in real time. A slow store gets as long as the
 // other runs would take in sequence, so it gains whatever overlapping saves. It is safe for concurrent use.
 type Allowance struct {
-	// Rows is the size of a matrix. Each further row adds three quarters of the time, because the rows keep the
-	// machine busy while a single test waits for its probes and its last runs.
+	// Rows multiplies the time for a matrix.
 	Rows int
 
 	mu       sync.Mutex
@@ -44,9 +43,6 @@ func (a *Allowance) Admits(run *Run) bool {
 	if run.Priority == Needed || run.Entry == nil || !run.Entry.Optional || a.began.IsZero() {
 		return true
 	}
-
-	limit := max(usualLength, usualRuns*a.shortest)
-	limit += limit * 3 / 4 * time.Duration(max(a.Rows-1, 0))
 	expectedEnd := time.Since(a.began) + run.Spec.Duration() + a.shortest
-	return expectedEnd < limit
+	return expectedEnd < time.Duration(max(a.Rows, 1))*max(usualLength, usualRuns*a.shortest)
 }
