@@ -92,14 +92,20 @@ func (a *attempt) checkMembership(ctx context.Context, key string) error {
 	return nil
 }
 
-// isOutside reports whether a follower knows of no leader. If its refusal has named none, it is also outside if it
-// lacks the key that the leader has written. A node that redirects may store only some keys.
+// isOutside reports whether a follower knows of no leader. If neither its refusal nor its status names a node, it is
+// also outside if it lacks the key that the leader has written. Any other node may store only some keys.
 func (a *attempt) isOutside(ctx context.Context, named int) bool {
 	leaderless := false
 	a.call(ctx, func(ctx context.Context) (history.List, error) {
 		leaderless = harness.KnowsNoLeader(ctx, a.world, a.node)
+		if led, ok := a.System.(harness.Led); ok {
+			if leader, err := led.Leader(ctx, a.world, a.node); err == nil {
+				named = max(named, leader)
+			}
+		}
 		return nil, nil
 	})
+
 	if leaderless || named >= 0 || !a.inspects() {
 		return leaderless
 	}
