@@ -44,7 +44,7 @@ func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
 // its own data. Neither a crash, damaged files nor overload may explain that.
 func withholdsReplica(in verdict.Input) bool {
 	a := in.Account
-	if a == nil || a.InspectError == "" || a.EndedEarly != "" || len(overloadsOf(in)) > 0 {
+	if a == nil || in.History == nil || a.InspectError == "" || a.EndedEarly != "" || len(overloadsOf(in)) > 0 {
 		return false
 	}
 	damages := func(f history.Fault) bool { return a.Traits(&f).Any(damagesRecords) }
