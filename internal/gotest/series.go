@@ -58,7 +58,7 @@ func (k *test) runAll() {
 		campaign.LightenLoad(&k.base, k.request().Pinned)
 	}
 	if k.opts.breaks != "" {
-		k.planned += k.request().Rounds * len(catalogue.Aimed(k.base.World))
+		k.planned += k.request().Rounds * len(catalogue.FirstRound(k.base.World))
 	}
 	var all series
 	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {

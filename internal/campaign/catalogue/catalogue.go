@@ -1,64 +1,89 @@
-// Package catalogue holds what assay knows about breaking stores, as data in the folder scenarios.
+// Package catalogue holds what assay knows about breaking stores, as data.
 //
-// Every campaign gets the entries of aimed.yaml through package planner. hunts.yaml has the scenarios that
-// only hunts have time for. docs/reference/scenarios.md describes the format.
+// The folder scenarios has one file for each topic, and order.yaml says which scenarios the first round of a plan has.
+// Package planner fits them to a subject. A built-in scenario has the format of docs/reference/scenarios.md, and these
+// further keys:
+//
+//	exposes      The claims that the scenario is aimed at, or everything. linearizable stands for all claims about what
+//	             clients observe, no-lost-write for those about the final data, and recovers for no-crash and the like.
+//	             An aimed scenario has exactly its load. Any other draws the values that it does not set.
+//	worlds       Where it runs: sim, program or real-time. The default is everywhere.
+//	in           The keys that have other values in one of those worlds.
+//	extra-nodes  The cluster has two nodes more than N, if the subject permits that.
+//	steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
+//	               inject A or B [or none] [as NAME]   begins the first possible fault; later turns prefer the next
+//	               briefly A or B [or none]            also heals it at once
+//	               heal [NAME]                         heals one fault, or all; the end of the steps does so too
+//	               await CONDITION, sleep DURATION     between two changes, the conditions come first
+//	               sleep N timeouts                    that many operation timeouts
+//	             A run counts only if its conditions were met, and each fault without "or none" took effect.
+//	             Periodic faults race with the store on purpose, so a scenario with those has rows or tracks instead.
+//	repeat       In real time, steps occur half as often.
+//	full-length  The scenario is left out, not shortened, if the user has chosen too short a duration.
+//	walks        The scenario has this many runs with random steps; see walk.go.
+//	random       Its faults are drawn. A scenario without this key, steps or faults has those of its request.
+//	sites        A pattern. Each run is aimed at a matching site, whose name replaces a pattern that is only *.
+//	             In files=*, its file does.
+//	during       The procedure with those sites. A probe finds them, under the load of the first such scenario.
+//	early        In real time an aimed scenario runs first, so that even a short test has a crash, a partition and
+//	             skew. Any other is among the first runs of a hunt, although it is optional.
+//	optional     In real time an aimed scenario runs after the others, and a default Go test makes it only if there is
+//	             time.
 package catalogue
 
 import (
-	"embed"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 )
 
-//go:embed scenarios/*.yaml
-var files embed.FS
+// Entry is a scenario: faults and a load that expose one class of bug. Random runs would draw such a combination once
+// in several hundred runs.
+type Entry struct {
+	Name   string
+	Doc    string
+	Claims []checkers.Claim // the key exposes
 
-// Scenario combines faults and a load that expose one class of bug. Random runs would draw such a
-// combination once in several hundred runs.
-type Scenario struct {
-	Name       string
-	Doc        string
-	Faults     []words
-	Tracks     []words // instead of Faults
-	Steps      []Step  // instead of Faults, in built-in scenarios
+	Steps  []Step
+	Walks  int
+	Random bool
+	// Tracks has the rows of the key faults, or else the tracks. Composed means the latter.
+	Tracks   []Track
+	Composed bool
+	Repeat   int
+	Failover time.Duration
+	Frozen   bool
+	Sites    harness.SitePattern
+	During   Procedure
+
 	Load       map[string]words
 	Needs      words
 	Shape      Shape
-	Weight     int
-	Repeat     int
-	Failover   time.Duration
-	Frozen     bool
 	Survivable bool
-	Optional   bool
+	ExtraNodes bool
+	FullLength bool
 
-	Rows     [][]nemesis.Spec // Faults, parsed; the zero Spec is none
-	Patterns [][]Pattern      // Tracks, parsed
+	Weight   int
+	Optional bool
+	Early    bool
+	// Own means that the scenario is from the user's file, so no part of it is omitted silently.
+	Own bool
+	// Named means that the user has selected it.
+	Named bool
 }
 
-// The largest values of Weight and Repeat.
-const MaxWeight, maxRepeat = 100, 100
+// Procedure is something in which a server changes its files in several steps.
+type Procedure string
 
-// A FaultParser parses a fault list, which may name the roles and states of the subject.
-type FaultParser func(list string) ([]nemesis.Spec, error)
-
-// The words that a scenario adds to the syntax of faults.
 const (
-	NoFault = "none"
-	// throughout is the timing of an episode that lasts as long as the fault phase.
-	throughout = "@throughout"
-	// anyClass is a file pattern that each run draws from the files of the nodes.
-	anyClass = "files={class}"
-	// AllFiles stands for anyClass in a parsed entry.
-	AllFiles = "files=*"
+	Compaction Procedure = "compaction"
+	Recovery   Procedure = "recovery"
+	Failover   Procedure = "failover" // includes the former leader's catch-up
 )
-
-// WholePhase marks the timing [throughout] until a run has drawn its duration.
-const WholePhase = time.Duration(1)
 
 // A Shape restricts a scenario to subjects of some size. The zero value allows all.
 type Shape string
@@ -86,29 +111,52 @@ func (s Shape) Check(nodes int) error {
 	return nil
 }
 
-// Repeat lengthens a run so that its fault phase occurs several times, and returns the faults of all repetitions.
-// Entries without fixed times continue throughout, and so are not copied.
-func Repeat(s *experiment.Spec, list []nemesis.Spec, times int) []nemesis.Spec {
-	if times <= 1 {
-		return list
-	}
-	all, period := slices.Clone(list), s.During
-	s.SetDuration(s.Duration() * time.Duration(times))
-	timed := slices.DeleteFunc(slices.Clone(list), func(f nemesis.Spec) bool { return f.When.To <= WholePhase })
-	for i := 1; i < times; i++ {
-		all = append(all, Delay(timed, time.Duration(i)*period)...)
-	}
-	return all
+// Aimed reports whether the scenario is aimed at some claims.
+func (e *Entry) Aimed() bool { return e.Claims != nil }
+
+// Chosen reports whether the user has written or selected the scenario.
+func (e *Entry) Chosen() bool { return e.Own || e.Named }
+
+// HasSteps reports whether the faults of the entry's runs are steps.
+func (e *Entry) HasSteps() bool { return e.Steps != nil || e.Walks > 0 }
+
+// Exposes reports whether the entry is aimed at a claim.
+func (e *Entry) Exposes(c checkers.Claim) bool {
+	return slices.Contains(e.Claims, c) || slices.Contains(e.Claims, representative(c))
 }
 
-// Delay returns a copy of a list in which fixed times are later.
-func Delay(list []nemesis.Spec, by time.Duration) []nemesis.Spec {
-	later := slices.Clone(list)
-	for i := range later {
-		if when := &later[i].When; when.To > WholePhase {
-			when.From += by
-			when.To += by
-		}
+// Checks reports whether a violation of a claim in a run of the entry is a failure of the store.
+func (e *Entry) Checks(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	switch {
+	case d.Always != "", slices.Contains(e.Claims, c):
+		return true
+	case e.Load["move-every"] != nil: // a promise about sessions may assume that a client stays at its node
+		return c == representative(c) || c == checkers.FreshReads
+	case e.Load["tail-delay"] != nil && d.Models == nil: // the network stays too slow for a time bound
+		return false
 	}
-	return later
+	return AppliesToAnyLoad(c)
+}
+
+// AppliesToAnyLoad reports whether the promise of a claim also covers runs without the ordinary load.
+func AppliesToAnyLoad(c checkers.Claim) bool { return representative(c) != "" }
+
+// representative returns the claim that stands for c in the catalogue. There is none for a claim about a rate or a
+// delay during faults, because its promise assumes the ordinary load.
+func representative(c checkers.Claim) checkers.Claim {
+	d, _ := checkers.Define(c)
+	switch {
+	case c == checkers.BoundedStaleness:
+		return ""
+	case c == checkers.Recovers, d.Always != "":
+		return checkers.Recovers
+	case d.Models != nil && d.Ending:
+		return checkers.NoLostWrites
+	case d.Models != nil:
+		return checkers.Linearizable
+	case d.Replicas:
+		return checkers.Converges
+	}
+	return ""
 }

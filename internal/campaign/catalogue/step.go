@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// Step is one line of an entry's steps. The first lines of aimed.yaml describe their forms.
+// Step is one line of an entry's steps. The package comment describes their forms.
 type Step struct {
 	// Faults are the alternatives to inject. Optional permits a run that has none of them.
 	Faults   []nemesis.Spec
@@ -134,30 +134,4 @@ func CompileWithin(steps []Step, rounds int, phase time.Duration) []nemesis.Spec
 	}
 	list[0].When.Rounds = max(1, min(rounds, int(phase/length)))
 	return list
-}
-
-// rowsOf returns the alternatives of each step with faults. Those of the essential steps come first.
-func rowsOf(steps []Step) [][]nemesis.Spec {
-	var essential, optional [][]nemesis.Spec
-	for _, step := range steps {
-		if step.Optional {
-			optional = append(optional, step.Faults)
-		} else if step.Faults != nil {
-			essential = append(essential, step.Faults)
-		}
-	}
-	return append(essential, optional...)
-}
-
-// StepsWith returns the steps of a hunt's scenario with one fault of each row. The zero Spec omits a step.
-func (s *Scenario) StepsWith(chosen []nemesis.Spec) []Step {
-	steps := slices.Clone(s.Steps)
-	for i, step := range steps {
-		row := slices.IndexFunc(s.Rows, func(row []nemesis.Spec) bool { return slices.Equal(row, step.Faults) })
-		steps[i].Faults = nil
-		if row >= 0 && chosen[row].Kind != "" {
-			steps[i].Faults = []nemesis.Spec{chosen[row]}
-		}
-	}
-	return steps
 }

@@ -51,11 +51,3 @@ func FuzzParseStep(f *testing.F) {
 		require.Len(t, list, min(1, len(step.Faults)))
 	})
 }
-
-func TestNoScenarioListsNodeNumbers(t *testing.T) {
-	for _, file := range []string{"scenarios/aimed.yaml", "scenarios/hunts.yaml"} {
-		text, err := files.ReadFile(file)
-		require.NoError(t, err)
-		require.NotRegexp(t, `:n\d`, string(text), file)
-	}
-}

@@ -18,11 +18,11 @@ import (
 
 // Package planted gives them, with a bug in the store.
 var (
-	calibrated = flag.String("setting", "", "calibrate the bounds on the whole swarm of this `setting`")
+	calibrated = flag.String("setting", "", "calibrate the bounds on the whole hunt of this `setting`")
 	broken     = flag.String("claim", string(checkers.Linearizable), "the claim that it breaks now and then")
 )
 
-// Short hunts are made of runs of the swarm. Their bounds are held against what all runs show.
+// Short hunts are made of runs of the plan. Their bounds are held against what all runs show.
 func TestBoundsAreRight(t *testing.T) {
 	testsize.Long(t)
 	c := small("majority-query-tag", 200, 200)
@@ -36,7 +36,7 @@ func TestBoundsAreRight(t *testing.T) {
 	h := hunterOf(t, c)
 	var runs []*observation
 	for number := range c.numbers {
-		runs = append(runs, h.try(t.Context(), number, lead{}))
+		runs = append(runs, h.try(t.Context(), number, h.plan.Slot(number), lead{}))
 	}
 	all := reportOf(c.Search, runs).Total().Claims[claim]
 	rate := float64(all.Broken) / float64(all.Broken+all.Held)

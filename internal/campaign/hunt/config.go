@@ -1,22 +1,25 @@
 package hunt
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
 )
 
 // Config says what to hunt, and how. Begin with [Usual].
 type Config struct {
-	// Base is what the swarm varies. Its Nemesis lists the faults to choose among; "" is all that
+	// Base is what the hunt varies. Its Nemesis lists the faults to choose among; "" is all that
 	// the setting can fairly be put under.
 	Base experiment.Spec
 	// Pinned names flags of [experiment.Spec.Flags] whose values stay those of Base.
@@ -129,16 +132,32 @@ func (s *Search) drawn(number int) bool {
 	return s.Unguided || i < MostJobs || i%3 != 0
 }
 
-// The streams of a run's random numbers.
-const (
-	ofRuns = 0x68756e74<<8 + iota
-	_      // no longer used; the others keep their numbers
-	ofOptions
-	ofWorkloads
-	ofTurns
-	ofCrashPoints
-)
+// request describes the hunt to the planner, apart from its scenarios.
+func (c *Config) request() planner.Request {
+	s, usual := experiment.WithNumericQuorums(c.Base), Usual(c.Base.Subject, c.Base.World).Base
+	r := planner.Request{Pinned: slices.Clone(c.Pinned), AnyFault: s.Nemesis == ""}
+	r.Series = ledger.Series{Scope: campaign.ScopeOf(&s), Name: seriesName}
 
-func (c *Config) rng(number int, stream uint64) *rand.Rand {
-	return rand.New(rand.NewPCG(c.Base.Seed+uint64(number), stream))
+	// A program may have chosen these without pinning them.
+	if s.Rate != usual.Rate {
+		r.Pinned = append(r.Pinned, "rate")
+	}
+	if s.Duration() != usual.Duration() {
+		r.Pinned = append(r.Pinned, "duration")
+	}
+
+	if !slices.Contains(r.Pinned, "nodes") {
+		s.Adjust(experiment.DefaultNodes)
+	}
+	if !slices.Contains(r.Pinned, "clients") && !experiment.Simulated(s.World) {
+		s.Adjust(experiment.AddClients)
+	}
+	campaign.LightenLoad(&s, r.Pinned)
+
+	if r.AnyFault || nemesis.IsAll(s.Nemesis) {
+		r.DefaultFaults = cmp.Or(s.Nemesis, "all")
+		s.Nemesis = s.Felt(r.DefaultFaults)
+	}
+	r.Spec = s
+	return r
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -39,7 +40,7 @@ func (h *hunter) checkCrashPoints() error {
 	const prefix = "the scenario " + crashPointsName + " does not apply: "
 	switch named, _ := h.namesCrashPoints(); {
 	case !named:
-	case !h.swarm.storesFiles:
+	case !h.plan.Main().StoresFiles:
 		return errors.New(prefix + "no node has a data directory")
 	case h.crashSources(0) == nil:
 		return errors.New(prefix + "it needs the fault kill or power, and a claim that is promised under it")
@@ -59,17 +60,17 @@ type crashSteps struct {
 // newCrashSteps returns nil if the hunt tests no crash points.
 func (h *hunter) newCrashSteps(block int) *crashSteps {
 	named, _ := h.namesCrashPoints()
-	if !h.swarm.storesFiles || (h.Scenarios != "" && !named) {
+	if !h.world.Compiled || !h.plan.Main().StoresFiles || (h.Scenarios != "" && !named) {
 		return nil
 	}
 	s := &crashSteps{h: h}
 	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Thorough: named, Options: h.Run,
 		Run: func(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) (*trial.Outcome, bool) {
-			options, test := h.Run, Record(spec)
+			options := h.Run
 			options.CrashPoints = r
-			o, out := h.observeWith(ctx, h.economize(h.swarmOf(&test), spec), options)
+			o, out := h.observeWith(ctx, planner.Run{Spec: h.economize(spec)}, options)
 			h.excuseSingleNode(o)
-			o.from.drew = &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: crashPointsName}}}
+			o.planned.Entry = &catalogue.Entry{Name: crashPointsName}
 			if r != nil || o.failure != nil { // the coverage counts the others, as states
 				s.ran(o)
 			}

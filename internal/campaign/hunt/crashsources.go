@@ -3,7 +3,6 @@ package hunt
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -11,9 +10,10 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
-	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -33,16 +33,18 @@ var crashSources = []crashSource{
 	{cluster: true, fault: "partition:one:state=follower@0s-3s"}, // it catches up, perhaps from a snapshot
 }
 
+// crashStream separates the random numbers of the sources from those of the other runs.
+const crashStream = 0x68756e74<<8 + 5
+
 // crashSources returns each source with small limits, and then again with other options and workloads.
 func (h *hunter) crashSources(block int) (all []crashpoints.Source) {
-	rng := h.rng(block, ofCrashPoints)
-	swarms := slices.Clone(h.swarms)
-	slices.SortStableFunc(swarms, func(a, b *swarm) int { return b.registerRank() - a.registerRank() })
+	rng := rand.New(rand.NewPCG(h.Base.Seed+uint64(block), crashStream))
+	spaces := h.crashSpaces()
 	for round := range 2 {
 		for i, from := range crashSources {
-			w := swarms[0]
+			w := spaces[0]
 			if round > 0 && (from.fault == "" || from.cluster) {
-				w = swarms[(i+1)%len(swarms)]
+				w = spaces[(i+1)%len(spaces)]
 			}
 			if s, ok := w.crashSource(rng, from, round == 0); ok {
 				s.Late, s.Context = round > 0 && !from.cluster, fmt.Sprint(round, s.Spec.Nodes)
@@ -53,17 +55,25 @@ func (h *hunter) crashSources(block int) (all []crashpoints.Source) {
 	return all
 }
 
-// registerRank is 1 for a workload of registers, whose data can be checked on every state.
-func (w *swarm) registerRank() int {
-	if w.workload().Tunable {
-		return 1
+// A crashSpace is a workload of the sources.
+type crashSpace struct{ *planner.Space }
+
+// crashSpaces begins with the workloads of registers, whose data can be checked on every state.
+func (h *hunter) crashSpaces() []crashSpace {
+	var registers, others []crashSpace
+	for _, w := range h.plan.Spaces {
+		if w.Workload().Tunable {
+			registers = append(registers, crashSpace{w})
+		} else {
+			others = append(others, crashSpace{w})
+		}
 	}
-	return 0
+	return append(registers, others...)
 }
 
 // crashSource returns the run of a source, unless that does not apply.
-func (w *swarm) crashSource(rng *rand.Rand, from crashSource, smallLimits bool) (crashpoints.Source, bool) {
-	s := w.calm
+func (w crashSpace) crashSource(rng *rand.Rand, from crashSource, smallLimits bool) (crashpoints.Source, bool) {
+	s := w.Calm
 	s.Seed, s.Schedule, s.Burst = rng.Uint64()>>40, nil, 0
 	w.setCrashLoad(rng, &s, smallLimits)
 	if !from.cluster {
@@ -88,51 +98,39 @@ func (w *swarm) crashSource(rng *rand.Rand, from crashSource, smallLimits bool) 
 }
 
 // setCrashLoad gives a run a short load of mostly writes, as far as the user has not fixed it.
-func (w *swarm) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits bool) {
+func (w crashSpace) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits bool) {
 	w.adjust(s, "duration", func(s *experiment.Spec) {
 		s.Before, s.During, s.Recovery = 200*time.Millisecond, 6*time.Second, time.Second
 	})
 	w.adjust(s, "rate", func(s *experiment.Spec) { s.Rate = 30 })
 	w.adjust(s, "reads", func(s *experiment.Spec) { s.Reads = 0.1 })
-	if smallLimits {
-		w.adjust(s, optionsFlag, func(s *experiment.Spec) { s.With = w.lowestOptions().String() })
-		return
+	with := w.LowestOptions()
+	if !smallLimits {
+		with = w.DrawOptions(rng)
 	}
-	for _, c := range w.free {
-		if c.flag == optionsFlag || c.flag == "deletes" {
-			w.adjust(s, c.flag, pick(rng, c.values).applyTo)
-		}
+	w.adjust(s, catalogue.OptionsFlag, func(s *experiment.Spec) { s.With = cmp.Or(s.With, with) })
+	if !smallLimits && s.Subject.Deletes && rng.IntN(3) == 0 {
+		w.adjust(s, "deletes", func(s *experiment.Spec) { s.Deletes = 0.2 })
 	}
-}
-
-// lowestOptions returns each option whose values are numbers, durations or sizes, at its lowest value.
-func (w *swarm) lowestOptions() (list optionlist.List) {
-	for _, entries := range w.options {
-		lowest := slices.MinFunc(entries, byMagnitude)
-		if !math.IsNaN(magnitude(lowest)) {
-			list = append(list, lowest)
-		}
-	}
-	return list
 }
 
 // adjust changes a parameter of a run, if it is free and the run stays valid.
-func (w *swarm) adjust(s *experiment.Spec, flag string, change func(*experiment.Spec)) {
+func (w crashSpace) adjust(s *experiment.Spec, flag string, change func(*experiment.Spec)) {
 	changed := *s
 	change(&changed)
-	if slices.ContainsFunc(w.free, func(c choice) bool { return c.flag == flag }) && changed.Validate() == nil {
+	if w.Free(flag) && changed.Validate() == nil {
 		*s = changed
 	}
 }
 
 // addFault adds an entry to the fault list of a run, if the hunt may inject it and the run stays valid.
-func (w *swarm) addFault(s *experiment.Spec, entry string) bool {
+func (w crashSpace) addFault(s *experiment.Spec, entry string) bool {
 	wanted, err := nemesis.Parse(entry)
 	list, listErr := nemesis.Parse(s.Nemesis)
 	if cmp.Or(err, listErr) != nil {
 		return false
 	}
-	f, ok := w.offer(wanted[0], true)
+	f, ok := w.Offer(wanted[0], true)
 	changed := *s
 	changed.Nemesis = nemesis.List(append(list, f))
 	if _, err := changed.Resolve(); !ok || err != nil {
@@ -144,20 +142,20 @@ func (w *swarm) addFault(s *experiment.Spec, entry string) bool {
 
 // countsUnder reports whether a run with more faults is valid, and one of some claims counts in it.
 // No claims means any.
-func (w *swarm) countsUnder(s experiment.Spec, faults string, claims ...checkers.Claim) bool {
+func (w crashSpace) countsUnder(s experiment.Spec, faults string, claims ...checkers.Claim) bool {
 	s.Nemesis, s.Schedule = strings.TrimPrefix(s.Nemesis+","+faults, ","), []harness.Episode{} // none is drawn
 	run, err := s.Resolve()
 	return err == nil && slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool {
-		return (claims == nil || slices.Contains(claims, c)) && w.counts(run, c)
+		return (claims == nil || slices.Contains(claims, c)) && w.Counts(run, c)
 	})
 }
 
 // crashFaults returns the crashes that the hunt may inject, and under which the subject promises something.
-func (w *swarm) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
+func (w crashSpace) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
 	may := func(kind, variant string) bool {
 		wanted := nemesis.Spec{Kind: kind, Variant: variant}
-		_, ok := w.offer(wanted, true)
-		if _, plain := w.offer(nemesis.Spec{Kind: kind}, true); plain && kind == "power" {
+		_, ok := w.Offer(wanted, true)
+		if _, plain := w.Offer(nemesis.Spec{Kind: kind}, true); plain && kind == "power" {
 			ok = ok || !wanted.Traits().Any(harness.NotHunted) || variant == string(harness.LoseTorn)
 		}
 		return ok && w.countsUnder(s, wanted.String())
@@ -170,9 +168,10 @@ func (w *swarm) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
 		}
 	}
 	// Common file systems keep the order within a directory, and careful engines rely on that.
-	f.AnyOrder = w.faults.named
+	f.AnyOrder = !w.AnyFault
 	// As in the scenarios, only a cluster that survives a faulty node must cope with damaged files.
-	survives := w.deployed.Survives
-	f.Corrupt = (w.faults.named || s.Nodes > 2 && survives != nil && *survives > 0) && may("disk", "bitflip")
+	deployed, _ := w.Calm.Deployed() // The space is valid.
+	survives := deployed.Survives
+	f.Corrupt = (!w.AnyFault || s.Nodes > 2 && survives != nil && *survives > 0) && may("disk", "bitflip")
 	return f
 }

@@ -53,13 +53,13 @@ func (o *observation) entry() Entry {
 			e.Logged = append(e.Logged, x.Pattern)
 		}
 	}
-	switch from := o.from; {
-	case from.exposure != nil:
-		e.Origin, e.Parent = FromTargeting, &from.parent.number
-	case from.aimed != nil:
-		e.Origin, e.Scenario = FromScenario, from.aimed.Entry.Name
-	case from.drew != nil:
-		e.Origin, e.Scenario = FromScenario, from.drew.Name
+	if scenario := o.planned.Entry; scenario != nil && !scenario.Random {
+		e.Origin = FromScenario
+		e.Scenario = scenario.Name
+	}
+	if o.from.exposure != nil {
+		e.Origin = FromTargeting
+		e.Parent = &o.from.parent.number
 	}
 	return e
 }

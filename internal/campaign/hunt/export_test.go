@@ -1,27 +1,26 @@
 package hunt
 
 import (
-	"context"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // Plans returns runs that a hunt with the given pairs of flags and values can make: n drawn runs, each
-// followed by the same run with targeted faults.
+// followed by the same run with targeted faults if that is possible.
 func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 	h := asked(t, flags...)
-	next := func(l lead) experiment.Spec {
-		s := h.planned(t, len(plans), l)
-		plans = append(plans, s)
-		return s
-	}
-	for range n {
-		drawn := next(lead{})
-		next(leadTo(drawn, drawn.During-100*time.Millisecond))
+	for number := range n {
+		drawn := h.planned(t, number).Spec
+		plans = append(plans, drawn)
+
+		if targeted, err := h.target(leadTo(drawn, drawn.During-100*time.Millisecond)); err == nil {
+			plans = append(plans, targeted)
+		}
 	}
 	return plans
 }
@@ -32,20 +31,16 @@ func ServerPlans(t *testing.T) []experiment.Spec {
 	return plans
 }
 
-func (h *hunter) planned(t *testing.T, number int, l lead) experiment.Spec {
-	s, err := h.plan(number, &l).next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &l)
+// planned returns the run that has a number, unless earlier runs guide it.
+func (h *hunter) planned(t *testing.T, number int) planner.Run {
+	run, err := h.plan.Run(t.Context(), h.plan.Slot(number), h.Base.Seed+uint64(number))
 	require.NoError(t, err)
-	return s
+	return run
 }
 
-// plan returns the swarm of a simulated run, and completes its lead.
-func (h *hunter) plan(number int, from *lead) *swarm {
-	return h.planner.(interface{ choose(int, *lead) *swarm }).choose(number, from)
+func (h *hunter) specs(t *testing.T, runs int) (all []experiment.Spec) {
+	for number := range runs {
+		all = append(all, h.planned(t, number).Spec)
+	}
+	return all
 }
-
-func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
-	w := h.plan(number, &from)
-	return h.tryIn(ctx, w, number, from)
-}
-
-func (h *hunter) real() *realPlanner { return h.planner.(*realPlanner) }

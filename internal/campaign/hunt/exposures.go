@@ -2,6 +2,12 @@ package hunt
 
 import "slices"
 
+// A lead is an exposure in a run, which a targeted run repeats up to that moment. The zero value is none.
+type lead struct {
+	parent   *observation
+	exposure *exposure
+}
+
 // targets collects the exposures of a block's runs, at which later runs inject faults.
 type targets struct {
 	trails   []*trail

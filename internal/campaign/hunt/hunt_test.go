@@ -28,9 +28,9 @@ func small(setting string, seeds, block int) Config {
 	c := Usual(sut.Subject(), experiment.Sim)
 	c.Base.Setting, c.Base.Nemesis, c.Base.Rate, c.Seeds, c.Block = setting, "partition,kill,clock", 250, seeds, block
 	c.Base.SetDuration(time.Second)
-	for _, d := range parameters {
-		if d.flag != "keys" && d.flag != "clients" {
-			c.Pinned = append(c.Pinned, d.flag)
+	for _, flag := range catalogue.Parameters {
+		if flag != "keys" && flag != "clients" {
+			c.Pinned = append(c.Pinned, flag)
 		}
 	}
 	return c
@@ -93,22 +93,24 @@ func TestShardsAndJobsChangeNoByte(t *testing.T) {
 	require.ErrorContains(t, err, "not shards of one hunt")
 }
 
-// Bounds take the drawn runs for independent, and package planted cuts unguided hunts into steps.
-func TestDrawnRunsRestOnTheirSeedAlone(t *testing.T) {
-	// sizes returns how many operations each run has.
+// Bounds take the drawn runs for independent.
+func TestDrawnRunsDoNotDependOnOthers(t *testing.T) {
 	sizes := func(c Config) (ops []int) {
-		before := 0
-		c.Progress = func(r *Report) { ops, before = append(ops, r.Total().Ops-before), r.Total().Ops }
+		c.Log = func(e Entry) { ops = append(ops, e.Ops) }
 		run(t, c)
 		return ops
 	}
-	const more = 12
-	c, later := small("abd", MostJobs+more, 100), small("abd", more, 1)
-	later.Base.Seed += MostJobs
-	guided, alone := sizes(c)[MostJobs:], sizes(later)
-	for i := range more {
-		if c.drawn(MostJobs + i) {
-			require.Equal(t, alone[i], guided[i], "a run that counts as drawn rests on more than its seed")
+
+	c := small("majority-query-tag", 2*MostJobs, 100)
+	c.Base.Claims, c.Base.Rate, c.KeepGoing = []checkers.Claim{checkers.Linearizable}, 1000, true
+	guided := sizes(c)
+	c.Unguided = true
+	alone := sizes(c)
+
+	c.Unguided = false
+	for number := range guided {
+		if c.drawn(number) {
+			require.Equal(t, alone[number], guided[number], "run %d counts as drawn", number)
 		}
 	}
 	require.NotEqual(t, alone, guided, "no run is guided")
@@ -199,7 +201,7 @@ func TestLittleIsNeverGreen(t *testing.T) {
 		"linearizable counted in no run": func(c *Config) {
 			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.Linearizable, checkers.Recovers}
 		},
-		"20 of 20 runs undecided": func(c *Config) { c.Base.Rate = 5 },
+		"14 of 14 runs undecided": func(c *Config) { c.Base.Rate = 5 },
 	} {
 		c := small("abd", 20, 20)
 		change(&c)
@@ -226,7 +228,7 @@ func TestInterruption(t *testing.T) {
 
 func TestShortHuntNamesUnreachedAimedRuns(t *testing.T) {
 	r := run(t, small("abd", 12, 12))
-	require.Regexp(t, "the aimed runs .*lagging-replica", r.Ledger().Omissions())
+	require.Regexp(t, "the aimed runs .*no-quorum.*, for lack of time", r.Ledger().Omissions())
 }
 
 type unbootable struct{ sim.System }

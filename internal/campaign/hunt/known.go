@@ -12,8 +12,10 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -45,7 +47,7 @@ func (h *hunter) recheckKnown(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("a known failure cannot be run again: %w (delete the file if it no longer applies)", err)
 		}
-		if !h.swarmOf(&k.Test).counts(run, k.Claims[0]) {
+		if !h.plan.SpaceOf(&k.Test).Counts(run, k.Claims[0]) {
 			continue
 		}
 		if h.report.inRealTime() && h.Run.Logf != nil {
@@ -69,13 +71,13 @@ func (h *hunter) recheck(ctx context.Context, k *campaign.Known, s experiment.Sp
 		if !first && h.For > 0 && budgetclock.Since(began) > h.For/2 {
 			return ledger.Run{Stopped: true}, ""
 		}
-		o := h.observe(ctx, s)
+		o := h.observe(ctx, planner.Run{Spec: s})
 		if change := k.Change(o.hash); first && change != "" && !o.run.Stopped {
 			h.note("Known failure %s: %s.", k.Name, change)
 		}
 		first = false
 		if o.failure == nil {
-			h.discard(o)
+			o.discard()
 			return o.run, o.hash
 		}
 		o.failure.Case, o.run.Number = k.Name, -1
@@ -115,6 +117,7 @@ func (h *hunter) covers(t *results.Test) bool {
 	}
 	quorums := (s.R == 0 || quorum.Of(s.R, t.N) == t.R) && (s.W == 0 || quorum.Of(s.W, t.N) == t.W)
 	faults, invalid := t.FaultList() // an invalid list is reported when the case is run
-	return h.swarmOf(t) != nil && quorums && (invalid != nil || h.swarm.faults.allows(faults)) &&
+	unrequested := func(f nemesis.Spec) bool { return !h.plan.Main().Allows(f) }
+	return h.plan.SpaceOf(t) != nil && quorums && (invalid != nil || !slices.ContainsFunc(faults, unrequested)) &&
 		(s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
 }

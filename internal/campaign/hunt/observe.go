@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
@@ -25,31 +26,32 @@ import (
 
 // observation is what a hunt keeps of a run.
 type observation struct {
-	run           ledger.Run // decides the verdict; the other fields guide the search and describe it
-	err           error      // that ended the run
-	test          results.Test
-	listed        []nemesis.Spec // its fault list
-	ops           int
-	hash          string                    // of the history; "" if the run failed before it had one
-	faults        []string                  // its listed kinds of fault, or the variants that the user has named
-	idle          string                    // why it tested too little; "" if it did not
-	cause         checkers.Cause            // the kind of that reason
-	unpromised    map[checkers.Claim]string // the reason for each such claim among the answers
-	quorums       quorum.Sizes
-	behaviours    []string
-	exposures     []exposure
-	expected      []Expected
-	injected      []string          // the faults that it had, as in Question.Pool
-	cover         *instrument.Cover // nil once the report has it
-	firstVerified bool              // the first entry of its list took effect
-	unbuilt       error             // why its programs, its world or its client are unusable
-	unstarted     bool              // see ScenarioRuns
-	leaders       Leaders
-	failure       *Failure
-	sourceOnly    bool                  // it only provided crash points, and need not be decided
-	from          lead                  // what it was made from
-	brokenSurvey  *experiment.Spec      // a run that measured something for this one, and broke a promise
-	crashPoints   *crashpoints.Coverage // of the step before it; nil: there was none
+	run         ledger.Run // decides the verdict; the other fields guide the search and describe it
+	err         error      // that ended the run
+	test        results.Test
+	listed      []nemesis.Spec // its fault list
+	ops         int
+	hash        string                    // of the history; "" if the run failed before it had one
+	faults      []string                  // its listed kinds of fault, or the variants that the user has named
+	idle        string                    // why it tested too little; "" if it did not
+	cause       checkers.Cause            // the kind of that reason
+	unpromised  map[checkers.Claim]string // the reason for each such claim among the answers
+	quorums     quorum.Sizes
+	behaviours  []string
+	exposures   []exposure
+	expected    []Expected
+	injected    []string          // the faults that it had, as in Question.Pool
+	cover       *instrument.Cover // nil once the report has it
+	reached     bool              // it met the conditions of its scenario, and the essential faults took effect
+	unbuilt     error             // why its programs, its world or its client are unusable
+	unstarted   bool              // see ScenarioRuns
+	leaders     Leaders
+	failure     *Failure
+	sourceOnly  bool        // it only provided crash points, and need not be decided
+	planned     planner.Run // its entry is nil in a targeted run, and in a known case
+	slot        planner.Slot
+	from        lead                  // of a targeted run
+	crashPoints *crashpoints.Coverage // of the step before it; nil: there was none
 
 	// For the log of the hunt; see Entry.
 	number, fresh int
@@ -57,12 +59,11 @@ type observation struct {
 	failureReport string
 
 	// For real time.
-	path         string // of its run directory, or ""
-	took         time.Duration
-	timings      Timings
-	episodes     int    // of faults that took effect and healed
-	misplaced    string // see misplacedData
-	mayLackFault bool   // it did not start, possibly because the machine cannot inject its faults
+	path      string // of its run directory, or ""
+	took      time.Duration
+	timings   Timings
+	episodes  int    // of faults that took effect and healed
+	misplaced string // see misplacedData
 }
 
 // exposure is a [harness.Exposure] whose time is relative to the start of the fault phase.
@@ -72,36 +73,42 @@ type exposure struct {
 }
 
 // observe executes a run and summarizes it.
-func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
-	o, _ := h.observeWith(ctx, s, h.Run)
+func (h *hunter) observe(ctx context.Context, planned planner.Run) *observation {
+	o, _ := h.observeWith(ctx, planned, h.Run)
 	return o
 }
 
 // observeWith is observe with other options. It also returns the outcome, which may be nil.
 func (h *hunter) observeWith(
-	ctx context.Context, s experiment.Spec, options experiment.Options,
+	ctx context.Context, planned planner.Run, options experiment.Options,
 ) (*observation, *trial.Outcome) {
-	o := &observation{test: Record(s)}
+	s := planned.Spec
+	o := &observation{test: Record(s), planned: planned}
 	options.Reach, s.Sampled = true, true
 	run, err := s.Resolve()
 	if err != nil {
 		return h.failedToPlan(ctx, s, err), nil
 	}
-	out, err := h.planner.execute(ctx, run, options, o)
+	out, err := h.execute(ctx, run, options, o)
 	o.err = err
-	w := h.swarmOf(&o.test)
+	w := h.plan.SpaceOf(&o.test)
 	o.run = campaign.Classify(ctx, &s, out, err, func(c checkers.Claim) bool {
 		d, _ := checkers.Define(c)
 		needsFreeze := d.Stillness != nil && !s.Freeze && s.Claims == nil
 		unasked := needsFreeze && out.Result(c).Verdict == checkers.Unknown
-		return !unasked && w.counts(run, c)
+		return !unasked && w.Counts(run, c)
 	})
 	o.run.Series = h.report.series()
+	if planned.Entry != nil {
+		planned.Mark(&o.run, err)
+		o.reached = planned.Reached(&o.run)
+	}
 	if out != nil {
 		o.test.UntilExcepted = out.Record().UntilExcepted
 	}
 	o.failure = o.newFailure(err)
 	if out == nil {
+		o.idle = o.run.Untested
 		if errors.Is(err, clientcheck.ErrClient) {
 			o.unbuilt = err
 		}
@@ -166,12 +173,11 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 // noteFaults records the faults of a run, and keeps its evidence only by kind and for the named variants.
 func (o *observation) noteFaults(named []string) {
 	o.injected = slices.DeleteFunc(slices.Clone(o.run.Verified), func(f string) bool { return f == ledger.NoFault })
-	for i, f := range o.listed {
+	for _, f := range o.listed {
 		name := ledger.FaultName(f)
 		if o.idle == "" && !slices.Contains(o.run.Verified, name) {
 			continue
 		}
-		o.firstVerified = o.firstVerified || i == 0
 		if !slices.Contains(named, name) {
 			name = f.Kind
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // Question is all that decides a report. Shards of one hunt have the same.
@@ -37,6 +38,33 @@ type Question struct {
 	Quorums quorum.Sizes `json:"quorums,omitzero"`
 }
 
+// ofServers reports whether the nodes are whole programs.
+func (q *Question) ofServers() bool { return experiment.WorldNamed(q.World).Compiled }
+
+// inRealTime reports whether the nodes are real processes.
+func (q *Question) inRealTime() bool { return !experiment.Simulated(q.World) }
+
+// guidedPeriod is the interval of the guided runs of servers.
+const guidedPeriod = 8
+
+// drawn reports whether a run is independent of all others.
+func (q *Question) drawn(number int) bool {
+	opening := len(q.opening())
+	if !q.ofServers() {
+		opening *= openingRounds
+	}
+
+	switch {
+	case number < opening || q.Scenarios != "" || q.inRealTime():
+		return true
+	case !q.ofServers() || q.Opening == nil: // hunts of earlier releases had no slots
+		return q.Search.drawn(number)
+	}
+	guided := (number-opening)%guidedPeriod == guidedPeriod-1
+	unprepared := number%q.Block < MostJobs && q.Inherited == nil
+	return !guided || q.Unguided || unprepared
+}
+
 func (c *Config) question() Question {
 	s := &c.Base
 	args := append([]string{"hunt"}, s.Subject.FileFlag()...)
@@ -56,7 +84,7 @@ func (c *Config) question() Question {
 	catalogue.FlagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		pins := slices.Contains(c.Pinned, f.Name) && (f.Name == briefFlag || f.Name == stopOnFlag ||
-			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name }))
+			slices.Contains(catalogue.Parameters, f.Name))
 		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
 			add(slices.Contains(always, f.Name) || pins || value != defaults.Lookup(f.Name).Value.String(),
 				"--"+f.Name+"="+one)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 )
 
 // Scenario is a scenario with which a hunt starts.
@@ -45,18 +46,17 @@ func (o *observation) scenarioRuns() ScenarioRuns {
 	switch {
 	case o.unstarted:
 		return ScenarioRuns{Runs: 1, Unstarted: 1, Why: o.idle}
-	case !o.firstVerified && o.run.MissedStep != "":
+	case !o.reached && o.run.MissedStep != "":
 		return ScenarioRuns{Runs: 1, Stalled: 1, Why: o.run.MissedStep + " in time"}
 	case o.idle != "" || o.ops == 0:
 		return ScenarioRuns{Runs: 1, Why: o.idle}
-	case !o.firstVerified:
+	case !o.reached:
 		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: "its first fault did not take effect"}
 	}
 	return ScenarioRuns{Runs: 1, Counted: 1}
 }
 
-// openingRounds is how many runs a scenario gets before its first fault is considered ineffective.
-const openingRounds = 3
+const openingRounds = planner.OpeningTurns
 
 // opening returns the names of the applicable scenarios.
 func (q *Question) opening() (names []string) {
@@ -82,6 +82,18 @@ func (q *Question) required() (names []string) {
 		}
 	}
 	return names
+}
+
+// uncounted returns the required scenarios whose runs in the block of a run have not counted, although they may.
+func (r *Report) uncounted(number int) []string {
+	if len(r.Blocks) == 0 || r.Blocks[len(r.Blocks)-1].First != number-number%r.Block {
+		return nil
+	}
+
+	return slices.DeleteFunc(r.required(), func(name string) bool {
+		n := r.Blocks[len(r.Blocks)-1].Scenarios[name]
+		return n.Runs == 0 || n.Counted > 0 || n.inapplicable()
+	})
 }
 
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.

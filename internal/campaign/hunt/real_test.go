@@ -28,15 +28,20 @@ import (
 func localHunter(t *testing.T, setting string, before func(context.Context, *experiment.Spec) error) *hunter {
 	c := Usual(sut.Subject(), experiment.Local)
 	c.Base.Setting, c.Base.Workload, c.Seeds, c.Out = setting, "register", 4, t.TempDir()
-	h := hunterOf(t, c)
-	h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+	return simulating(hunterOf(t, c), before)
+}
+
+func simulating(h *hunter, before func(context.Context, *experiment.Spec) error) *hunter {
+	h.executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
 		s := r.Spec()
 		if s.World = experiment.Sim; before != nil {
 			if err := before(ctx, &s); err != nil {
 				return nil, err
 			}
 		}
-		o.Dir.NoSync = true
+		if o.Dir != nil {
+			o.Dir.NoSync = true
+		}
 		out, err := experiment.Execute(ctx, s, o)
 		if out != nil {
 			out.Run.Account.Leadership = &harness.Leadership{
@@ -64,7 +69,7 @@ func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
 	require.Empty(t, r.Doubts())
 	require.Empty(t, saved)
 	require.Equal(t, []string{"total-outage", "isolated-leader", "stopped-leader"}, r.required(), "it has no leader")
-	require.Contains(t, r.Text(1000), "Optional scenarios without a counted run: lagging-replicas")
+	require.Contains(t, r.Text(1000), "Optional scenarios without a counted run: combined")
 	require.Contains(t, r.Text(1000), "8 leader changes; 4 faults were aimed at the leader.")
 	require.Equal(t, time.Second, r.Total().Timings.Failover)
 
@@ -113,58 +118,32 @@ func TestRunThatTheDeadlineStopsIsNotCounted(t *testing.T) {
 }
 
 func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
-	noFUSE := errors.New("no FUSE")
-	h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
-		if strings.Contains(s.Nemesis, "power") {
-			return noFUSE
-		}
-		return nil
-	})
-	h.real().abilities = func(s *experiment.Spec, _ context.Context) ([]experiment.Ability, error) {
-		all, err := s.AssumedAbilities()
-		for i, a := range all {
-			if node.NeedsFaultyDisks(a.Fault.Needs()) {
-				all[i].Refusal = noFUSE
+	for faults, want := range map[string]int{"": results.ExitHeld, "power,kill,partition,pause": results.ExitFailed} {
+		c := Usual(sut.Subject(), experiment.Local)
+		c.Base.Setting, c.Base.Workload, c.Base.Nemesis = "abd", "register", faults
+		c.Seeds, c.Jobs, c.Out = 5, 1, t.TempDir()
+
+		r, _ := hunted(t, simulating(hunterOf(t, c), func(_ context.Context, s *experiment.Spec) error {
+			if strings.Contains(s.Nemesis, "power") {
+				return node.ErrNoFaultyDisks
 			}
-		}
-		return all, err
+			return nil
+		}))
+		require.Equal(t, want, r.ExitStatus(), r.Text(100))
 	}
-	r, saved := hunted(t, h)
-	require.Equal(t, results.ExitHeld, r.ExitStatus(), r.Text(100))
-	require.Equal(t, 1, r.Total().Scenarios["total-outage"].Counted)
-	require.Contains(t, r.Notes[0], "not available here: power")
-	require.Empty(t, saved)
 }
 
-func TestRealPlansFollowTheTimings(t *testing.T) {
+func TestRandomFaultsInRealTimeAreSurvivable(t *testing.T) {
 	h := localHunter(t, "abd", nil)
-	h.real().agenda.timings = Timings{Start: time.Second, Failover: 10 * time.Second}
-	var aimed []string
-	durations := map[string]time.Duration{}
-	for number := range 44 {
-		w, from := h.real().choose(number)
-		s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
-		require.NoError(t, err)
-		if from.aimed != nil {
-			aimed = append(aimed, from.aimed.Entry.Name)
-			continue
-		}
-		if from.drew == nil || from.drew.tracks == nil {
-			require.EqualValues(t, 100, s.Rate)
-		} else {
-			require.Contains(t, s.Nemesis, "survivable")
-		}
-		if from.drew != nil {
-			durations[from.drew.Name] = s.Duration()
-		} else {
-			require.Contains(t, s.Nemesis, "survivable")
+	var names []string
+	for number := range 60 {
+		run := h.planned(t, number)
+		names = append(names, run.Entry.Name)
+		if (run.Entry.Random || run.Entry.Composed) && run.Spec.Nemesis != "" {
+			require.Contains(t, run.Spec.Nemesis, "survivable")
 		}
 	}
-	require.Contains(t, aimed, "lagging-replica")
-	require.Len(t, durations, len(builtinScenarios()[experiment.Local])-4, "all but maintenance and those of one node")
-	require.Equal(t, 64*time.Second, durations["combined"], "it assumes a quarter of that failover time")
-	require.Equal(t, 80*time.Second, durations["split-network"])
-	require.Equal(t, 12*time.Second, durations["total-outage"], "it sets its own duration")
+	require.Subset(t, names, []string{"random", "combined", "power-outages"})
 }
 
 func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
@@ -182,8 +161,8 @@ func TestViolationInAStoppedRunCounts(t *testing.T) {
 			h.Seeds, h.report.Seeds, h.For = 0, 0, time.Hour
 			var found []string
 			h.Found = func(f *Failure) { found = append(found, f.Path) }
-			execute := h.real().executeRun
-			h.real().executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+			execute := h.executeRun
+			h.executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
 				out, err := execute(r, ctx, o)
 				out.Results = []checkers.Result{{Claim: claim, Verdict: checkers.Broken}}
 				<-ctx.Done()

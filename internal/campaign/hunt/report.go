@@ -31,7 +31,7 @@ type Report struct {
 	// evidence has the known cases and the runs, except those in [Tally.Ledger]. It is nil if the report was
 	// stored without a ledger.
 	evidence *ledger.Ledger
-	// demands has the obligations and omissions of a running hunt, which change if a fault is not available.
+	// demands has the obligations and omissions of a running hunt.
 	demands  ledger.Ledger
 	coverage coverage
 	corpus   savedCorpus
@@ -101,6 +101,9 @@ func (r *Report) add(number int, o *observation) {
 	o.run.Cell = ledger.Cell{Group: "block", Name: strconv.Itoa(block.First), Extra: o.run.Series.Extra}
 	l.Add(o.run)
 	block.add(o.tally(number, r.drawn(number)))
+	if e := o.planned.Entry; e != nil && slices.Contains(r.opening(), e.Name) {
+		block.Scenarios[e.Name] = block.Scenarios[e.Name].plus(o.scenarioRuns())
+	}
 	block.project(l.SumOf(o.run.Cell.Group, o.run.Cell.Name))
 	r.Behaviours.Add(number, o.behaviours...)
 	r.coverage.add(o.cover)

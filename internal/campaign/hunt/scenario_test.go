@@ -2,18 +2,20 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
@@ -41,9 +43,9 @@ func TestHuntStartsWithTheUsersScenarios(t *testing.T) {
 	c := withScenarios(t, ownScenarios, 24)
 	h := hunterOf(t, c)
 	for number, faults := range []string{"partition:one@0s-200ms,kill:same@after=partition", "pause:all@0s-625ms", "partition:one@0s-200ms,kill:same@after=partition"} {
-		o := h.try(t.Context(), number, lead{})
-		require.Equal(t, faults, o.test.Plan.Nemesis)
-		require.Equal(t, number%2 == 0, o.test.Clients == 7)
+		s := h.planned(t, number).Spec
+		require.Equal(t, faults, s.Nemesis)
+		require.Equal(t, number%2 == 0, s.Clients == 7)
 	}
 
 	r := run(t, c)
@@ -107,7 +109,7 @@ func TestInvalidScenarios(t *testing.T) {
 		"- {name: a, faults: [[kill]], needs: [keys]}":                  "no values",
 		"- {name: a, faults: [[kill]]}\n- {name: a, faults: [[pause]]}": "two scenarios are named a",
 	} {
-		_, err := parseScenarios([]byte(text), true, nemesis.Parse)
+		_, err := catalogue.Parse([]byte(text), nemesis.Parse)
 		require.ErrorContains(t, err, want, "%q", text)
 	}
 }
@@ -118,12 +120,18 @@ func TestScenarioSpellings(t *testing.T) {
 		"\uFEFFname: a\r\nfaults: kill\r\nweight: '2'\r\nfrozen: yes\r\nneeds:\r\nload: {freeze: [no, On]}\r\n---\r\n",
 		"- {x-a: &a {weight: 2, frozen: on}, <<: *a, name: a, x-b: &b [kill], faults: *b, load: {freeze: [off, YES]}}",
 	} {
-		all, err := parseScenarios([]byte(text), false, nemesis.Parse)
+		all, err := catalogue.Parse([]byte(text), nemesis.Parse)
 		require.NoError(t, err, text)
 		require.Len(t, all, 1)
 		s := all[0]
-		require.Equal(t, []any{"a", 2, true, [][]nemesis.Spec{{{Kind: "kill"}}}}, []any{s.Name, s.Weight, s.Frozen, s.Rows})
-		require.Equal(t, []value{{"freeze", "false"}, {"freeze", "true"}}, s.values["freeze"])
+		require.Equal(t, []any{"a", 2, true}, []any{s.Name, s.Weight, s.Frozen})
+		require.Equal(t, []catalogue.Track{{Patterns: []catalogue.Pattern{{{Kind: "kill"}}}, Essential: true}}, s.Tracks)
+		for i, value := range s.Load["freeze"] {
+			spec := experiment.Spec{}
+			spec.Freeze = i == 0
+			require.NoError(t, catalogue.SetFlag(&spec, "freeze", value))
+			require.Equal(t, i == 1, spec.Freeze)
+		}
 	}
 }
 
@@ -131,7 +139,7 @@ func FuzzScenarios(f *testing.F) {
 	f.Add([]byte(ownScenarios))
 	f.Add([]byte("- {name: a, tracks: [[partition, none], ['pause, kill:same@after=partition']]}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		all, err := parseScenarios(text, true, nemesis.Parse)
+		all, err := catalogue.Parse(text, nemesis.Parse)
 		require.Equal(t, err == nil, len(all) > 0)
 	})
 }
@@ -164,18 +172,10 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 	c.Base.Setting = "default"
 	change(&c)
 	h := hunterOf(t, c)
-	h.aimed = noAimedRuns // whose probes would build the server
-	var runs []experiment.Spec
-	for _, w := range h.swarms {
-		w.survey = survey{fileClasses: func() []string { return []string{"*.wal"} }, failover: func() time.Duration { return time.Second }}
+	h.executeRun = func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error) {
+		return nil, errors.New("a probe would build the server")
 	}
-	for number := range c.Seeds {
-		var from lead
-		s, err := h.plan(number, &from).next(h.rng(number, ofRuns), uint64(number), &from)
-		require.NoError(t, err)
-		runs = append(runs, s)
-	}
-	return h, runs
+	return h, h.specs(t, c.Seeds)
 }
 
 func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
@@ -185,14 +185,12 @@ func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
 	}
 	workloads, options, faults := map[string]bool{}, map[string]bool{}, ""
 	for _, s := range runs {
-		workloads[h.swarmOf(new(Record(s))).base.Workload], options[s.With] = true, true
+		workloads[s.Workload], options[s.With] = true, true
 		faults += " " + s.Nemesis
 		require.Zero(t, s.Deletes, "the subject has no deletes")
-		require.Equal(t, s.Freeze, s.RecoverWithin == 10*time.Second, "only a frozen run has a measured bound: %+v", s.Plan)
 	}
 	require.Equal(t, map[string]bool{"": true, "txn-append": true}, workloads)
 	require.Equal(t, map[string]bool{"": true, "snapshots=10": true, "snapshots=100": true}, options)
-	require.Contains(t, faults, "files=*.wal")
 	require.False(t, strings.Contains(faults, "leader"), "the system has no leader")
 }
 
@@ -216,12 +214,3 @@ func (operated) Actions() []harness.Action {
 }
 
 func (operated) Act(context.Context, harness.World, string, int) (string, error) { return "done", nil }
-
-func TestFileClasses(t *testing.T) {
-	for file, want := range map[string]string{
-		"/d/000000000000000a-00000000000000ff.wal": "*.wal", "/d/1.blk": "*.blk", "/d/snap.3.45": "snap.*",
-		"/d/MANIFEST-000004": "MANIFEST-*", "/d/db": "db", "/d/a,b": "",
-	} {
-		require.Equal(t, want, classOf(file))
-	}
-}

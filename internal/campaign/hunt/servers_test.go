@@ -12,8 +12,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -37,7 +35,7 @@ func countAll(h *hunter, first int, runs ...*observation) {
 	for i, o := range runs {
 		h.count(first+i, o)
 	}
-	h.planner.finish()
+	h.signLastBlock()
 }
 
 func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
@@ -131,64 +129,27 @@ func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
 	require.Len(t, few.report.Groups(), 2, "without runs that held, all code is suspect")
 }
 
-func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
-	b, required := newBacklog(nil), []string{"unlucky", "idle", "no effect"}
-	run := func(name, idle string) {
-		drew := &fittedScenario{scenario: &scenario{Scenario: catalogue.Scenario{Name: name}}}
-		b.add(&observation{from: lead{drew: drew}, ops: 1, idle: idle, firstVerified: name != "no effect"})
-	}
-	run("unlucky", "too few operations")
-	run("unlucky", "")
-	require.Empty(t, b.retry(required))
-	for range planner.MostAttempts {
-		run("idle", "too few operations")
-		require.Equal(t, "idle", b.retry(required))
-		require.Empty(t, b.retry(required), "that run is under way")
-	}
-	run("idle", "too few operations")
-	require.Empty(t, b.retry(required))
-	for range openingRounds {
-		require.False(t, b.scenarios["no effect"].inapplicable())
-		run("no effect", "")
-	}
-	require.True(t, b.scenarios["no effect"].inapplicable())
-	require.Empty(t, b.retry(required))
-}
-
-func TestSequenceUsesEachTurnOnce(t *testing.T) {
-	q := sequence{own: 2, required: 3, aimedAfter: 1, aimed: func() int { return 4 }, rotates: true}
-	var slots []slot
-	turns := map[slot]int{}
-	for number := range 100 {
-		s, turn := q.at(number)
-		require.Equal(t, turns[s], turn)
-		turns[s]++
-		slots = append(slots, s)
-	}
-	const o, a = openingSlot, aimedSlot
-	require.Equal(t, []slot{o, o, o, scenarioSlot, o, a, o, a, a, a, scenarioSlot}, slots[:11])
-	require.Equal(t, map[slot]int{o: 5, a: 4, randomSlot: 7, scenarioSlot: 84}, turns)
-}
-
 func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
-	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Unguided = 150, true })
-	workloads := map[string]map[string]bool{}
-	for number := range specs {
-		var from lead
-		if w := h.plan(number, &from); from.scenario != nil && from.scenario.Weight > 1 {
-			if workloads[from.scenario.Name] == nil {
-				workloads[from.scenario.Name] = map[string]bool{}
-			}
-			workloads[from.scenario.Name][w.base.Workload] = true
-		}
+	_, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Scenarios = 4, "repeated-kills" })
+	require.ElementsMatch(t, []string{"", "txn-append"}, []string{specs[0].Workload, specs[1].Workload})
+	require.Equal(t, specs[0].Workload, specs[2].Workload)
+}
+
+func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
+	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
+	name := h.report.required()[0]
+	h.report.add(0, &observation{})
+
+	for runs, retried := range map[ScenarioRuns]bool{
+		{}:                                    false,
+		{Runs: 1}:                             true,
+		{Runs: 2, Counted: 1}:                 false,
+		{Runs: 3, Ineffective: openingRounds}: false,
+	} {
+		h.report.Blocks[0].Scenarios[name] = runs
+		require.Equal(t, retried, slices.Contains(h.report.uncounted(MostJobs), name), "%+v", runs)
+		require.Empty(t, h.report.uncounted(h.Block), "blocks are independent")
 	}
-	require.NotEmpty(t, workloads)
-	for name, met := range workloads {
-		for _, w := range h.able(name) {
-			require.True(t, met[w.base.Workload], "%s never meets the workload %q", name, w.base.Workload)
-		}
-	}
-	require.Len(t, workloads["single-node"], 2)
 }
 
 func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {
@@ -205,26 +166,20 @@ func TestFaultAtANamedSiteIsRequestedApartFromItsKind(t *testing.T) {
 }
 
 func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
-	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
-	pool, kinds, turns := &h.swarm.faults, map[string]bool{}, map[string]int{}
-	for _, group := range pool.groups {
-		for _, f := range group {
-			kinds[f.Kind] = true
-			require.False(t, f.Traits().Any(harness.Corrupts|harness.IgnoresSyncs), f)
+	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Scenarios = 15, "random" })
+	require.Subset(t, h.report.Pool, []string{"disk:eio", "disk:hang", "power:reorder", "kill:stop", "resource:files"})
+
+	var kinds []string
+	for _, s := range specs {
+		list, err := s.FaultList()
+		require.NoError(t, err)
+		for _, f := range list {
+			kinds = append(kinds, f.Kind)
 		}
 	}
-	seen := map[string]bool{}
-	for turn := range 20 * len(kinds) {
-		for _, f := range pool.due(7, turn) {
-			turns[f.Kind]++
-			seen[f.String()] = true
-		}
-	}
-	for kind := range kinds {
-		require.InDelta(t, 20*faultsPerTurn, turns[kind], 6, kind)
-	}
-	for _, name := range []string{"disk:eio", "disk:hang", "power:reorder", "kill:stop", "resource:files"} {
-		require.True(t, seen[name], name)
+	for _, f := range h.plan.Main().Faults() {
+		require.False(t, f.Traits().Any(harness.Corrupts|harness.IgnoresSyncs), f)
+		require.True(t, f.Reconfigures() || slices.Contains(kinds, f.Kind), f)
 	}
 }
 

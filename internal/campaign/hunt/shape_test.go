@@ -34,14 +34,11 @@ func TestScenariosFollowTheShape(t *testing.T) {
 			Promises: []subject.Promise{{Claim: checkers.Linearizable, Except: c.except}, {Claim: checkers.Recovers}},
 		}}}, experiment.Local)
 		cfg.Base.Setting, cfg.Base.Workload = "only", "register"
-		h := hunterOf(t, cfg)
+		h := simulating(hunterOf(t, cfg), nil)
 		require.Equal(t, strings.Fields(c.required), h.report.required(), c)
-		require.Empty(t, h.swarm.doubted, c)
+		require.False(t, h.plan.Main().Doubts(checkers.Linearizable), c)
 		hasPower := false
-		for number := range 20 {
-			w, from := h.real().choose(number)
-			s, err := w.next(h.rng(number, ofRuns), uint64(number), &from)
-			require.NoError(t, err)
+		for _, s := range h.specs(t, 20) {
 			hasPower = hasPower || strings.Contains(s.Nemesis, "power")
 		}
 		require.Equal(t, c.except == "", hasPower, c)
@@ -55,7 +52,7 @@ func TestOnlyClaimsAboutTheFinalStateGetTheFullWait(t *testing.T) {
 	settle := func(c checkers.Claim) time.Duration {
 		s := h.Base
 		s.Claims = []checkers.Claim{c}
-		return h.real().beforeRun(0, s, lead{}).Settle
+		return h.economize(s).Settle
 	}
 	require.Equal(t, briefSettle, settle(checkers.Recovers))
 	require.Equal(t, experiment.AutoSettle, settle(checkers.NoLostWrites))
@@ -71,9 +68,8 @@ func TestHuntEndsIfPowerCannotReachTheData(t *testing.T) {
 			return nil
 		})
 		h.Jobs = 1
-		p := h.real()
-		execute := p.executeRun
-		p.executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
+		execute := h.executeRun
+		h.executeRun = func(r *experiment.Run, ctx context.Context, o experiment.Options) (*trial.Outcome, error) {
 			out, err := execute(r, ctx, o)
 			out.Run.Account.Disks = []harness.DiskUse{use}
 			return out, err

@@ -17,7 +17,7 @@ func TestRunsOfServersStopEarly(t *testing.T) {
 	plans := func(change func(*Config)) (h *hunter, all []experiment.Spec) {
 		h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Workload = 2, "register"; change(c) })
 		for _, s := range specs {
-			all = append(all, h.economize(h.swarm, s))
+			all = append(all, h.economize(s))
 		}
 		return h, all
 	}

@@ -90,9 +90,6 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	} else {
 		t.Uncounted = []Uncounted{o.uncounted(number)}
 	}
-	if f := o.from.drew; f != nil && f.opens {
-		t.Scenarios[f.Name] = o.scenarioRuns()
-	}
 	for _, f := range o.injected {
 		t.Injected[f] = t.Tested
 	}

@@ -9,21 +9,28 @@ import (
 	"github.com/assay-chaos/assay/workloads"
 )
 
+var errNoTarget = errors.New("no fault can target that moment")
+
 // target returns the parent with faults at the exposure. It keeps the seed, so that the exposure recurs.
-func (w *swarm) target(l lead) (experiment.Spec, error) {
-	s := w.base
+func (h *hunter) target(l lead) (experiment.Spec, error) {
+	w := h.plan.Main()
+	s := w.Spec
+	if l.parent == nil {
+		return s, errNoTarget
+	}
+
 	s.Plan = l.parent.test.Plan
 	earlier, err := nemesis.Decode(l.parent.test.Schedule)
 	if err != nil {
 		return s, err
 	}
-	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims}
-	if !w.lengthens {
+	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.MayTarget}
+	if !w.Free("duration") {
 		strike.For = min(strike.For, s.During-strike.Begin())
 	}
 	schedule, added := strike.Into(earlier)
 	if schedule == nil || strike.For < s.OpTimeout {
-		return s, errors.New("no fault can target that moment")
+		return s, errNoTarget
 	}
 	list := slices.Clone(l.parent.listed)
 	for _, f := range added {
@@ -34,9 +41,15 @@ func (w *swarm) target(l lead) (experiment.Spec, error) {
 	s.Nemesis, s.Schedule = nemesis.List(list), schedule
 	at := strike.Begin()
 	s.During = max(s.During, at+strike.For)
-	if w.rereads && l.exposure.key >= 0 {
-		key := s.KeyNumber(l.exposure.Key) // in a longer run a write-once key has another number
-		s.Reread = workloads.Reread{Key: key, From: s.Before + at, To: s.Before + at + strike.For}.String()
+	if w.Spec.Reread != "" || l.exposure.key < 0 {
+		return w.Resolve(s)
 	}
-	return s, nil
+
+	rereading := s
+	key := s.KeyNumber(l.exposure.Key) // In a longer run, a write-once key has another number.
+	rereading.Reread = workloads.Reread{Key: key, From: s.Before + at, To: s.Before + at + strike.For}.String()
+	if rereading.Validate() == nil { // Only some workloads can read a given key.
+		s = rereading
+	}
+	return w.Resolve(s)
 }

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -20,9 +22,8 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 	testsize.Long(t)
 	c := small("majority-query-tag", 1, 1)
 	c.Base.Nemesis, c.Base.Rate, c.Base.Keys = "", 1000, 4
-	c.Pinned = nil // a strike may lengthen the run
+	c.Pinned = nil
 	h := hunterOf(t, c)
-	w := h.swarm
 	var names []string
 	execute := func(s experiment.Spec) []history.Op {
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
@@ -38,18 +39,21 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 		return h.Ops
 	}
 	struck, broken := 0, 0
-	for calm := w.calm; calm.Seed <= 10 && (struck < 10 || testsize.Full()); calm.Seed++ {
-		parent := h.observe(t.Context(), calm)
+	for calm := h.plan.Main().Calm; calm.Seed <= 10 && (struck < 10 || testsize.Full()); calm.Seed++ {
+		parent := h.observe(t.Context(), planner.Run{Spec: calm})
 		for i, x := range parent.exposures {
 			if parent.failure != nil || x.At < 0 || x.Holders == nil {
 				continue
 			}
-			s, err := w.target(lead{parent: parent, exposure: &parent.exposures[i]})
+			s, err := h.target(lead{parent: parent, exposure: &parent.exposures[i]})
+			if errors.Is(err, errNoTarget) { // The exposure is too late for a run of this length.
+				continue
+			}
 			require.NoError(t, err)
 			later := func(op history.Op) bool { return op.Return > x.At+int64(s.Before) }
 			require.Equal(t, slices.DeleteFunc(execute(calm), later), slices.DeleteFunc(execute(s), later), "the run is another one before the strike")
 			struck++
-			if f := h.observe(t.Context(), s).failure; f != nil {
+			if f := h.observe(t.Context(), planner.Run{Spec: s}).failure; f != nil {
 				require.Equal(t, checkers.Linearizable, f.Claim)
 				broken++
 			}
@@ -83,7 +87,7 @@ func TestExposuresComeFirstAndNotForEver(t *testing.T) {
 }
 
 func TestStrikesKeepToWhatWasAskedFor(t *testing.T) {
-	for asked, allowed := range map[string]bool{"": true, "kill": true, "kill:one": false, "kill@1s": false, "kill,survivable": false, "partition": false} {
-		require.Equal(t, allowed, swarmOf(t, "abd", asked).faults.aims(nemesis.Spec{Kind: "kill"}), asked)
+	for faults, allowed := range map[string]bool{"": true, "kill": true, "kill:one": false, "kill@1s": false, "kill,survivable": false, "partition": false} {
+		require.Equal(t, allowed, asked(t, "nemesis", faults).plan.Main().MayTarget(nemesis.Spec{Kind: "kill"}), faults)
 	}
 }

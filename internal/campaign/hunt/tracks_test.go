@@ -8,14 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 func TestTracksMeetAndAreLeftOut(t *testing.T) {
 	_, runs := serverHunt(t, func(c *Config) {
 		c.Base.Subject.Settings[0].System, c.Base.Workload = operated{}, "register"
-		c.Scenarios, c.Seeds = "combined", 48
+		c.Scenarios, c.Seeds = "combined", 120
 	})
 	tracks := [][]string{{"action"}, {"partition", "link"}, {"kill", "power", "pause"}, {"disk"}, {"clock"}}
 	has := func(s experiment.Spec, kinds []string) bool {
@@ -36,9 +35,14 @@ func TestTracksMeetAndAreLeftOut(t *testing.T) {
 func TestPatternThatClashesIsLeftOut(t *testing.T) {
 	const kills = "kill:n0@0s-300ms,kill:n1@0s-300ms"
 	c := withScenarios(t, `- {name: a, tracks: [["`+kills+`", none], pause:n0@0s-300ms]}`, 10)
+	c.Scenarios = "a"
 	h := hunterOf(t, c)
-	require.ElementsMatch(t, []string{kills, "pause:n0@0s-300ms"},
-		[]string{h.planned(t, 0, lead{}).Nemesis, h.planned(t, 1, lead{}).Nemesis})
+
+	lists := map[string]bool{}
+	for _, s := range h.specs(t, 20) {
+		lists[s.Nemesis] = true
+	}
+	require.Equal(t, map[string]bool{kills: true, "pause:n0@0s-300ms": true}, lists)
 }
 
 func TestPatternThatNeverFitsIsAnError(t *testing.T) {
@@ -47,7 +51,7 @@ func TestPatternThatNeverFitsIsAnError(t *testing.T) {
 		"pause, [kill@20s-30s, none]":         "kill@20s-30s",
 		"kill:n0@0s-300ms, pause:n0@0s-300ms": "pause:n0@0s-300ms",
 	} {
-		_, err := newHunter(t.Context(), withScenarios(t, "- {name: a, tracks: ["+tracks+"]}", 10))
+		_, err := newHunter(withScenarios(t, "- {name: a, tracks: ["+tracks+"]}", 10))
 		require.ErrorContains(t, err, want+" fits into no run")
 	}
 }
@@ -68,17 +72,14 @@ func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 	}
 }
 
-func TestDefaultHuntOfServersReachesEveryScenario(t *testing.T) {
+func TestHuntOfServersBeginsWithItsRequiredScenarios(t *testing.T) {
 	h, _ := serverHunt(t, func(c *Config) { c.Base.Subject.Settings[0].System, c.Seeds = operated{}, 1 })
-	h.aimed = func() []planner.Run { return make([]planner.Run, 100) }
 	var reached []string
 	for number := range Usual(h.Base.Subject, experiment.Program).Seeds {
-		var from lead
-		h.plan(number, &from)
-		if from.scenario != nil {
-			reached = append(reached, from.scenario.Name)
-		}
+		reached = append(reached, h.planned(t, number).Entry.Name)
 	}
+
+	require.Subset(t, reached[:16], h.report.required())
 	require.Subset(t, reached, h.report.opening())
-	require.Subset(t, reached[:2*len(h.opening)], h.report.required())
+	require.Subset(t, reached, []string{"power-outages", "deposed-leader", "random-walk"})
 }

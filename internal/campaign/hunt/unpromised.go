@@ -6,14 +6,15 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // notePromises records which of the checked claims were not promised under the run's faults.
-func (o *observation) notePromises(w *swarm, run *experiment.Run) {
+func (o *observation) notePromises(w *planner.Space, run *experiment.Run) {
 	o.unpromised = map[checkers.Claim]string{}
 	for _, r := range o.run.Answers {
-		if x := run.Deployed().Expect(r.Claim); !x.Holds && slices.Contains(w.doubted, r.Claim) {
+		if x := run.Deployed().Expect(r.Claim); !x.Holds && w.Doubts(r.Claim) {
 			o.unpromised[r.Claim] = x.Reason
 		}
 	}

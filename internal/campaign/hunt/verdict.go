@@ -43,8 +43,11 @@ func (r *Report) Ledger() *ledger.Ledger {
 	return l
 }
 
+// seriesName names the series of the runs on which the verdict rests.
+const seriesName = "hunt"
+
 func (q *Question) series() ledger.Series {
-	return ledger.Series{Scope: ledger.Scope{World: q.World, Setting: q.Setting}, Name: "hunt"}
+	return ledger.Series{Scope: ledger.Scope{World: q.World, Setting: q.Setting}, Name: seriesName}
 }
 
 // Doubts returns why a hunt without a failure is not green, as sentences.
@@ -113,7 +116,7 @@ func (r *Report) ExitStatus() int { return r.Ledger().Status() }
 func (r *Report) Word() string { return tally.Word(r.ExitStatus()) }
 
 // Thoroughness has upper bounds from 0 to 1, each with 95 % confidence. They are about runs as the
-// swarm draws them, and say nothing of what it cannot draw.
+// hunt draws them, and say nothing of what it cannot draw.
 type Thoroughness struct {
 	Drawn int `json:"drawn"` // the independent runs that they rest on
 	// Novelty bounds the chance that one more shows a behaviour that was not seen.

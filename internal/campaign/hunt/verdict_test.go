@@ -161,19 +161,24 @@ func TestPartialHuntNeedsNoMinimumButNoSuspect(t *testing.T) {
 }
 
 func TestUnmetObligationsGetRunsInWhichTheyCount(t *testing.T) {
-	h := asked(t, "setting", "majority-lww", "nemesis", "partition,clock,kill", "claims", "no-stale-read,recovers")
+	h := asked(t, "setting", "majority-lww", "nemesis", "partition,clock", "claims", "no-stale-read,recovers")
 	h.Base.Promised = true
 	h = hunterOf(t, h.Config)
-	o := ledger.Obligation{Scope: h.report.series().Scope, Claim: checkers.FreshReads, Fault: "partition"}
-	b := newBacklog(h.duties)
-	require.Contains(t, b.evidence.Blocking(), o)
-	underClock := ledger.Obligation{Scope: o.Scope, Claim: checkers.Recovers, Fault: "clock"}
-	from, ok := b.serve([]ledger.Obligation{o, underClock})
-	require.True(t, ok)
-	require.Equal(t, "partition", h.planned(t, 0, from).Nemesis, "the promise excepts clock")
-	for runs := 1; runs <= planner.MostAttempts; runs++ {
-		b.add(&observation{from: from})
-		from, ok = b.serve([]ledger.Obligation{o})
-		require.Equal(t, runs < planner.MostAttempts, ok)
+	retries := h.plan.Retries(planner.Needs{
+		{Scope: h.report.series().Scope, Claim: checkers.FreshReads, Fault: "partition"}: ledger.Required,
+	})
+
+	for range planner.MostAttempts {
+		slot, ok := retries.Next(MostJobs, nil, false)
+		require.True(t, ok)
+		run, err := h.plan.Run(t.Context(), slot, 1)
+		require.NoError(t, err)
+		require.Equal(t, "partition", run.Spec.Nemesis, "the promise excepts clock")
+
+		_, ok = retries.Next(MostJobs, nil, false)
+		require.False(t, ok, "that run is under way")
+		retries.Add(slot, ledger.Run{})
 	}
+	_, ok := retries.Next(MostJobs, nil, false)
+	require.False(t, ok)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -40,7 +41,8 @@ func (c *Config) request(cl *cell, row []*cell) planner.Request {
 	}
 	if c.added[cl.mix] && losesData(cl.mix) {
 		r.Runs = max(c.Runs/5, min(c.Runs, 4)) // four tolerate one undecided run
-		r.Skips = func(run planner.Run) bool { return !slices.Contains(kindsOf(&run.Spec), "replace") }
+		// No step loses a node's data.
+		r.Scenarios = slices.DeleteFunc(slices.Clone(catalogue.FirstRound(c.Base.World)), (*catalogue.Entry).HasSteps)
 	}
 	return r
 }

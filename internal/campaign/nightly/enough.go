@@ -20,7 +20,7 @@ func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
 			}
 		}
 		if !onlyNeeded {
-			runs += len(n.cfg.Settings) * len(catalogue.Aimed(world))
+			runs += len(n.cfg.Settings) * len(catalogue.FirstRound(world))
 		}
 		perRun := n.pace()
 		if !experiment.Simulated(world) {

@@ -54,7 +54,7 @@ func (p *Plan) requireAimed(aimed []Run) {
 
 func toleratesAFault(run *Run) bool {
 	d, _ := run.Spec.Deployed() // the run is valid
-	return d.Survives != nil && *d.Survives > 0
+	return survivesAFault(d)
 }
 
 // retryAimedPromise returns a run for a promise that has no evidence, or nil. Its scenarios take turns.

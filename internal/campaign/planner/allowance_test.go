@@ -12,7 +12,7 @@ import (
 
 func TestAllowanceFollowsTheSpeedOfTheStore(t *testing.T) {
 	required := &Run{Priority: Planned, Entry: new(catalogue.Entry)}
-	optional := &Run{Priority: Planned, Entry: &catalogue.Entry{Scenario: catalogue.Scenario{Optional: true}}}
+	optional := &Run{Priority: Planned, Entry: &catalogue.Entry{Optional: true}}
 
 	for run, end := range map[time.Duration]time.Duration{5 * time.Second: usualLength, time.Minute: usualRuns * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {

@@ -72,9 +72,9 @@ func TestOnlyDisturbedRunsAreRepeatedAlone(t *testing.T) {
 }
 
 func TestRealTimeHasEveryScenarioAndBeginsWithTheHeadlineFaults(t *testing.T) {
-	for _, e := range catalogue.Aimed(experiment.Program) {
+	for _, e := range catalogue.FirstRound(experiment.Program) {
 		sameName := func(other *catalogue.Entry) bool { return other.Name == e.Name }
-		require.True(t, slices.ContainsFunc(catalogue.Aimed(experiment.Docker), sameName), e.Name)
+		require.True(t, slices.ContainsFunc(catalogue.FirstRound(experiment.Docker), sameName), e.Name)
 	}
 
 	var runs []Run

@@ -137,7 +137,7 @@ func (p *Plan) AddRuns(n int) {
 
 // Left estimates how many planned runs have not ended. It is 0 only if there is none.
 func (p *Plan) Left() int {
-	unknown := max(0, p.Rounds-p.rounds) * len(catalogue.Aimed(p.Spec.World)) / 2
+	unknown := max(0, p.Rounds-p.rounds) * len(catalogue.FirstRound(p.Spec.World)) / 2
 	return p.started - p.ended + max(0, p.Runs-p.ordinary) + len(p.queue) + unknown
 }
 

@@ -21,6 +21,9 @@ type Abilities struct {
 	// Steps has the sites at which a procedure creates, truncates, renames or removes a file.
 	Steps map[catalogue.Procedure][]harness.Site
 
+	failover    time.Duration // how long writes stall when the leader is isolated; 0 if that is unknown
+	fileClasses []string      // a pattern for each class of files that the nodes write
+
 	refuted   []checkers.Claim // unpromised claims that need no further counterexample
 	onlySites bool             // selects the entries that depend on Steps
 }
@@ -36,7 +39,7 @@ var (
 )
 
 func probeEntry(name, doc string) *catalogue.Entry {
-	return &catalogue.Entry{Scenario: catalogue.Scenario{Name: name, Doc: doc}}
+	return &catalogue.Entry{Name: name, Doc: doc}
 }
 
 // A prober plans the probes of a request.
@@ -50,17 +53,11 @@ type prober struct {
 // Probes returns short runs that try the abilities which a subject may only appear to have. For example, the HTTP
 // driver assumes a DELETE route. Their results complete can, and enter what the subject lacks; see [Run.Learn].
 func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
-	calm := withFaults(r.Spec, nil)
-	calm.Keys, calm.ColdKeys, calm.Burst = 1, false, 0
-	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
-	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
-
 	p := &prober{Request: r, ledger: l, can: can}
-	p.probeDeletes(calm)
-	p.probeSize(calm)
+	p.probeBasics()
 
 	general := len(p.runs)
-	p.probeSteps()
+	p.probeSteps("")
 	for _, run := range p.runs[general:] {
 		run.Entry.Optional = true // as are the entries that need them
 	}
@@ -71,9 +68,22 @@ func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 	return p.runs
 }
 
+// probeBasics plans the probes on which all other runs depend.
+func (p *prober) probeBasics() {
+	calm := withFaults(p.Spec, nil)
+	calm.Keys = 1
+	calm.ColdKeys = false
+	calm.Burst = 0
+	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
+	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
+
+	p.probeDeletes(calm)
+	p.probeSize(calm)
+}
+
 // add plans a probe, which checks the same claims as an aimed run with its faults.
 func (p *prober) add(run Run) {
-	a := p.aimer(0, Abilities{})
+	a := p.fitter(0, Abilities{})
 	promises := Promises(&run.Spec)
 	promised := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool { return !promises(c) })
 	run.Spec.Claims = checkers.SortClaims(append(a.claims(run.Entry, &mix{promised: promised}), checkers.NoCrash))

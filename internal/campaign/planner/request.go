@@ -1,19 +1,3 @@
-// Package planner turns requests into obligations and runs, and carries them out.
-//
-// A front end describes what to test as some values of [Request], and adds them to a [Series]. The plan of a request
-// does not depend on the clock. It has these runs, in order:
-//
-//  1. One ordinary run with each mix of faults, and one without each fault that suspends a promise.
-//  2. The probes, which show what the subject can do (probe.go).
-//  3. The aimed runs: the entries of package catalogue, fitted to the subject and the user's choices (aim.go).
-//  4. Ordinary runs with further seeds, and further rounds of aimed runs.
-//  5. Runs for the obligations that still lack evidence, and for the scenarios that missed their situation (retry.go).
-//
-// In real time the stages overlap (order.go), and a run that others have disturbed is repeated alone (overlap.go).
-//
-// An ordinary run has the request's load and a random schedule. The verdict can rest on those runs alone, except for
-// the promises of aimedonly.go. So an aimed run that does not suit a subject is named, and does not make the verdict
-// unknown. Every run checks the promises that apply to it, and a violation in any of them counts.
 package planner
 
 import (
@@ -23,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -43,8 +28,8 @@ type Request struct {
 	Stated []checkers.Claim
 	// AimAtPromises keeps aimed runs from checking any other claim.
 	AimAtPromises bool
-	// Skips, if not nil, selects the aimed runs that are no part of the plan.
-	Skips func(Run) bool
+	// Scenarios, if not nil, are the only ones in the plan.
+	Scenarios []*catalogue.Entry
 	// Pinned names the flags whose values the user chose. No run changes them, except that aimed runs choose
 	// variants, targets and times within the kinds of a fault list.
 	Pinned []string
@@ -98,6 +83,12 @@ func RunsToReach(aimed *experiment.Spec, first uint64) int {
 }
 
 func (r *Request) scope() ledger.Scope { return cmp.Or(r.Series.Scope, campaign.ScopeOf(&r.Spec)) }
+
+func (r *Request) world() experiment.World { return experiment.WorldNamed(r.Spec.World) }
+
+func (r *Request) includes(e *catalogue.Entry) bool {
+	return r.Scenarios == nil || slices.Contains(r.Scenarios, e)
+}
 
 func (r *Request) pins(flag string) bool { return slices.Contains(r.Pinned, flag) }
 

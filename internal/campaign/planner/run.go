@@ -31,7 +31,7 @@ const (
 // Run is a planned run.
 type Run struct {
 	Spec experiment.Spec
-	// Entry is the scenario of an aimed run or a probe, and nil in an ordinary run.
+	// Entry is the scenario of the run, and nil in an ordinary run.
 	Entry *catalogue.Entry
 	// Flags are those in which the run differs from the request's spec and mixes, apart from its seed.
 	Flags    string
@@ -42,6 +42,8 @@ type Run struct {
 	Stated []checkers.Claim
 	// Learn receives the result of a probe. It is nil in other runs.
 	Learn func(*Result)
+	// Studies are those on which a run of a [Sequence] depends.
+	Studies []*Study
 
 	series ledger.Series
 	round  int
@@ -51,6 +53,8 @@ type Run struct {
 	essential []string
 	// mayStall means that a correct store may serve nothing under its faults, so a wait in vain is no omission.
 	mayStall bool
+	// namedFaults means that the user has asked for its faults, so it is an error if the machine lacks one.
+	namedFaults bool
 	// unsupported, if not nil, returns why the subject lacks what a probe tries, or "". No promise covers such a run.
 	unsupported func(*Result) string
 }
@@ -95,7 +99,7 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	run := campaign.Classify(ctx, &r.Spec, out, err, counts)
 	run.Series = cmp.Or(r.series, run.Series)
 	if r.Entry != nil {
-		r.MarkAimed(&run, err)
+		r.Mark(&run, err)
 	}
 	result := Result{
 		Run: run, Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err,
@@ -120,9 +124,30 @@ func withdraw(run *ledger.Run, reason string) {
 	run.Uncounted = nil
 }
 
-// MarkAimed moves the result of an aimed run or a probe to its extra series. err is the error that ended the run.
-func (r *Run) MarkAimed(run *ledger.Run, err error) {
+// Reached reports whether a run of a scenario has met all its conditions, and its essential faults took effect.
+func (r *Run) Reached(run *ledger.Run) bool {
+	missed := func(fault string) bool { return !slices.Contains(run.Verified, fault) }
+	return run.MissedStep == "" && len(run.Verified) > 0 && !slices.ContainsFunc(r.essential, missed)
+}
+
+// Mark moves the result of a scenario or a probe to its series, and withdraws what it does not show. err is the error
+// that ended the run.
+func (r *Run) Mark(run *ledger.Run, err error) {
 	run.Series = r.series
+	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
+	if machineLacksFault && !r.namedFaults && run.Status() == tally.Failed {
+		if !run.Series.Extra {
+			run.Series = ledger.Part(run.Series.Scope, ledger.Runs, r.Entry.Name)
+		}
+		withdraw(run, run.Reason())
+		return
+	}
+	if r.Entry.Aimed() || r.IsProbe() {
+		r.markAimed(run)
+	}
+}
+
+func (r *Run) markAimed(run *ledger.Run) {
 	// A light load may not reach every node within the bound of recovers, and one on a single key may overwrite every
 	// write. That says nothing about the other claims.
 	run.Answers = slices.DeleteFunc(run.Answers, func(a ledger.Answer) bool {
@@ -130,12 +155,9 @@ func (r *Run) MarkAimed(run *ledger.Run, err error) {
 		withoutDeletes := a.Claim == checkers.NoResurrections && r.Spec.Deletes == 0
 		return (a.Claim == checkers.Recovers || overwritten || withoutDeletes) && a.Verdict == checkers.Unknown
 	})
-	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
 	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })
 	missedFile := r.step != "" && missing >= 0 && slices.Contains(run.Unverified, "disk")
 	switch {
-	case machineLacksFault && run.Status() == tally.Failed:
-		withdraw(run, run.Reason())
 	case r.Entry.During == catalogue.Recovery && run.SitesUnreached: // the other faults only prepare that crash
 		run.Untested = "the restarted node did not reach that step"
 	case r.Entry.During == catalogue.Failover && run.SitesUnreached:

@@ -19,8 +19,9 @@ const mostSteps = 12
 const compactOften = "make it compact about every 200 writes"
 
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
-func (p *prober) probeSteps() {
-	a := p.aimer(0, Abilities{})
+// only selects one procedure, unless it is "".
+func (p *prober) probeSteps(only catalogue.Procedure) {
+	a := p.fitter(0, Abilities{})
 	if why := experiment.CheckDefault(p.Spec, nemesis.Spec{Kind: "kill", Variant: "rare"}); why != nil {
 		if a.wholeKind("kill") != nil || a.wholeKind("power") != nil {
 			p.lacks("crashes at file operations", why.Error())
@@ -29,11 +30,11 @@ func (p *prober) probeSteps() {
 	}
 
 	probed := map[catalogue.Procedure]bool{}
-	for i, e := range catalogue.Aimed(p.Spec.World) {
-		if e.Sites == "" || probed[e.During] {
+	for i, e := range catalogue.FirstRound(p.Spec.World) {
+		if e.Sites == "" || probed[e.During] || (only != "" && e.During != only) {
 			continue
 		}
-		if runs := a.fit(e, a.seed(i), ""); runs != nil {
+		if runs, err := a.fit(e, a.seed(i), ""); err == nil {
 			probed[e.During] = true
 			p.probeProcedure(e.During, withFaults(runs[0].Spec, nil))
 		}
@@ -43,7 +44,7 @@ func (p *prober) probeSteps() {
 func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 	switch of {
 	case catalogue.Compaction:
-		a := p.aimer(0, Abilities{})
+		a := p.fitter(0, Abilities{})
 		s.Burst = 0
 		a.set(&s, "duration", "8s")
 		a.set(&s, "rate", "200")
@@ -119,6 +120,11 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 		p.can.Steps = map[catalogue.Procedure][]harness.Site{}
 	}
 	p.can.Steps[of] = steps
+}
+
+// stepsFor returns the sites at which a scenario has runs.
+func (can *Abilities) stepsFor(e *catalogue.Entry) []harness.Site {
+	return slices.DeleteFunc(slices.Clone(can.Steps[e.During]), func(s harness.Site) bool { return !e.Sites.Match(s.Name) })
 }
 
 func changesFile(site harness.Site) bool {

@@ -29,7 +29,7 @@ func TestEachStepGetsARun(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []int{2}, schedule[1].Fault.Nodes(), "the node that performs the step")
 		var result ledger.Run
-		run.MarkAimed(&result, nil)
+		run.Mark(&result, nil)
 		names = append(names, result.Series.Name)
 	}
 	require.Equal(t, []string{

@@ -1,0 +1,131 @@
+# Operator actions and changes of the members.
+
+- name: busy-node
+  doc: A cluster of one node is under high load, and operator actions run.
+  worlds: [program]
+  faults:
+    - [action@500ms, action@500ms, action@1s, action@500ms, action@500ms, action@500ms, link:delay@3s]
+    - [none, none, pause:failpoint]
+  load: {nodes: [1], duration: [6s], rate: [250], burst: [0], clients: [12, 12, 24]}
+  needs: [nodes]
+  weight: 14
+
+- name: action-on-faulty-node
+  doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
+  worlds: [program]
+  faults:
+    - [partition:one@0s-3.5s, partition:one@0s-3.5s, partition:one@0s-3.5s, disk:hang:one@0s-3.5s]
+    - [action@500ms]
+    - [pause:leader@2s, pause:leader@2s, pause:one@1s]
+  load: {nodes: [3], duration: [8s], rate: [15], burst: [2], clients: [6, 12], preempt: [false]}
+  repeat: 3
+  failover: 2500ms
+  optional: true
+  early: true
+  weight: 7
+
+- name: crash-after-action
+  doc: Nodes crash during and just after operator actions, while one of them lags.
+  worlds: [program]
+  faults:
+    - [action@1s]
+    - [kill:same@after=action, kill:rare@1s, kill:rare@1s, kill:rare@1s, power:rare@1s]
+    - [none, link:delay:100ms:state=follower@throughout, link:delay:100ms:state=follower@throughout]
+  load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1, 0]}
+  weight: 7
+
+- name: outage-after-action
+  doc: All nodes lose power after operator actions, so that none can restore what another has left unsynced.
+  worlds: [program]
+  faults:
+    - [action@500ms]
+    - [power:unsynced:all@3s-3.3s]
+  load: {duration: 6s, rate: 40, burst: 0, keys: 20}
+  optional: true
+  early: true
+
+- name: maintenance
+  doc: Operator actions, such as compactions, run during the load and other faults.
+  worlds: [program, real-time]
+  faults:
+    - [action@1s, action@500ms]
+    - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay:all:50ms@throughout, link:delay:all:50ms@throughout, pause:failpoint]
+  load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
+  optional: true
+  in:
+    real-time:
+      faults:
+        - [action@3x]
+        - [none, link:delay@throughout]
+      load: {duration: 20s}
+
+- name: membership
+  doc: The members change during other faults.
+  worlds: [program, real-time]
+  faults:
+    - [join, leave, replace:lost, replace:live]
+    - [none, partition:one@3s, kill:one@3s]
+  load: {quiet-checks: [false, true]}
+  in:
+    real-time:
+      faults:
+        - [join, leave, replace:lost, replace:live]
+      load: {}
+      optional: true
+
+- name: lost-only-copy
+  doc: A node is lost while all nodes are isolated, with the only copy of some writes.
+  exposes: [linearizable, no-lost-write]
+  optional: true
+  faults:
+    - [replace:lost@0.6s-3s]
+    - [partition:all@0s-1.2s]
+  load: {duration: 8s}
+  in:
+    # A store that queries all replicas first exposes only the writes that are in flight when the partition begins. So
+    # the load is dense until then, and ends before it overwrites them.
+    sim:
+      optional: false
+      faults:
+        - [replace:lost@31ms-155ms]
+        - [partition:all@0s-62ms]
+      load: {duration: 400ms, max-ops: 1800, rate: 30000, clients: 144, keys: 200, reads: 0.1, tail-delay: 0.6ms}
+
+- name: records-left-behind
+  doc: The members change while a node is unreachable.
+  worlds: [sim]
+  faults:
+    - [replace@500ms, replace:live@500ms, leave, join]
+    - [partition:one@500ms, kill:one@throughout]
+  load: {keys: [100], skew: [0], reads: [0.75], nodes: [3, 3, 3, 5], n: [3], clients: [24], deletes: [0, 0.2, 0.2], with: [no-anti-entropy], tail-delay: [0, 50ms]}
+  weight: 3
+
+- name: large-handover
+  doc: A node is replaced while it has more records than are moved at a time.
+  worlds: [sim]
+  faults:
+    - [replace:live@500ms]
+    - [none, partition:halves@500ms]
+  load: {keys: [1000], skew: [0], reads: [0], nodes: [3], n: [3], with: [no-anti-entropy]}
+  needs: [keys]
+  weight: 3
+
+- name: requests-across-handover
+  doc: Requests outlast a change of the members.
+  worlds: [sim]
+  faults:
+    - [replace:live@500ms]
+    - [link:loss:all:60%@throughout, link:loss:all:70%@throughout]
+  load: {keys: [100], skew: [0], reads: [0, 0.75], nodes: [3], n: [3], clients: [100], with: [no-anti-entropy]}
+  needs: [keys, reads]
+  weight: 3
+
+- name: restart-after-join
+  doc: Nodes restart after the members have changed.
+  worlds: [sim]
+  faults:
+    - [join]
+    - [kill:minority@500ms]
+    - [disk:slow:all:15ms@throughout]
+  load: {keys: [16], skew: [0], reads: [0.75, 0.9], nodes: [4], n: [3], clients: [24], with: [no-anti-entropy]}
+  weight: 3

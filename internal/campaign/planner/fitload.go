@@ -1,0 +1,212 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// load returns a run without faults, with the values of a scenario that the user and the subject permit.
+func (a *fitter) load(e *catalogue.Entry, seed uint64) (Run, error) {
+	run := Run{Spec: withFaults(a.Spec, nil), Entry: e}
+	s := &run.Spec
+	s.Seed = seed
+	s.Sampled = true
+	s.Budget = campaign.SearchBudget(s.World, s.Budget)
+	if e.Aimed() {
+		a.resetLoad(&run)
+	}
+
+	// The size limits the other values, so it comes first.
+	values := a.values(e)
+	flags := slices.Sorted(maps.Keys(values))
+	if i := slices.Index(flags, "nodes"); i > 0 {
+		flags[0], flags[i] = flags[i], flags[0]
+	}
+	for _, flag := range flags {
+		if a.setAny(s, flag, values[flag]) {
+			run.Flags += " --" + flag + " " + valueOf(s, flag)
+		} else if err := a.checkUnset(e, s, flag); err != nil {
+			return run, err
+		}
+	}
+
+	if e.Random && a.world().StateMachines {
+		least := math.Ceil(leastOpsBeforeFaults / s.Before.Seconds())
+		s.Rate = max(s.Rate, min(a.Spec.Rate, least))
+	}
+	run.Flags = strings.ReplaceAll(run.Flags, " true", "")
+	return run, nil
+}
+
+// leastOpsBeforeFaults bounds a drawn rate. With fewer, most runs lack some kind of operation, and do not count.
+const leastOpsBeforeFaults = 100
+
+// resetLoad removes what suits only the ordinary load from an aimed run, and adds the extra nodes.
+func (a *fitter) resetLoad(run *Run) {
+	s, e := &run.Spec, run.Entry
+	if !s.InSeries { // Sampled would otherwise give Porcupine only some keys
+		s.Checker = cmp.Or(s.Checker, checkers.BothEngines)
+	}
+	if !a.pins("settle") { // the default may rest on the few keys of the ordinary load
+		s.Settle = experiment.AutoSettle
+	}
+	if !a.pins("burst") && !a.pins("rate") && e.Load["rate"] != nil {
+		s.Burst = 0
+	}
+	if !a.pins("cold-keys") {
+		s.ColdKeys = false
+	}
+
+	if larger, ok := a.grown(*s); ok && e.ExtraNodes && a.can.ExtraNodes {
+		*s = larger
+		run.Flags = fmt.Sprintf("--nodes %d --n %d", s.Nodes, s.N)
+	}
+}
+
+// values returns the values from which a run of a scenario chooses, by flag.
+func (a *fitter) values(e *catalogue.Entry) map[string][]string {
+	values := map[string][]string{}
+	// The first run of a real system tests it as the user has configured it.
+	if a.space != nil && (a.turn > 0 || a.world().Simulated) {
+		values = a.space.variable(e, a.rng)
+	}
+	for flag, own := range e.Load {
+		values[flag] = own
+	}
+	return values
+}
+
+// setAny gives a flag one of some values. Those of an aimed scenario take turns in the first round.
+func (a *fitter) setAny(s *experiment.Spec, flag string, values []string) bool {
+	if a.rng == nil {
+		return a.set(s, flag, values[a.turn%len(values)])
+	}
+	return slices.ContainsFunc(a.rng.Perm(len(values)), func(i int) bool { return a.set(s, flag, values[i]) })
+}
+
+// checkUnset returns an error if a scenario cannot do without a flag that could not be set.
+func (a *fitter) checkUnset(e *catalogue.Entry, s *experiment.Spec, flag string) error {
+	isSet := func(value string) bool {
+		changed := *s
+		return catalogue.SetFlag(&changed, flag, value) == nil && valueOf(&changed, flag) == valueOf(s, flag)
+	}
+
+	if e.Own && e.Load[flag] != nil && a.permits(flag) && a.space.hasParameter(flag) {
+		return fmt.Errorf("the subject accepts no value of --%s among %s", flag, strings.Join(e.Load[flag], ", "))
+	}
+	if slices.Contains(e.Needs, flag) && !a.lenient && !slices.ContainsFunc(e.Load[flag], isSet) {
+		return fmt.Errorf("it cannot set --%s", flag)
+	}
+	return nil
+}
+
+func valueOf(s *experiment.Spec, flag string) string {
+	return catalogue.FlagsOf(s).Lookup(flag).Value.String()
+}
+
+// set gives a flag a value if that is permitted and valid.
+func (a *fitter) set(s *experiment.Spec, flag, value string) bool {
+	if !a.permits(flag) {
+		return false
+	}
+	if flag == "nodes" && strings.HasPrefix(value, "+") {
+		more, _ := strconv.Atoi(value) // The catalogue is valid.
+		value = strconv.Itoa(a.Spec.Nodes + more)
+	}
+
+	changed := *s
+	if catalogue.SetFlag(&changed, flag, value) != nil {
+		return false
+	}
+	if !a.general || flag == "duration" {
+		a.moderate(&changed, flag)
+	}
+
+	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
+	if (flag == "nodes" && changed.Nodes < setting.MinNodes) || changed.Validate() != nil {
+		return false
+	}
+	*s = changed
+	return true
+}
+
+// mostRealClients is low because a real client may be a process, and a real server may limit its connections.
+const mostRealClients = 24
+
+// moderate limits a new value to what the subject can take. A setting's own rate and duration say how slow its system
+// is, so they are the highest rate and the shortest duration.
+func (a *fitter) moderate(s *experiment.Spec, flag string) {
+	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
+	switch {
+	case flag == "rate" && setting.Rate > 0:
+		s.Rate = min(s.Rate, setting.Rate)
+	case flag == "duration":
+		s.SetDuration(max(s.Duration(), setting.Duration, s.LeastDuration()))
+	case flag == "tail-delay" && a.exceptsPartitions():
+		s.TailDelay = min(s.TailDelay, s.OpTimeout/4)
+	case flag == "clients" && a.inRealTime():
+		s.Clients = max(min(s.Clients, mostRealClients), s.Nodes)
+	case flag == "clients":
+		s.Clients = max(s.Clients, s.Nodes)
+	}
+}
+
+// exceptsPartitions reports whether partitions suspend a promise about data. A delay beyond the store's timeouts would
+// have the same effect as a partition.
+func (a *fitter) exceptsPartitions() bool {
+	calm, cut := withFaults(a.Spec, nil), withFaults(a.Spec, []nemesis.Spec{{Kind: "partition"}})
+	whenCalm, whenCut := Promises(&calm), Promises(&cut)
+	return slices.ContainsFunc(a.wanted, func(c checkers.Claim) bool {
+		d, _ := checkers.Define(c)
+		return d.Models != nil && whenCalm(c) && !whenCut(c)
+	})
+}
+
+func (a *fitter) permits(flag string) bool {
+	switch {
+	case a.pins(flag):
+		return false
+	case flag == "deletes":
+		return a.can.Deletes
+	case flag == "burst":
+		return !a.pins("rate")
+	case flag == "cold-keys":
+		return !a.pins("keys")
+	}
+	return true
+}
+
+// replicatesEverywhere reports whether a cluster has exactly N nodes, although the user has not chosen its size.
+func (r *Request) replicatesEverywhere(s experiment.Spec) bool {
+	d, err := s.Deployed()
+	return err == nil && d.N > 0 && s.Nodes == d.N && !r.pins("nodes")
+}
+
+func hasFixedSize(s experiment.Spec) bool {
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	return setting.Nodes > 0 && setting.MinNodes == 0
+}
+
+// grown returns a spec with two nodes more than a key has replicas. It fails unless the store has an N, and
+// neither the user nor the setting has fixed the size of the cluster.
+func (r *Request) grown(s experiment.Spec) (experiment.Spec, bool) {
+	if !r.replicatesEverywhere(s) || hasFixedSize(s) {
+		return s, false
+	}
+	s.N, s.Nodes = s.Nodes, s.Nodes+2
+	if !r.pins("clients") {
+		s.Clients = max(s.Clients, s.Nodes)
+	}
+	return s, s.Validate() == nil
+}

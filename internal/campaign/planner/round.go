@@ -1,0 +1,158 @@
+package planner
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+)
+
+// arrange finds the scenarios that apply, and gives them their places.
+func (q *Sequence) arrange() {
+	var applicable []*Scenario
+	for _, x := range q.Scenarios {
+		q.fitToSpaces(x)
+		if x.Unfit == nil {
+			applicable = append(applicable, x)
+		}
+		if x.Aimed() {
+			q.expect(x)
+		}
+	}
+
+	q.open(applicable)
+	q.assignTurns(applicable)
+	q.round = rotation(applicable)
+}
+
+func (q *Sequence) fitToSpaces(x *Scenario) {
+	for _, w := range q.Spaces {
+		// The probes have seen the sites that the main workload reaches.
+		if x.Sites != "" && w != q.Main() {
+			continue
+		}
+
+		run, err := q.sample(Slot{scenario: x}, w)
+		if err == nil {
+			x.spaces = append(x.spaces, w)
+		}
+		if err == nil && len(x.spaces) == 1 {
+			x.sample = run
+		}
+		x.Unfit = cmp.Or(x.Unfit, err)
+	}
+	if x.spaces != nil {
+		x.Unfit = nil
+	}
+}
+
+// expect enters an aimed scenario.
+func (q *Sequence) expect(x *Scenario) {
+	if x.Unfit == nil {
+		q.Ledger.Plan(x.sample.series, ledger.Plan{})
+		return
+	}
+	q.Main().fitter(0, q.assumed).enterUnfit(&q.Ledger, x.Entry)
+}
+
+// Required reports whether a hunt needs a run of the scenario that counts.
+func (q *Sequence) Required(x *Scenario) bool {
+	builtin := !x.Aimed() && !q.Main().world().StateMachines
+	return x.Named || (!x.Optional && (x.Own || builtin))
+}
+
+// OpeningTurns is how many runs a scenario gets before its first fault is taken to have no effect.
+const OpeningTurns = 3
+
+// open gives the first places to the scenarios that the user or the verdict needs, and to the most productive ones.
+func (q *Sequence) open(scenarios []*Scenario) {
+	turns := 1
+	if q.Main().world().StateMachines { // Their runs are cheap.
+		turns = OpeningTurns
+	}
+
+	for turn := range turns {
+		for _, x := range scenarios {
+			hasNamedFaults := x.Random && turn == 0 && q.Main().NamedFaults() != nil // Its first run has them all.
+			if x.Chosen() || q.Required(x) || (x.Early && !x.Aimed()) || hasNamedFaults {
+				q.opening = append(q.opening, Slot{scenario: x, turn: turn})
+				x.opens++
+			}
+		}
+	}
+}
+
+// mostTurns bounds the turns of a cheap scenario in a round.
+const mostTurns = 3
+
+// assignTurns gives a scenario as many turns as its weight. Without one, it gets about the work of a median run.
+func (q *Sequence) assignTurns(scenarios []*Scenario) {
+	var works []float64
+	for _, x := range scenarios {
+		works = append(works, x.sample.work())
+	}
+	sorted := slices.Sorted(slices.Values(works))
+
+	// The weights follow the finds on large servers, whose actions and workloads give a scenario many different runs.
+	w := q.Main()
+	weighs := w.world().StateMachines || w.pool.actions() != nil || len(q.Spaces) > 1
+
+	for i, x := range scenarios {
+		switch {
+		case x.Chosen():
+			x.turns = max(1, x.Weight)
+		case x.Weight > 0 && (weighs || x.Aimed() || x.Random):
+			x.turns = x.Weight
+		case x.Weight > 0 || !x.Aimed():
+			x.turns = 1
+		default:
+			cheapness := int(math.Round(sorted[len(sorted)/2] / works[i]))
+			x.turns = max(1, min(cheapness, mostTurns), x.Walks)
+		}
+	}
+}
+
+// What the parts of a run cost, in operations.
+const (
+	workPerSecond = 20 // the timers of an idle server
+	workPerFault  = 40 // an election or a restart, and the wait for it
+)
+
+// work counts what a run asks of its nodes. Unlike its time, that is the same on every machine.
+func (r *Run) work() float64 {
+	s := &r.Spec
+	operations := s.Duration().Seconds() * s.Rate
+	if s.MaxOps > 0 {
+		operations = min(operations, float64(s.MaxOps))
+	}
+	for _, step := range r.Entry.Steps {
+		if writes, err := strconv.Atoi(strings.TrimSuffix(step.Await, "-writes")); err == nil {
+			operations += float64(writes * r.Entry.Repeat)
+		}
+	}
+
+	waiting := workPerSecond*s.Duration().Seconds() + workPerFault*float64(len(s.Schedule))
+	return float64(s.Nodes) * (operations + waiting)
+}
+
+// rotation returns the slots of a round. The turns of each scenario are evenly spaced. Earlier scenarios begin earlier,
+// except that those of the opening have just had a run.
+func rotation(scenarios []*Scenario) (round []Slot) {
+	position := map[*Scenario]float64{}
+	for i, x := range scenarios {
+		position[x] = float64(i) / float64(len(scenarios))
+		if x.opens > 0 {
+			position[x] = 1
+		}
+		for turn := range x.turns {
+			round = append(round, Slot{scenario: x, turn: turn})
+		}
+	}
+
+	at := func(s Slot) float64 { return (float64(s.turn) + position[s.scenario]) / float64(s.scenario.turns) }
+	slices.SortStableFunc(round, func(a, b Slot) int { return cmp.Compare(at(a), at(b)) })
+	return round
+}

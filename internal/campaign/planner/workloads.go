@@ -1,0 +1,83 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+// The client interfaces that several workloads share.
+const plainKeys, compareAndSet, transactions = "keys", "compare-and-set", "transactions"
+
+// addWorkloads adds the first workload of each further client interface, unless the user has chosen one. Workloads that
+// share an interface reach the same server code. The further ones check only promises.
+func (q *Sequence) addWorkloads() {
+	main := q.Main()
+	of := main.Spec.Subject
+	setting, _ := of.Setting(main.Spec.Setting) // The space has resolved it.
+	if main.Spec.Workload != "" || setting.Workload != "" || main.world().StateMachines {
+		return
+	}
+
+	seen := []string{interfaceOf(of.Offers()[0], setting.Native)}
+	if slices.ContainsFunc(of.Offers(), func(w workloads.Workload) bool { return w.NeedsTxn }) {
+		seen = append(seen, compareAndSet) // Transactions include conditional writes.
+	}
+
+	var again []*Space
+	for _, load := range of.Offers() {
+		kind := interfaceOf(load, setting.Native)
+		if slices.Contains(seen, kind) {
+			continue
+		}
+		seen = append(seen, kind)
+
+		r := main.Request
+		r.Spec.Workload = load.Name
+		r.Spec.Promised = true
+		w, err := exploredSpace(r)
+		if err == nil {
+			_, err = q.sample(Slot{scenario: q.random}, w)
+		}
+		if err != nil {
+			q.Ledger.Plan(ledger.Part(r.scope(), ledger.Feature, "the workload "+load.Name), ledger.Plan{Obstacle: err.Error()})
+			continue
+		}
+
+		// An interface of its own has other claims than plain keys, at a similar cost, so it gets twice as many runs.
+		// Transactions get twice the work without that.
+		q.Spaces = append(q.Spaces, w)
+		if kind == load.Name {
+			again = append(again, w)
+		}
+	}
+	q.Spaces = append(q.Spaces, again...)
+}
+
+func interfaceOf(w workloads.Workload, native []string) string {
+	switch {
+	case w.NeedsTxn:
+		return transactions
+	case w.NeedsWatch, slices.Contains(native, w.Name):
+		return w.Name
+	case w.NeedsCAS && w.Tunable:
+		return compareAndSet
+	}
+	return plainKeys
+}
+
+// SpaceOf returns the space of a run's workload, or nil if the sequence does not have that workload.
+func (q *Sequence) SpaceOf(t *results.Test) *Space {
+	of := q.Main().Spec.Subject
+	setting, _ := of.Setting(q.Main().Spec.Setting) // The space has resolved it.
+	its, _ := of.Workload(t.Workload, setting)
+
+	for _, w := range q.Spaces {
+		if w.Workload().Name == its.Name {
+			return w
+		}
+	}
+	return nil
+}
