@@ -51,11 +51,12 @@ func isCustom(c Claim) bool {
 
 // Define returns the definition of a claim, and whether there is one.
 func Define(c Claim) (d Definition, ok bool) {
-	i := slices.IndexFunc(registry, func(d Definition) bool { return d.Claim == c })
-	if i < 0 {
-		return Definition{}, false
+	for i := range registry { // Planning calls this very often, and a definition is too large to copy each one.
+		if registry[i].Claim == c {
+			return registry[i], true
+		}
 	}
-	return registry[i], true
+	return Definition{}, false
 }
 
 // Claims returns all claims that can be requested, in table order. It omits Tested, which is checked in

@@ -118,20 +118,14 @@ func (k *test) seeksOthers(last *planner.Result, failures int) bool {
 		failures < mostFailures
 }
 
-// resembles reports whether two runs have a symptom in common that one kind of fault may have caused.
-func (k *test) resembles(a, b *planner.Result) bool {
-	symptom := k.decisive(a.Findings).Symptom()
-	if !symptom.In(b.Outcome.Results) {
-		return false
+// identities returns the failures of a run, beginning with the decisive one. The codes of violations depend on the load,
+// which differs between scenarios, so they are left out.
+func (k *test) identities(r *planner.Result) (all []campaign.Identity) {
+	profile := ingredient.Profile{Maybe: ingredient.Of(&r.Spec)}
+	for _, f := range slices.Concat([]ledger.Finding{k.decisive(r.Findings)}, r.Findings) {
+		all = append(all, campaign.Identity{Key: ledger.Key{Kind: f.Symptom()}, Profile: profile, Final: true})
 	}
-	faults := func(r *planner.Result) []string { // Nearly every fault includes the network.
-		return slices.DeleteFunc(ingredient.Of(&r.Spec), func(name string) bool {
-			return name == ingredient.Deletes || name == ingredient.ExtraNodes || name == ingredient.Network
-		})
-	}
-	others := faults(b)
-	shared := func(name string) bool { return slices.Contains(others, name) }
-	return symptom.Detail != "" || len(others) == 0 || slices.ContainsFunc(faults(a), shared)
+	return all
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken
@@ -151,7 +145,7 @@ func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
 func (k *test) reportFailures(runs []planner.Result) {
 	k.Helper()
 	var unexpected *planner.Result
-	var listed []*planner.Result
+	var listed []campaign.Identity
 	for _, r := range runs {
 		if r.Err != nil && !r.Stopped {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
@@ -163,9 +157,9 @@ func (k *test) reportFailures(runs []planner.Result) {
 			k.logWrapped(fmt.Sprintf("as expected, %s is broken with seed %d. %s", f.Claim, r.Spec.Seed, f.Sentence))
 		case unexpected == nil:
 			unexpected = &r
-			listed = append(listed, &r)
-		case !slices.ContainsFunc(listed, func(other *planner.Result) bool { return k.resembles(&r, other) }):
-			listed = append(listed, &r)
+			listed = append(listed, k.identities(&r)...)
+		case k.identities(&r)[0].IsNew(listed):
+			listed = append(listed, k.identities(&r)...)
 			run := fmt.Sprint("seed ", r.Spec.Seed)
 			if r.Entry != nil {
 				run = r.Entry.Name

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -72,6 +73,8 @@ func (f *Failure) Outcome() *trial.Outcome { return f.outcome }
 
 // Key identifies the failure in the hunt's ledger.
 func (f *Failure) Key() ledger.Key { return ledger.KeyOf(f.Test.Setting, f.findings()[0].Kind) }
+
+func (f *Failure) identity() campaign.Identity { return campaign.Identity{Key: f.Key()} }
 
 // about returns the failure with its i-th finding in front.
 func (f Failure) about(i int) Failure {

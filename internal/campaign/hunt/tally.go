@@ -185,7 +185,7 @@ func (t *Tally) add(later *Tally) {
 // addFailure counts runs under their most serious failure. If the first of them also has a failure that no listed
 // run has, it is listed for that one instead, so that every failure in the ledger has a run to be saved.
 func (t *Tally) addFailure(f Failure) {
-	at := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Key() == f.Key() })
+	at := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.identity().Same(f.identity()) })
 	if at < 0 {
 		t.Failures = append(t.Failures, f)
 		return

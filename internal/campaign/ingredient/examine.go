@@ -7,27 +7,6 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// Profile is what a failure needs. It has occurred without any other ingredient.
-type Profile struct {
-	// Needs are the ingredients without which the failure did not recur.
-	Needs []string `json:"needs,omitempty"`
-	// Maybe are those whose effect is not known, as in real time or if the failure is rare.
-	Maybe []string `json:"maybe,omitempty"`
-}
-
-// Has reports whether the failure may need all of some ingredients.
-func (p Profile) Has(names ...string) bool {
-	for _, name := range names {
-		if !slices.Contains(p.Needs, name) && !slices.Contains(p.Maybe, name) {
-			return false
-		}
-	}
-	return true
-}
-
-// Agrees reports whether neither failure is known to need an ingredient that the other does without.
-func (p Profile) Agrees(other Profile) bool { return p.Has(other.Needs...) && other.Has(p.Needs...) }
-
 // A Trial executes the nth variation of a run; 0 is the run itself. It returns the run if it had the failure.
 // Otherwise, counts reports whether it could have had it.
 type Trial func(s experiment.Spec, n int) (failed *experiment.Spec, counts bool)

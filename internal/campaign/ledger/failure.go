@@ -103,6 +103,15 @@ func PassesNeeded(failed, runs int) int {
 	return n
 }
 
+// QuietNights returns in how many nightly runs in a row a failure must be absent to count as fixed, if it is too rare
+// for one [Recheck] to show that. A mistake costs little, because a failure that returns is announced.
+func QuietNights(simulated bool) int {
+	if simulated {
+		return 3
+	}
+	return 7
+}
+
 // Know enters a known failure, with any evidence that it is fixed.
 func (l *Ledger) Know(c Case, r Recheck) { l.Cases.add(c, r) }
 

@@ -20,13 +20,14 @@ import (
 func (c *Config) request(cl *cell, row []*cell) planner.Request {
 	stated := slices.DeleteFunc(c.stated(&cl.row.spec), c.isIncidental)
 	r := planner.Request{
-		Spec:     c.spec(cl.row, cl.mix, 0),
-		Series:   ledger.Series{Scope: cl.row.scope(), Name: cl.mix.Name, Extra: cl.exploratory},
-		Stated:   checkers.SortClaims(append(stated, checkers.NoCrash)),
-		Pinned:   c.Pinned,
-		AnyFault: c.ExtendMixes && nemesis.IsAll(cl.mix.Nemesis) && !c.named(cl.row, cl.mix),
-		Budget:   planner.Budget{Runs: c.Runs},
-		Execute:  func(ctx context.Context, run planner.Run) planner.Result { return c.runIn(ctx, cl, row, run) },
+		Spec:       c.spec(cl.row, cl.mix, 0),
+		Series:     ledger.Series{Scope: cl.row.scope(), Extra: cl.exploratory},
+		SeriesName: func(*experiment.Spec) string { return cl.mix.Name },
+		Stated:     checkers.SortClaims(append(stated, checkers.NoCrash)),
+		Pinned:     c.Pinned,
+		AnyFault:   c.ExtendMixes && nemesis.IsAll(cl.mix.Nemesis) && !c.named(cl.row, cl.mix),
+		Budget:     planner.Budget{Runs: c.Runs},
+		Execute:    func(ctx context.Context, run planner.Run) planner.Result { return c.runIn(ctx, cl, row, run) },
 	}
 	if !c.DefaultNodes {
 		r.Pinned = append(slices.Clip(r.Pinned), "nodes")

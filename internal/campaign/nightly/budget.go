@@ -10,11 +10,6 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// until returns the time at which a percentage of the budget is used.
-func (n *night) until(percent int) time.Time {
-	return n.start.Add(n.cfg.Budget / 100 * time.Duration(percent))
-}
-
 // left returns the time until a deadline, or 0 if it has passed.
 func (n *night) left(until time.Time) time.Duration { return max(0, until.Sub(n.cfg.now())) }
 
@@ -30,7 +25,7 @@ func (n *night) deadline() time.Time {
 	if n.simulated() == "" { // The last run has containers to remove.
 		margin = n.cfg.Budget / 12
 	}
-	return n.until(100).Add(-min(margin, 10*time.Second))
+	return n.start.Add(n.cfg.Budget - min(margin, 10*time.Second))
 }
 
 // searchEnd is when the search must stop to leave time for the triage. The reserve has time for each failure that

@@ -45,7 +45,7 @@ func (n *night) controlTime() (sum time.Duration) {
 
 // runControls makes the missing control runs, and records their results in the profiles of the sightings.
 func (n *night) runControls(ctx context.Context) {
-	ctx, cancel := n.withDeadline(ctx, n.until(100))
+	ctx, cancel := n.withDeadline(ctx, n.start.Add(n.cfg.Budget))
 	defer cancel()
 	n.regroup()
 

@@ -30,7 +30,7 @@ func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
 			perRun = measured
 		}
 
-		// A simulator is sure of a quarter of the budget, and the planned runs in real time of half; see [night.steps].
+		// A simulator is sure of a quarter of the budget, and the planned runs in real time of half; see [night.runStages].
 		parts := 4
 		if !experiment.Simulated(world) && !onlyNeeded {
 			parts = 2

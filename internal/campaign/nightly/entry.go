@@ -76,15 +76,6 @@ func (e *entry) recurred() bool {
 	return evident && !e.afterGreen && !e.lessFrequent
 }
 
-// quietNights returns in how many nightly runs in a row a failure must be absent to count as fixed, if it is too rare
-// for one to show that. A mistake costs little, because a failure that returns is announced.
-func (e *entry) quietNights() int {
-	if experiment.Simulated(e.Test.World) {
-		return 3
-	}
-	return 7
-}
-
 func (e *entry) String() string {
 	return fmt.Sprintf("%s in %s, last broken on %s",
 		cmp.Or(e.Label, checkers.ListClaims(e.Claims)), scopeOf(e.Test.Plan).label(), e.Last)

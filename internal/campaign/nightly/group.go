@@ -3,6 +3,7 @@ package nightly
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -110,18 +111,15 @@ func (n *night) resembles(g *group, s *sighting) bool {
 
 func (g *group) hasSymptom(k failure.Kind) bool { return slices.Contains(g.symptoms, k) }
 
+// agrees compares the ingredients. A group may have several symptoms and settings, which its other methods compare.
 func (g *group) agrees(s *sighting) bool {
-	if !s.repeatable() && len(s.ingredients) > 0 && len(g.profile.Maybe) > 0 {
-		// No experiment is affordable in real time, so runs without a common ingredient count as different.
-		common := func(name string) bool { return g.profile.Has(name) }
-		if !slices.ContainsFunc(s.ingredients, common) {
-			return false
-		}
+	own := campaign.Identity{Profile: g.profile}
+	seen := campaign.Identity{Profile: s.profile, Final: !s.repeatable()}
+	if !g.settled() && s.repeatable() {
+		own.Profile = withoutNetwork(own.Profile)
+		seen.Profile = withoutNetwork(seen.Profile)
 	}
-	if g.settled() {
-		return g.profile.Agrees(s.profile)
-	}
-	return withoutNetwork(g.profile).Agrees(withoutNetwork(s.profile))
+	return own.Same(seen)
 }
 
 // accompanies reports whether a further symptom belongs to a failure. For a known failure, that requires a reason why

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -164,7 +165,8 @@ func (n *night) conclude(e *entry, stored *campaign.Known) {
 	if quiet {
 		stored.Quiet++
 	}
-	enough := e.evidence.Sufficient() || stored.Quiet >= e.quietNights()
+	nights := ledger.QuietNights(experiment.Simulated(e.Test.World))
+	enough := e.evidence.Sufficient() || stored.Quiet >= nights
 	successor := slices.IndexFunc(n.current, func(g *group) bool { return slices.Contains(g.members, e.repeated) })
 	switch {
 	case e.retired != "":
@@ -175,7 +177,7 @@ func (n *night) conclude(e *entry, stored *campaign.Known) {
 		s.Retired = append(s.Retired, fmt.Sprintf("%s: it now counts as %s", e, s.Failures[successor].Name))
 	default:
 		s.NotReproduced = append(s.NotReproduced, fmt.Sprintf("%s; it has passed in %d of the %d nightly runs "+
-			"that would show a fix", e, stored.Quiet, e.quietNights()))
+			"that would show a fix", e, stored.Quiet, nights))
 		return
 	}
 	stored.Passed = n.cfg.Date

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -25,7 +27,11 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 		requests, firstSeed, seeds = n.simulatedRequests, 0, matrixSeeds
 	}
 	rows := requests()
-	all := append(n.headlineRequests(rows), rows...)
+	all := n.headlineRequests(rows)
+	for _, r := range rows {
+		all = append(all, n.mixRequests(r)...)
+		all = append(all, r)
+	}
 	for i, r := range all {
 		r.Spec.Seed = n.seed(firstSeed + i*(seeds/len(all)))
 		r.Execute = n.executePlanned
@@ -44,7 +50,7 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 // request returns the request for a row's promises.
 func (n *night) request(s experiment.Spec) planner.Request {
 	checked := checkers.SortClaims(slices.Concat(s.Judged(), s.Claimed()))
-	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), NamedByFaults: true, AimAtPromises: true}
+	r := planner.Request{Spec: s, Pinned: n.cfg.chosen(new(s)), SeriesName: seriesName, AimAtPromises: true}
 	r.Stated = ordinaryClaims(checked)
 	r.Budget = planner.Budget{Rounds: 1, Endless: true, Flexible: true}
 	if n.cfg.namedFaults(s.World) == "" {
@@ -53,6 +59,12 @@ func (n *night) request(s experiment.Spec) planner.Request {
 		r.AnyFault = allFaults && s.SettingDefaults().Nemesis == ""
 	}
 	return r
+}
+
+// seriesName gives each fault list a series of its own, so that the others cannot hide its undecided runs.
+func seriesName(s *experiment.Spec) string {
+	faults := strings.ReplaceAll(cmp.Or(s.Nemesis, noFault), ",", "+")
+	return faults + " on " + textfmt.Plural(s.Nodes, "node")
 }
 
 // ordinaryClaims returns the claims that every ordinary run is meant to decide.
@@ -79,27 +91,36 @@ func (n *night) headlineRequests(rows []planner.Request) (all []planner.Request)
 		for _, f := range faults {
 			covered = append(covered, f.Kind)
 		}
-		r.Spec.Nemesis, r.Mixes, r.DefaultFaults = nemesis.List(faults), nil, ""
+		r.Spec.Nemesis = nemesis.List(faults)
+		r.DefaultFaults = ""
 		r.Budget = planner.Budget{Flexible: true}
 		all = append(all, r)
 	}
 	return all
 }
 
-// simulatedRequests has each row under each mix of faults. Clusters of five nodes are optional.
-func (n *night) simulatedRequests() (all []planner.Request) {
+// simulatedRequests has each row under all faults. Clusters of five nodes are optional.
+func (n *night) simulatedRequests() (rows []planner.Request) {
 	for _, nodes := range []int{3, 5} {
 		for _, row := range n.cfg.Settings {
-			var specs []experiment.Spec
-			for _, mix := range matrix.Mixes(experiment.Sim) {
-				specs = append(specs, n.simulatedSpec(row, nodes, mix.Nemesis))
-			}
-			last := len(specs) - 1 // It has all faults.
-			r := n.request(specs[last])
-			r.Mixes = specs[:last]
+			r := n.request(n.simulatedSpec(row, nodes, "all"))
 			if nodes == 5 {
-				r.Optional, r.Rounds = true, 0
+				r.Optional = true
+				r.Rounds = 0
 			}
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// mixRequests returns the ordinary runs of a simulated row under each smaller mix of faults.
+func (n *night) mixRequests(row planner.Request) (all []planner.Request) {
+	for _, mix := range matrix.Mixes(row.Spec.World) {
+		if experiment.Simulated(row.Spec.World) && !nemesis.IsAll(mix.Nemesis) {
+			r := row
+			r.Spec = n.simulatedSpec(n.cfg.rowOf(&row.Spec), row.Spec.Nodes, mix.Nemesis)
+			r.Rounds = 0
 			all = append(all, r)
 		}
 	}
@@ -125,11 +146,11 @@ func (n *night) simulatedSpec(row string, nodes int, faults string) experiment.S
 }
 
 // realTimeRequests are optional, because a short nightly run has time for only a few rows.
-func (n *night) realTimeRequests() (all []planner.Request) {
+func (n *night) realTimeRequests() (rows []planner.Request) {
 	for _, row := range n.realTimeOrder() {
 		r := n.request(n.realTimeSpec(row))
 		r.Optional = true
-		all = append(all, r)
+		rows = append(rows, r)
 	}
-	return all
+	return rows
 }

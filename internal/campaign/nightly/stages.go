@@ -31,51 +31,39 @@ const (
 	realTimeSeeds = 900_000
 )
 
-// A step gets a percentage of the search time that is left when it starts.
-type step struct {
-	run     func(ctx context.Context, until time.Time) error
-	percent int
-}
+// A step continues the search until a time.
+type step func(ctx context.Context, until time.Time) error
 
-// steps plans the nightly run. Real-time runs come first, because their length is the hardest to predict.
-func (n *night) steps(ctx context.Context) (steps []step) {
-	if world := n.realTime(); world != "" {
-		steps = n.realTimeSteps(ctx, world)
+// realTimeSteps give every setting its first round before any has a hunt or further seeds.
+func (n *night) realTimeSteps(ctx context.Context) []step {
+	world := n.realTime()
+	if world == "" {
+		return nil
 	}
-	if world := n.simulated(); world != "" {
-		n.expect(world, huntPart, n.cfg.Settings, "")
-		n.expect(world, matrixPart, n.cfg.plainSettings(), "")
-		series := n.plan(ctx, world)
-		planned, further := n.runs(series, world, false), n.runs(series, world, true)
-		steps = append(steps, []step{{planned, 100}, {further, 25}, {n.hunt, 35}, {n.runMatrix, 90}, {further, 100}}...)
-	}
-	return steps
-}
 
-// realTimeShare is the percentage of the search that the planned runs in real time may take from a simulator.
-const realTimeShare = 65
-
-// realTimeSteps give every setting its aimed runs before any has a hunt or further seeds.
-func (n *night) realTimeSteps(ctx context.Context, world string) []step {
 	series := n.plan(ctx, world)
-	planned := n.runs(series, world, false)
-	further := func(ctx context.Context, until time.Time) error {
-		if series.Left() > 0 {
-			return nil
+	afterPlanned := func(next step) step {
+		return func(ctx context.Context, until time.Time) error {
+			if series.Left() > 0 {
+				until = n.cfg.now() // This only enters the omissions.
+			}
+			return next(ctx, until)
 		}
-		return n.runs(series, world, true)(ctx, until)
 	}
-	hunts := func(ctx context.Context, until time.Time) error {
-		if series.Left() > 0 {
-			until = n.cfg.now() // This only enters them as omissions.
-		}
-		return n.huntInRealTime(ctx, until)
+	return []step{n.runs(series, world, false), afterPlanned(n.huntInRealTime), afterPlanned(n.runs(series, world, true))}
+}
+
+// simulatedSteps returns the steps for the first round, and for further seeds. Both are nil without a simulator.
+func (n *night) simulatedSteps(ctx context.Context) (planned, further step) {
+	world := n.simulated()
+	if world == "" {
+		return nil, nil
 	}
 
-	if n.simulated() == "" {
-		return []step{{planned, 100}, {hunts, 100}, {further, 100}}
-	}
-	return []step{{planned, realTimeShare}, {hunts, 20}, {further, 20}}
+	n.expect(world, huntPart, n.cfg.Settings, "")
+	n.expect(world, matrixPart, n.cfg.plainSettings(), "")
+	series := n.plan(ctx, world)
+	return n.runs(series, world, false), n.runs(series, world, true)
 }
 
 // The parts of a nightly run that have runs of their own.
@@ -101,26 +89,49 @@ func (n *night) runStages(parent context.Context) (err error) {
 	n.abort = abort
 	bounded, cancel := n.withDeadline(ctx, n.deadline())
 	defer cancel()
-	steps := n.steps(bounded)
-	n.replay(bounded, n.until(20))
-	for _, s := range steps {
+	take := func(s step, until time.Time) {
 		if err == nil && ctx.Err() == nil {
-			share := n.left(n.searchEnd()) / 100 * time.Duration(s.percent)
-			err = s.run(bounded, n.cfg.now().Add(share))
+			err = s(bounded, until)
 			n.checkpoint()
 		}
 	}
+
+	inRealTime := n.realTimeSteps(bounded)
+	planned, further := n.simulatedSteps(bounded)
+	n.replay(bounded, n.start.Add(n.cfg.Budget/5))
+
+	// Runs in real time come first, because their length is the hardest to predict. They are slow, so they leave a
+	// simulator only a third of the time.
+	until := n.searchEnd()
+	if planned != nil {
+		until = until.Add(-n.left(until) / 3)
+	}
+	for _, s := range inRealTime {
+		take(s, until)
+	}
+
+	// The verdict depends on the first round. The later steps share the rest equally, and further seeds get what
+	// remains.
+	if planned != nil {
+		take(planned, n.searchEnd())
+		later := []step{further, n.hunt, n.runMatrix}
+		for i, s := range later {
+			take(s, n.share(n.searchEnd(), len(later)-i))
+		}
+		take(further, n.searchEnd())
+	}
 	n.triage(parent)
+
 	// Half of the time that the triage did not need goes to further seeds, whose failures may need the rest.
-	if spare := n.left(n.searchEnd()) > n.cfg.Budget/10; spare && err == nil && n.simulated() != "" {
-		err = steps[len(steps)-1].run(bounded, n.share(n.searchEnd(), 2))
+	if further != nil && n.left(n.searchEnd()) > n.cfg.Budget/10 {
+		take(further, n.share(n.searchEnd(), 2))
 		n.triage(parent)
 	}
 	return cmp.Or(parent.Err(), context.Cause(ctx), err)
 }
 
 // runs returns a step that continues the series of a world, with or without its further runs.
-func (n *night) runs(series *planner.Series, world string, further bool) func(context.Context, time.Time) error {
+func (n *night) runs(series *planner.Series, world string, further bool) step {
 	return func(ctx context.Context, until time.Time) error {
 		_, end := n.begin(world)
 		defer end()

@@ -28,8 +28,10 @@ type fitter struct {
 	space   *Space
 	rng     *rand.Rand
 	consult func(topic) Abilities
-	general bool           // the scenario is not aimed
-	due     []nemesis.Spec // replaces the faults of a random run
+	general bool // the scenario is not aimed
+	// asConfigured draws nothing that the scenario leaves open. The first run of a real system tests it like that.
+	asConfigured bool
+	due          []nemesis.Spec // replaces the faults of a random run
 }
 
 func (r *Request) fitter(turn int, can Abilities) fitter {

@@ -77,10 +77,18 @@ func (a *fitter) resetLoad(run *Run) {
 // values returns the values from which a run of a scenario chooses, by flag.
 func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 	values := map[string][]string{}
-	// The first run of a real system tests it as the user has configured it.
-	if a.space != nil && (a.turn > 0 || a.world().Simulated) {
+	// The probes have seen the sites of the default configuration, and the bounds of progresses assume it.
+	if a.space != nil && !a.asConfigured && e.Sites == "" && !e.Exposes(checkers.Progresses) {
 		values = a.space.variable(e, a.rng)
 	}
+
+	// The faults of a scenario are timed for one pace.
+	for _, flag := range []string{"duration", "rate"} {
+		if a.general && a.space.hasParameter(flag) {
+			values[flag] = a.space.random.Load[flag][:1]
+		}
+	}
+
 	for flag, own := range e.Load {
 		values[flag] = own
 	}

@@ -1,12 +1,9 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -76,53 +73,50 @@ func newPlan(l *ledger.Ledger, r Request, shared *scopeState) *Plan {
 
 // enterShares enters the obligations, and the first ordinary run with each fault list.
 func (p *Plan) enterShares() {
-	specs := slices.Insert(slices.Clone(p.Mixes), 0, p.Spec)
 	need := ledger.Required
 	if p.DefaultFaults != "" || p.Optional {
 		need = ledger.Default
 	}
+
 	var own ledger.Ledger
-	for _, s := range specs {
-		if !p.Series.Extra {
-			Require(&own, p.scope(), p.promises(s), need)
-		}
+	if !p.Series.Extra {
+		Require(&own, p.scope(), p.promises(p.Spec), need)
 	}
 	p.ledger.Merge(&own)
-	unmet := own.Unmet()
-	add := func(s experiment.Spec, priority Priority) {
-		left := Unserved(p.promises(s), unmet)
-		x := &share{Run: p.ordinaryRun(s, priority), obligations: len(unmet) - len(left)}
-		if p.Mixes != nil {
-			x.obligations = 1
-		}
-		p.ledger.Plan(x.series, ledger.Plan{Planned: 1, Needed: x.Priority == Needed})
-		p.shares, unmet = append(p.shares, x), left
-	}
-	for _, s := range specs {
-		add(s, Needed)
-	}
-	if p.Series.Name != "" { // The name stands for all faults of the spec, so only retries may have fewer.
-		return
+	unmet := p.addShare(p.ordinaryRun(p.Spec), own.Unmet())
+
+	for _, other := range p.shared.plans {
+		unmet = Unserved(other.promises(other.Spec), unmet)
 	}
 	for _, s := range Cover(p.promises(p.Spec), unmet) {
-		s.Claims, s.Promised = p.Spec.Claims, p.Spec.Promised
-		add(s, Needed)
+		s.Claims = p.Spec.Claims
+		s.Promised = p.Spec.Promised
+		if run := p.ordinaryRun(s); p.SeriesName == nil || run.series != p.shares[0].series {
+			unmet = p.addShare(run, unmet)
+		}
 	}
 }
 
-func (p *Plan) ordinaryRun(s experiment.Spec, priority Priority) Run {
+// addShare adds a fault list, and returns the obligations that it does not serve.
+func (p *Plan) addShare(first Run, unmet []ledger.Obligation) []ledger.Obligation {
+	left := Unserved(p.promises(first.Spec), unmet)
+	p.shares = append(p.shares, &share{Run: first, obligations: len(unmet) - len(left)})
+	p.ledger.Plan(first.series, ledger.Plan{Planned: 1, Needed: first.Priority == Needed})
+	return left
+}
+
+func (p *Plan) ordinaryRun(s experiment.Spec) Run {
 	if !p.pins("deletes") {
 		s = WithDeletesFor(s, countedClaims(new(p.promises(s))))
 	}
 
-	run := Run{Spec: s, Priority: priority, series: p.Series}
+	run := Run{Spec: s, Priority: Needed, series: p.Series}
 	run.series.Scope = p.scope()
 	if p.Optional {
 		run.Priority = Planned
 	}
-	if p.NamedByFaults {
-		faults := strings.ReplaceAll(cmp.Or(s.Nemesis, "no fault"), ",", "+")
-		run.series.Name = faults + " on " + textfmt.Plural(s.Nodes, "node")
+	if p.SeriesName != nil {
+		run.series.Name = p.SeriesName(&s)
 	}
 	return run
 }
@@ -185,7 +179,7 @@ func (p *Plan) addRounds() {
 	}
 	due := p.Rounds
 	if p.Endless && len(p.queue) == 0 {
-		due = max(due, RoundsFor(p.Spec.World, p.ordinary/(1+len(p.Mixes))))
+		due = max(due, RoundsFor(p.Spec.World, p.ordinary))
 	}
 	can := p.shared.can
 	can.refuted = p.refuted

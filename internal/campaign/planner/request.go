@@ -16,13 +16,12 @@ import (
 type Request struct {
 	// Spec is the first ordinary run, and the base of the aimed runs.
 	Spec experiment.Spec
-	// Mixes are further ordinary runs, which take turns with Spec.
-	Mixes []experiment.Spec
 	// Series is where the ordinary runs are counted. The default scope is the spec's setting and world.
 	// A request whose series is extra has no obligations.
 	Series ledger.Series
-	// NamedByFaults gives the ordinary runs of each fault list a series of their own.
-	NamedByFaults bool
+	// SeriesName, if not nil, names the series of an ordinary run. A run with fewer faults than the spec is planned only
+	// if it has another name, because a name stands for all of its faults.
+	SeriesName func(*experiment.Spec) string
 	// Stated, if not nil, are the claims whose promises are obligations. The spec's other claims are checked for
 	// comparison: they count only if they are promised and decided.
 	Stated []checkers.Claim

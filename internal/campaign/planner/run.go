@@ -33,7 +33,7 @@ type Run struct {
 	Spec experiment.Spec
 	// Entry is the scenario of the run, and nil in an ordinary run.
 	Entry *catalogue.Entry
-	// Flags are those in which the run differs from the request's spec and mixes, apart from its seed.
+	// Flags are those in which the run differs from the request's spec, apart from its seed.
 	Flags    string
 	Priority Priority
 	// Index counts the earlier runs of the request.

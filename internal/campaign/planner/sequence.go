@@ -45,7 +45,7 @@ type Scenario struct {
 type Slot struct {
 	scenario *Scenario
 	turn     int  // the earlier runs of the scenario
-	anySite  bool // the run is only a sample, and needs no site
+	sample   bool // the run only shows whether the scenario applies, so it needs no site and no random load
 
 	// A run for a lack of evidence has the following; see evidence.go.
 	purpose string
@@ -132,7 +132,7 @@ func (q *Sequence) draw(slot Slot, seed uint64, consult func(topic) Abilities) (
 
 // sample returns a run of a slot in a space, without making a probe.
 func (q *Sequence) sample(slot Slot, w *Space) (Run, error) {
-	slot.anySite = true
+	slot.sample = true
 	return w.draw(slot, uint64(slot.turn), func(topic) Abilities { return q.assumed })
 }
 
@@ -146,7 +146,7 @@ func (w *Space) draw(slot Slot, seed uint64, consult func(topic) Abilities) (_ R
 	a.rng = rand.New(rand.NewPCG(seed, runStream))
 
 	var step string
-	if e.Sites != "" && !slot.anySite {
+	if e.Sites != "" && !slot.sample {
 		can := consult(topic(e.During))
 		steps := can.stepsFor(e)
 		if len(steps) == 0 {
@@ -193,6 +193,7 @@ func (w *Space) fitterFor(slot Slot, consult func(topic) Abilities) fitter {
 	a.space = w
 	a.consult = consult
 	a.due = slot.due
+	a.asConfigured = slot.sample || (slot.turn == 0 && w.inRealTime())
 	a.general = !slot.scenario.Aimed()
 
 	if a.general {

@@ -68,7 +68,9 @@ func (s *Series) Run(ctx context.Context) {
 
 		for i, p := range s.plans {
 			if run, ok := p.next(s.admits); ok {
-				if s.InTurns && run.Priority != Needed {
+				// A further round is one turn, since only some requests have rounds.
+				inRound := run.Priority == Further && run.Entry != nil
+				if s.InTurns && run.Priority != Needed && !inRound {
 					s.plans = slices.Concat(s.plans[i+1:], s.plans[:i+1])
 				}
 				return s.start(p, run)

@@ -109,30 +109,24 @@ func (w *Space) Free(flag string) bool { return !slices.Contains(w.fixed, flag) 
 // hasParameter reports whether a flag has a meaning in the world.
 func (w *Space) hasParameter(flag string) bool { return w.random.Load[flag] != nil }
 
-// steady are the parameters that only random runs draw, because the faults of a scenario are timed for one pace.
+// steady are the parameters that only random runs draw, because they would change the timing of a scenario.
 var steady = []string{"faster", "freeze", "quiet-checks", "large-values"}
 
 // variable returns the values from which a run chooses, for the flags that its scenario does not set.
 func (w *Space) variable(e *catalogue.Entry, rng *rand.Rand) map[string][]string {
 	values := map[string][]string{}
-	// The probes have seen the sites of the default configuration, and the bounds of progresses assume it.
-	if e.Sites != "" || e.Exposes(checkers.Progresses) {
-		return values
-	}
-
 	if with := w.DrawOptions(rng); with != "" && w.Spec.With == "" {
 		values[catalogue.OptionsFlag] = []string{with}
 	}
+
 	for flag, all := range w.random.Load {
-		switch {
-		case e.Aimed() && (flag != "nodes" || e.ExtraNodes), !w.Free(flag):
-			continue
-		case !e.Random && slices.Contains(steady, flag):
-			continue
-		case !e.Random && (flag == "duration" || flag == "rate"):
-			all = all[:1]
+		drawn := !slices.Contains(steady, flag)
+		if e.Aimed() {
+			drawn = flag == "nodes" && !e.ExtraNodes
 		}
-		values[flag] = all
+		if drawn && w.Free(flag) {
+			values[flag] = all
+		}
 	}
 	return values
 }

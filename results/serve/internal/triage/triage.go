@@ -1,6 +1,6 @@
 // Package triage groups the failures of a results directory, and decides which are new, known or fixed.
 //
-// A run starts a failure if it has a [ledger.Key] that no earlier run of its subject had, unless a hunt found that it
+// A run starts a failure if it has a [campaign.Identity] that no earlier run of its subject had, unless a hunt found that it
 // probably has the cause of another. A break is expected only if its run recorded that the claim was not promised.
 //
 // A failure is new if it appeared, or returned, within a day of the latest result, and no nightly run or hunt has
@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
@@ -89,7 +90,7 @@ type Failure struct {
 	Returned    bool          // it occurred again after it had counted as fixed
 	Evidence    []Evidence    // the passes since the last occurrence, whether or not they suffice
 
-	keys []ledger.Key // those that it was the first to have
+	identities []campaign.Identity // those that it was the first to have
 }
 
 func (f *Failure) last() time.Time { return f.Occurrences[len(f.Occurrences)-1].When }
@@ -104,13 +105,17 @@ func (f *Failure) admits(o *Occurrence) bool {
 // assign adds an occurrence to the latest failure with one of its keys, or to a new one if it has a new key.
 func assign(all []*Failure, o *Occurrence) []*Failure {
 	var byKey, byCause *Failure
-	unseen := slices.Clone(o.Keys)
+	var unseen []campaign.Identity
+	for _, k := range o.Keys {
+		unseen = append(unseen, campaign.Identity{Key: k})
+	}
+
 	sameCause := func(x *Occurrence) bool { return x.cause == o.cause }
 	for _, f := range all {
 		if !f.admits(o) {
 			continue
 		}
-		has := func(k ledger.Key) bool { return slices.ContainsFunc(f.keys, k.Same) }
+		has := func(id campaign.Identity) bool { return !id.IsNew(f.identities) }
 		if slices.ContainsFunc(unseen, has) {
 			byKey, unseen = f, slices.DeleteFunc(unseen, has)
 		}
@@ -129,7 +134,8 @@ func assign(all []*Failure, o *Occurrence) []*Failure {
 		f = new(Failure)
 		all = append(all, f)
 	}
-	f.Occurrences, f.keys = append(f.Occurrences, o), append(f.keys, unseen...)
+	f.Occurrences = append(f.Occurrences, o)
+	f.identities = append(f.identities, unseen...)
 	return all
 }
 
