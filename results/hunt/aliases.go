@@ -77,7 +77,7 @@ func ThisBuild() Build { return hunt.ThisBuild() }
 // Config says what to hunt, and how. Begin with [Usual].
 //
 //	type Config struct {
-//		// Base is what the swarm varies. Its Nemesis lists the faults to choose among; "" is all that
+//		// Base is what the hunt varies. Its Nemesis lists the faults to choose among; "" is all that
 //		// the setting can fairly be put under.
 //		Base experiment.Spec
 //		// Pinned names flags of [experiment.Spec.Flags] whose values stay those of Base.
@@ -391,7 +391,7 @@ type Shard = hunt.Shard
 type Tally = hunt.Tally
 
 // Thoroughness has upper bounds from 0 to 1, each with 95 % confidence. They are about runs as the
-// swarm draws them, and say nothing of what it cannot draw.
+// hunt draws them, and say nothing of what it cannot draw.
 //
 //	type Thoroughness struct {
 //		Drawn int `json:"drawn"` // the independent runs that they rest on

@@ -185,12 +185,8 @@ func (r *Report) describeBounds(v *view.Hunt, t *Tally) {
 	for i, cell := range column {
 		v.Claims[i] = append(v.Claims[i], cell)
 	}
-	basis := textfmt.Plural(bounds.Drawn, "random run")
-	if r.opening() != nil {
-		basis += ", including those of scenarios, and apply to that mix"
-	}
-	v.ClaimNotes = append(v.ClaimNotes,
-		"The rates bound how often a claim may still break, with 95 % confidence. They are based on "+basis+".")
+	v.ClaimNotes = append(v.ClaimNotes, "The rates bound how often a claim may still break, with 95 % confidence. They are based on "+
+		textfmt.Plural(bounds.Drawn, "random run")+", including those of scenarios, and apply to that mix.")
 	if v.Causes != nil || v.Doubts != nil {
 		return
 	}

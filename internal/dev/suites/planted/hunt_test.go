@@ -22,7 +22,7 @@ import (
 type breaks struct {
 	claim   checkers.Claim
 	setting string
-	// flags are for what the swarm does not draw by itself: a workload, a world, faults that damage
+	// flags are for what the hunt does not draw by itself: a workload, a world, faults that damage
 	// disks. They must not lead it to the bug.
 	flags string
 }

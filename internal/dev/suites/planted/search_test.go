@@ -38,7 +38,7 @@ func BenchmarkGuidance(b *testing.B) {
 			h := by.hunter(b, overlay(b, r.edits))
 			var unguided, guided int
 			for b.Loop() {
-				unguided, guided = h.medianRuns(b, 50, "--unguided"), h.medianRuns(b, patience)
+				unguided, guided = h.medianRuns(b, "--unguided"), h.medianRuns(b)
 			}
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(float64(unguided), "unguided-runs")
@@ -49,30 +49,24 @@ func BenchmarkGuidance(b *testing.B) {
 }
 
 // medianRuns returns how many runs a hunt needs to find the bug: the upper median of the repetitions.
-// They go on side by side, a step at a time, until that is known. Only unguided runs can be cut into
-// steps, since each rests on nothing but its seed.
-func (h hunter) medianRuns(t testing.TB, step int, flags ...string) int {
+func (h hunter) medianRuns(t testing.TB, flags ...string) int {
 	var needed []int
-	var found [repetitions]bool
-	for done := 0; done < patience; done += step {
-		for i := range found {
-			seeds := step
-			if len(needed) > repetitions/2 { // what takes longer does not move the median
-				seeds = min(step, needed[repetitions/2]-done)
-			}
-			if found[i] {
-				continue
-			}
-			r, _ := h.hunt(t, t.TempDir(), slices.Concat(flags, []string{"--seed", strconv.Itoa((i+1)*apart + done), "--seeds", strconv.Itoa(seeds)})...)
-			if total := r.Total(); total.Failures != nil {
-				require.Equal(t, h.claim, total.Failures[0].Claim)
-				found[i], needed = true, append(needed, done+total.Runs)
-				slices.Sort(needed)
-			}
+	for i := range repetitions {
+		runs := patience
+		if len(needed) > repetitions/2 { // what takes longer does not move the median
+			runs = needed[repetitions/2]
 		}
-		if len(needed) > repetitions/2 {
-			return needed[repetitions/2]
+
+		r, _ := h.hunt(t, t.TempDir(), slices.Concat(flags, []string{"--seed", strconv.Itoa((i + 1) * apart), "--seeds", strconv.Itoa(runs)})...)
+		if total := r.Total(); total.Failures != nil {
+			require.Equal(t, h.claim, total.Failures[0].Claim)
+			needed = append(needed, total.Runs)
+			slices.Sort(needed)
 		}
+	}
+
+	if len(needed) > repetitions/2 {
+		return needed[repetitions/2]
 	}
 	t.Logf("only %d of %d hunts with the flags %q found the bug within %d runs", len(needed), repetitions, flags, patience)
 	return patience + 1
@@ -86,7 +80,7 @@ func TestBounds(t *testing.T) {
 	for bug, b := range hunted {
 		t.Run(bug.name, func(t *testing.T) {
 			if b.flags != "" {
-				t.Skip("the usual swarm does not find it")
+				t.Skip("the usual hunt does not find it")
 			}
 			t.Parallel()
 			overlay := overlay(t, bug.edits)

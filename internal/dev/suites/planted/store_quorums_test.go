@@ -86,7 +86,7 @@ var durability = []bug{
 		"case m.Type == MsgStored && x.round == roundStore:", "case x.round == roundStore:")},
 }
 
-// abdWithRot names the faults, since the swarm damages no disk by itself.
+// abdWithRot names the faults, since a hunt damages no disk by itself.
 var abdWithRot = breaks{checkers.Linearizable, "abd", "--nemesis disk:bitflip,partition,kill,power,pause,link"}
 
 // engine has bugs around the protocol core, which only the real program of a node has.
