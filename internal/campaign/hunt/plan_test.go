@@ -44,7 +44,13 @@ func leadTo(s experiment.Spec, at time.Duration) lead {
 
 // everySort returns drawn runs, each followed by a strike at it if that is possible.
 func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
-	for _, s := range h.specs(t, 80) {
+	for number := range 80 {
+		run := h.planned(t, number)
+		if run.Entry.Aimed() { // Package planner tests those.
+			continue
+		}
+
+		s := run.Spec
 		runs = append(runs, s)
 		if targeted, err := h.target(leadTo(s, time.Second)); err == nil {
 			runs = append(runs, targeted)

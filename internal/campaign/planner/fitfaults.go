@@ -128,10 +128,14 @@ func (c *chooser) resolve(m *mix) error {
 // permit returns the faults that a run gets for some of its scenario, and their origins. An aimed scenario chooses
 // variants and targets within the kinds that the request lists. Any other takes its faults from the pool.
 func (c *chooser) permit(wanted ...nemesis.Spec) (faults catalogue.Pattern, origins []nemesis.Spec, ok bool) {
+	e := c.run.Entry
+	nearlyRandom := e.Composed && !e.Own && c.AnyFault && c.inRealTime()
+
 	for _, f := range wanted {
 		var own []nemesis.Spec
 		if c.general {
-			f, ok = c.space.Offer(f, c.run.Entry.Chosen())
+			f, ok = c.space.Offer(f, e.Chosen())
+			ok = ok && !(nearlyRandom && c.space.isRare(f))
 		} else {
 			f.Limit = nemesis.LimitOf(c.listed)
 			own, ok = c.originsOf(f)
