@@ -389,6 +389,7 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	cfg.Subject = &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "stale", System: sut.New(sut.Profiles()[0]),
 		Promises: []subject.Promise{{Claim: checkers.Linearizable}}}}}
 	cfg.Settings, cfg.Workers = cfg.Subject.Names(), 1
+	cfg.Overrides.Nemesis = "partition,clock" // A restart under skew loses further writes, which is a third failure.
 	// At two seconds for each look, the experiment that separates the failures would exceed the time reserved for it.
 	var looks atomic.Int64
 	cfg.clock = func() time.Time { return time.UnixMilli(looks.Add(500)) }

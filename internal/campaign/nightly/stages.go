@@ -110,14 +110,11 @@ func (n *night) runStages(parent context.Context) (err error) {
 		take(s, until)
 	}
 
-	// The verdict depends on the first round. The later steps share the rest equally, and further seeds get what
-	// remains.
+	// The verdict depends on the first round. The matrix and the hunts each get half of the time that is then left.
 	if planned != nil {
 		take(planned, n.searchEnd())
-		later := []step{further, n.hunt, n.runMatrix}
-		for i, s := range later {
-			take(s, n.share(n.searchEnd(), len(later)-i))
-		}
+		take(n.runMatrix, n.share(n.searchEnd(), 2))
+		take(n.hunt, n.share(n.searchEnd(), 2))
 		take(further, n.searchEnd())
 	}
 	n.triage(parent)

@@ -53,6 +53,10 @@ func newSpace(r Request, explores bool) *Space {
 
 // exploredSpace returns the space of a hunt. The error says why it has no run.
 func exploredSpace(r Request) (w *Space, err error) {
+	if _, err := r.Spec.Subject.Setting(r.Spec.Setting); err != nil {
+		return nil, err
+	}
+
 	w = newSpace(r, true)
 	if _, err := w.Calm.Resolve(); err != nil {
 		return nil, err
@@ -81,7 +85,7 @@ func exploredSpace(r Request) (w *Space, err error) {
 // ruledOut returns the flags that the subject does not let a run draw.
 func (w *Space) ruledOut() (flags []string) {
 	s := &w.Calm
-	setting, _ := s.Subject.Setting(s.Setting) // An invalid spec fails the first run.
+	setting, _ := s.Subject.Setting(s.Setting) // It exists.
 
 	declaresSizes := setting.MinNodes > 0 && !w.inRealTime()
 	sizeVaries := declaresSizes && w.deployed.N == 0
@@ -193,7 +197,7 @@ func (w *Space) doubtedClaims() []checkers.Claim {
 
 // Workload returns the workload of the runs.
 func (w *Space) Workload() workloads.Workload {
-	setting, _ := w.Spec.Subject.Setting(w.Spec.Setting) // An invalid spec fails the first run.
+	setting, _ := w.Spec.Subject.Setting(w.Spec.Setting) // It exists.
 	load, _ := w.Spec.Subject.Workload(w.Spec.Workload, setting)
 	return load
 }
