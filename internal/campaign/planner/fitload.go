@@ -84,7 +84,7 @@ func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 
 	// The faults of a scenario are timed for one pace.
 	for _, flag := range []string{"duration", "rate"} {
-		if a.general && a.space.hasParameter(flag) {
+		if a.general && a.space.random.Load[flag] != nil {
 			values[flag] = a.space.random.Load[flag][:1]
 		}
 	}

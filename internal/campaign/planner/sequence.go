@@ -177,10 +177,11 @@ func (w *Space) draw(slot Slot, seed uint64, consult func(topic) Abilities) (_ R
 	return Run{}, obstacle
 }
 
-// attemptsFor bounds the draws for one run. A random run has to succeed, because it stands in for all others.
+// attemptsFor bounds the draws for one run. A random run has to succeed, because it stands in for all others, and so does
+// a scenario of the user.
 func attemptsFor(e *catalogue.Entry) int {
 	switch {
-	case e.Random:
+	case e.Random, e.Own:
 		return 200
 	case e.Aimed():
 		return 2

@@ -110,8 +110,14 @@ func (w *Space) ruledOut() (flags []string) {
 // Free reports whether runs may change a flag.
 func (w *Space) Free(flag string) bool { return !slices.Contains(w.fixed, flag) }
 
-// hasParameter reports whether a flag has a meaning in the world.
-func (w *Space) hasParameter(flag string) bool { return w.random.Load[flag] != nil }
+// hasParameter reports whether a flag has a meaning for the subject in the world. One file of scenarios may serve
+// several, so any other flag in it is ignored.
+func (w *Space) hasParameter(flag string) bool {
+	if flag == catalogue.OptionsFlag {
+		return w.options.variations != nil || w.options.values != nil
+	}
+	return w.random.Load[flag] != nil || w.inRealTime()
+}
 
 // steady are the parameters that only random runs draw, because they would change the timing of a scenario.
 var steady = []string{"faster", "freeze", "quiet-checks", "large-values"}
