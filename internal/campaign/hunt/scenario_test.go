@@ -79,6 +79,15 @@ func TestNamedScenariosAreTheOnlyOnes(t *testing.T) {
 	}
 }
 
+func TestNamedScenarioWithStepsCanHold(t *testing.T) {
+	c := small("abd", 12, 12)
+	c.Scenarios, c.Base.Nemesis, c.Pinned = "deposed-leader", "", nil
+	r := run(t, c)
+
+	require.Empty(t, r.Doubts())
+	require.Equal(t, 12, r.Ledger().Counts[r.series()].Runs, "the verdict rests on a named scenario, even if it is aimed")
+}
+
 func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
 	for fields, want := range map[string]string{
 		"faults: [kill], load: {nodes: 1}, needs: nodes": "it cannot set --nodes",

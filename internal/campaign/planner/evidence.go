@@ -45,7 +45,9 @@ func (q *Sequence) faultsToCover() (faults []nemesis.Spec) {
 		if !x.Composed {
 			own = own[:min(1, len(own))]
 		}
-		faults = append(faults, own...)
+		for _, f := range own {
+			faults = append(faults, f.Told()) // A part or a condition is valid only among steps.
+		}
 	}
 	return faults
 }

@@ -66,7 +66,7 @@ func (a *fitter) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run, 
 	}
 	loaded.step = step
 	loaded.series = a.seriesOf(e, step)
-	loaded.series.OneSided = e.Aimed() && loaded.Spec.MaxOps > 0 // Such a load ends before the recovery.
+	loaded.series.OneSided = loaded.series.Extra && e.Aimed() && loaded.Spec.MaxOps > 0 // Such a load ends before the recovery.
 
 	var attacked []checkers.Claim
 	for _, promise := range append([]checkers.Claim{anyClaim}, a.exposed(e)...) {
@@ -111,7 +111,7 @@ func (a *fitter) exposed(e *catalogue.Entry) []checkers.Claim {
 // seriesOf returns where the runs of a scenario are counted.
 func (r *Request) seriesOf(e *catalogue.Entry, step string) ledger.Series {
 	// So many faults as a built-in composition has may leave a correct system too little time to serve.
-	if verdictDepends := !e.Aimed() && (!e.Composed || e.Chosen()); verdictDepends {
+	if verdictDepends := e.Chosen() || (!e.Aimed() && !e.Composed); verdictDepends {
 		return r.Series
 	}
 

@@ -127,7 +127,8 @@ func withdraw(run *ledger.Run, reason string) {
 // Reached reports whether a run of a scenario has met all its conditions, and its essential faults took effect.
 func (r *Run) Reached(run *ledger.Run) bool {
 	missed := func(fault string) bool { return !slices.Contains(run.Verified, fault) }
-	return run.MissedStep == "" && len(run.Verified) > 0 && !slices.ContainsFunc(r.essential, missed)
+	missedSite := r.step != "" && run.SitesUnreached
+	return run.MissedStep == "" && !missedSite && len(run.Verified) > 0 && !slices.ContainsFunc(r.essential, missed)
 }
 
 // Mark moves the result of a scenario or a probe to its series, and withdraws what it does not show. err is the error
@@ -155,6 +156,10 @@ func (r *Run) markAimed(run *ledger.Run) {
 		withoutDeletes := a.Claim == checkers.NoResurrections && r.Spec.Deletes == 0
 		return (a.Claim == checkers.Recovers || overwritten || withoutDeletes) && a.Verdict == checkers.Unknown
 	})
+	if r.Entry.Named { // The hunt counts how often it has reached its situation.
+		return
+	}
+
 	missing := slices.IndexFunc(r.essential, func(f string) bool { return slices.Contains(run.Unverified, f) })
 	missedFile := r.step != "" && missing >= 0 && slices.Contains(run.Unverified, "disk")
 	switch {

@@ -135,7 +135,7 @@
     - [clock:timer-drift:900%:all@throughout]
   load: {nodes: [4, 7], n: [3], keys: [16], clients: [100], skew: [0], reads: [0.05], deletes: [0], speculate: [true], tail-delay: [0]}
   needs: [speculate, keys]
-  weight: 12
+  weight: 20
 
 - name: changes-on-unknown-changes
   doc: Compare-and-sets expect values whose writes have timed out.
