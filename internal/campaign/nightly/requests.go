@@ -26,19 +26,29 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 	if experiment.Simulated(world) {
 		requests, firstSeed, seeds = n.simulatedRequests, 0, matrixSeeds
 	}
-	rows := requests()
-	all := n.headlineRequests(rows)
-	for _, r := range rows {
-		all = append(all, n.mixRequests(r)...)
-		all = append(all, r)
-	}
-	for i, r := range all {
-		r.Spec.Seed = n.seed(firstSeed + i*(seeds/len(all)))
+	add := func(r planner.Request, offset int) {
+		r.Spec.Seed = n.seed(firstSeed + offset)
 		r.Execute = n.executePlanned
 		r.Each = func(run planner.Result) bool { return n.notePlanned(ctx, &run) }
 		r.Dropped = func(run *planner.Result) { n.noteDropped(ctx, run) }
 		series.Add(r)
 	}
+
+	// Each request has a range of seeds, which a row shares with its mixes.
+	rows := requests()
+	headlines := n.headlineRequests(rows)
+	size := seeds / (len(headlines) + len(rows))
+	for i, r := range headlines {
+		add(r, i*size)
+	}
+	for i, r := range rows {
+		first, mixes := (len(headlines)+i)*size, n.mixRequests(r)
+		for j, mix := range mixes {
+			add(mix, first+(j+1)*size/(len(mixes)+1))
+		}
+		add(r, first)
+	}
+
 	for _, r := range rows {
 		planner.ExpectFaults(&n.ledger, r.Spec, cmp.Or(n.cfg.namedFaults(world), "all"))
 		r.Spec.Claims = nil
