@@ -88,6 +88,18 @@ func TestNamedScenarioWithStepsCanHold(t *testing.T) {
 	require.Equal(t, 12, r.Ledger().Counts[r.series()].Runs, "the verdict rests on a named scenario, even if it is aimed")
 }
 
+func TestNamedScenarioServesAnyClaim(t *testing.T) {
+	for claim, scenario := range map[string]string{"progresses": "stalled-node", "recovers": "slow-quorums"} {
+		c := asked(t, "claims", claim).Config
+		c.Scenarios = scenario
+
+		run := hunterOf(t, c).planned(t, 0)
+		require.Equal(t, scenario, run.Entry.Name)
+		require.Equal(t, []checkers.Claim{checkers.Claim(claim)}, run.Spec.Claims)
+		require.Equal(t, claim == "progresses", run.Spec.Freeze)
+	}
+}
+
 func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
 	for fields, want := range map[string]string{
 		"faults: [kill], load: {nodes: 1}, needs: nodes": "it cannot set --nodes",

@@ -26,12 +26,15 @@ func (c *chooser) addSteps() error {
 		steps = catalogue.Walk(c.run.Spec.Seed, nemesis.LimitOf(c.listed) != nemesis.Limit{})
 	}
 
-	err := c.followSteps(slices.Clone(steps))
+	err := errors.New("its steps cannot be frozen")
+	if !c.general || !c.space.freezes {
+		err = c.followSteps(slices.Clone(steps))
+	}
 	if err == nil || !e.Named {
 		return err
 	}
 
-	// The user has asked both for this scenario and for faults or a cluster that rule its steps out.
+	// The user has asked both for this scenario and for faults, claims or a cluster that rule its steps out.
 	c.mix = calm
 	kinds := slices.DeleteFunc(slices.Clone(c.listed), func(listed nemesis.Spec) bool {
 		sameKind := func(f nemesis.Spec) bool { return f.Kind == listed.Kind }

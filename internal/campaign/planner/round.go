@@ -15,6 +15,12 @@ func (q *Sequence) arrange() {
 	var applicable []*Scenario
 	for _, x := range q.Scenarios {
 		q.fitToSpaces(x)
+		if x.Unfit != nil && x.Named && x.Aimed() { // The user may want its faults for other claims.
+			x.Entry = new(*x.Entry)
+			x.Claims = nil
+			q.fitToSpaces(x)
+		}
+
 		if x.Unfit == nil {
 			applicable = append(applicable, x)
 		}
