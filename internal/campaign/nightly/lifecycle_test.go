@@ -82,8 +82,8 @@ func TestFortnight(t *testing.T) {
 		{forwarder{duplicates: true}, "broken, known 02"},
 		{forwarder{duplicates: true}, "broken, known 02"},
 		{forwarder{duplicates: true, cache: true}, "broken, known 02, new linearizable"},
-		{forwarder{duplicates: true, crash: true}, "broken, known 02, new no-crash"}, // which hides that fix
-		{forwarder{duplicates: true}, "broken, known 02, closed 05"},
+		{forwarder{duplicates: true, crash: true}, "broken, known 02, new no-crash, closed 05"},
+		{forwarder{duplicates: true}, "broken, known 02"},
 		{forwarder{}, "held, closed 02"},
 		{forwarder{}, "held, closed 06"}, // after three quiet nights
 		{forwarder{}, "held"},
