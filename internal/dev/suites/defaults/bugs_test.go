@@ -94,7 +94,7 @@ func TestHuntReportsAServerThatNeverCompacts(t *testing.T) {
 func shortHunt(t *testing.T, variant string) string {
 	t.Setenv("BUG", variant)
 	c := hunt.Usual(subjectfile.Must(t, "testdata/assay.yaml"), experiment.Program)
-	c.Base.Setting, c.Base.Promised, c.Seeds = "default", true, 2
+	c.Base.Setting, c.Base.Promised, c.Seeds = "default", true, 30 // The first scenario with a compaction is among them.
 	report, err := hunt.Run(t.Context(), c)
 	require.NoError(t, err)
 	return report.Text(1000)
