@@ -304,11 +304,25 @@ func TestCrashes(t *testing.T) {
 		require.Len(t, crashes, i+1)
 		crash := crashes[i]
 		require.Equal(t, c.node, crash.Node)
-		require.Equal(t, c.how, crash.How)
+		require.Equal(t, asTheEngineSaw(t, w, c.node, c.how), crash.How)
 		require.Contains(t, crash.Log, c.log)
 		require.True(t, began <= crash.At && crash.At <= w.Now(), "%d is not between %d and now", crash.At, began)
 	}
 	require.Empty(t, w.Losses(), "crashes are the system's own")
 	require.NoError(t, w.Start(ctx, 1))
 	serves(t, w, 1)
+}
+
+// asTheEngineSaw returns how a node that has exited must be described. containerd reports an OOM kill and the exit
+// independently, and the engine records the former only if it arrives first. Without that record, the cause is unknown.
+func asTheEngineSaw(t *testing.T, w *docker.World, node int, how string) string {
+	t.Helper()
+	other := another(t)
+	c, err := other.ContainerInspect(t.Context(), other.container(w.Run(), "node", node))
+	require.NoError(t, err)
+
+	if how == harness.OOMKilled && !c.State.OOMKilled {
+		return "was killed by signal 9"
+	}
+	return how
 }
