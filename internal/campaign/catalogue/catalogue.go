@@ -7,6 +7,7 @@
 //	exposes      The claims that the scenario is aimed at, or everything. linearizable stands for all claims about what
 //	             clients observe, no-lost-write for those about the final data, and recovers for no-crash and the like.
 //	             An aimed scenario has exactly its load. Any other draws the values that it does not set.
+//	formerly     The name that it had in a release, and that an aimed scenario has now. That name selects both.
 //	worlds       Where it runs: sim, program or real-time. The default is everywhere.
 //	in           The keys that have other values in one of those worlds.
 //	extra-nodes  The cluster has two nodes more than N, if the subject permits that.
@@ -44,9 +45,10 @@ import (
 // Entry is a scenario: faults and a load that expose one class of bug. Random runs would draw such a combination once
 // in several hundred runs.
 type Entry struct {
-	Name   string
-	Doc    string
-	Claims []checkers.Claim // the key exposes
+	Name     string
+	Formerly string
+	Doc      string
+	Claims   []checkers.Claim // the key exposes
 
 	Steps  []Step
 	Walks  int

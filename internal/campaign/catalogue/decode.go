@@ -87,6 +87,7 @@ func (e *Entry) builtinFields() map[string]field {
 		"walks":       {&e.Walks, "a number"},
 		"sites":       {&e.Sites, "a pattern of sites"},
 		"during":      {&e.During, "a procedure"},
+		"formerly":    {&e.Formerly, "one word"},
 		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},
 	}

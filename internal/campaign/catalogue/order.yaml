@@ -113,3 +113,5 @@ later:
   - writes-during-repair
   - failing-disks
   - skewed-clocks
+  - rare-sites-under-faults
+  - broken-connections

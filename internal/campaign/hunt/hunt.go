@@ -204,7 +204,19 @@ func (h *hunter) search(ctx context.Context) (err error) {
 			return nil
 		}
 	})
+
+	if err == nil && h.report.Blocks == nil {
+		h.countBrokenProbe()
+	}
 	return err
+}
+
+// countBrokenProbe reports a violation in the probes of a hunt that had no time left for a run.
+func (h *hunter) countBrokenProbe() {
+	for _, stored := range h.brokenProbes.Range {
+		h.count(h.Shard.Index*h.Block, stored.(*observation))
+		return
+	}
 }
 
 // deliver counts a run, unless the hunt has ended meanwhile.

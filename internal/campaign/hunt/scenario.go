@@ -48,7 +48,7 @@ func (c *Config) named(all []*catalogue.Entry) ([]*catalogue.Entry, error) {
 	named := []*catalogue.Entry{}
 	for _, e := range all {
 		known = append(known, e.Name)
-		if slices.Contains(only, e.Name) {
+		if slices.Contains(only, e.Name) || slices.Contains(only, e.Formerly) {
 			selected := *e
 			selected.Named = true
 			named = append(named, &selected)

@@ -88,6 +88,19 @@ func TestNamedScenarioWithStepsCanHold(t *testing.T) {
 	require.Equal(t, 12, r.Ledger().Counts[r.series()].Runs, "the verdict rests on a named scenario, even if it is aimed")
 }
 
+func TestFormerNameSelectsBothScenarios(t *testing.T) {
+	c := Config{Scenarios: "stalled-node,long-outage"}
+	c.Base.World = "program"
+	selected, err := c.scenarios()
+	require.NoError(t, err)
+
+	var names []string
+	for _, e := range selected {
+		names = append(names, e.Name)
+	}
+	require.ElementsMatch(t, []string{"stalled-node", "stalled-disk", "long-outage", "snapshot-after-outage"}, names)
+}
+
 func TestNamedScenarioServesAnyClaim(t *testing.T) {
 	for claim, scenario := range map[string]string{"progresses": "stalled-node", "recovers": "slow-quorums"} {
 		c := asked(t, "claims", claim).Config

@@ -18,7 +18,9 @@ func (q *Sequence) checkChosen() error {
 		if err == nil && x.Own && x.Composed {
 			err = q.checkPatterns(x)
 		}
-		if err != nil && x.Chosen() {
+
+		servesTheName := func(y *Scenario) bool { return y.Unfit == nil && (y.Formerly == x.Name || x.Formerly == y.Name) }
+		if err != nil && x.Chosen() && (x.Own || !slices.ContainsFunc(q.Scenarios, servesTheName)) {
 			return fmt.Errorf("the scenario %s does not apply: %w", x.Name, err)
 		}
 	}

@@ -30,11 +30,11 @@ func (c *chooser) addSteps() error {
 	if !c.general || !c.space.freezes {
 		err = c.followSteps(slices.Clone(steps))
 	}
-	if err == nil || !e.Named {
+	if err == nil || !e.Named || !c.userRulesOutSteps() {
 		return err
 	}
 
-	// The user has asked both for this scenario and for faults, claims or a cluster that rule its steps out.
+	// The faults of the same kinds are the nearest that the run can come to the scenario.
 	c.mix = calm
 	kinds := slices.DeleteFunc(slices.Clone(c.listed), func(listed nemesis.Spec) bool {
 		sameKind := func(f nemesis.Spec) bool { return f.Kind == listed.Kind }
@@ -44,6 +44,11 @@ func (c *chooser) addSteps() error {
 		return err
 	}
 	return c.addListed(kinds)
+}
+
+// userRulesOutSteps reports whether the user has chosen faults, claims or a cluster that steps may not fit.
+func (a *fitter) userRulesOutSteps() bool {
+	return a.space.NamedFaults() != nil || a.space.freezes || a.Spec.Nodes == 1
 }
 
 // followSteps gives each step the first of its faults that is possible. Each turn begins one place later among them.

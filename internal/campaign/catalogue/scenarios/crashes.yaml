@@ -116,6 +116,15 @@
   early: true
   weight: 8
 
+- name: rare-sites-under-faults
+  formerly: rare-sites
+  doc: Nodes crash at the file operations and failpoints that they pass least often, during actions and partitions.
+  worlds: [program]
+  faults:
+    - [kill:rare, power:rare, power:torn:rare, power:reorder:rare]
+    - [none, action@2s, partition:one@4s]
+  optional: true
+
 - name: large-value
   doc: A single node accepts a value near the declared limit, and then restarts.
   worlds: [program]

@@ -89,6 +89,7 @@
   load: {rate: 60, keys: 2, clients: 48, reads: 0.8}
 
 - name: stalled-disk
+  formerly: stalled-node
   doc: The leader's disk hangs or fails for good, and the others must serve.
   worlds: [program]
   faults:

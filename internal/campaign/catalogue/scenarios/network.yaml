@@ -92,6 +92,14 @@
   repeat: 2
   load: {rate: 200, keys: 2, clients: 12, reads: 0.5}
 
+- name: broken-connections
+  formerly: lost-replies
+  doc: Connections break, so that clients and nodes retry requests that may have succeeded.
+  worlds: [real-time]
+  faults:
+    - [link:reset@4s, partition:clients@4s, link:loss@4s]
+  optional: true
+
 - name: disjoint-quorums
   doc: Partitions change quickly, so quorums that do not intersect diverge.
   worlds: [sim]

@@ -93,6 +93,7 @@
   load: {keys: 50, rate: 200, deletes: [0.1, 0], backlog: 16}
 
 - name: restarts-during-partition
+  formerly: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
   worlds: [program]
   steps:
@@ -149,6 +150,7 @@
   weight: 3
 
 - name: snapshot-after-outage
+  formerly: long-outage
   doc: One node misses enough writes to need a snapshot.
   worlds: [program]
   steps:
