@@ -39,6 +39,8 @@ const (
 	Hit Condition = "hit"
 	// ReadBack means that clients have read the recently written registers. No other operation begins meanwhile.
 	ReadBack Condition = "read-back"
+	// Underway means that an action has begun. Without it, the next step waits until the action is complete.
+	Underway Condition = "underway"
 	// Agreed means that the cluster serves, and that its replicas then agree without load; see [QuietChecks].
 	Agreed Condition = "agreed"
 )
@@ -55,10 +57,11 @@ func (c Condition) writes() int {
 
 // Validate returns an error if c is no condition.
 func (c Condition) Validate() error {
-	if c.writes() > 0 || slices.Contains([]Condition{Serves, Elected, Hit, ReadBack, Agreed}, c) {
+	if c.writes() > 0 || slices.Contains([]Condition{Serves, Elected, Hit, ReadBack, Underway, Agreed}, c) {
 		return nil
 	}
-	return fmt.Errorf("%q is not a condition: use serving, elected, hit, read-back, agreed, recast, or a count as in 20-writes", c)
+	return fmt.Errorf("%q is not a condition: use serving, elected, hit, read-back, underway, agreed, recast, "+
+		"or a count as in 20-writes", c)
 }
 
 // mostAwaitedWrites bounds the wait for a fault that only a rare event triggers.
@@ -75,6 +78,7 @@ func (s *stepper) await(ctx context.Context, c Condition) {
 	switch c {
 	case Serves:
 		s.awaitService(ctx)
+	case Underway: // The injection has waited for it.
 	case Elected:
 		s.awaitElection(ctx)
 	case Hit: // The fault's own evidence shows whether it took effect.

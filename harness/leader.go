@@ -42,7 +42,8 @@ type Aim struct {
 	State string
 	// Choice decides among several nodes in the State.
 	Choice uint32
-	// Optional skips the episode as idle if no node is selected within 10 s.
+	// Optional skips the episode as idle if no node is selected within 10 s, or at once if it is an action for a state
+	// that the system defines.
 	Optional bool
 }
 
@@ -96,7 +97,7 @@ type targeter struct {
 // live target was found.
 func (t *targeter) aim(ctx context.Context, e *episode) (Fault, string) {
 	if e.Aim != nil {
-		e.election.Store(t.elect(ctx, e.Aim))
+		e.election.Store(t.elect(ctx, e.Aim, t.patience(e)))
 	}
 	if f, detail := e.aimed(t.secrets); f == nil || !t.awaitPlace(ctx, e, f) {
 		return nil, detail
@@ -104,8 +105,20 @@ func (t *targeter) aim(ctx context.Context, e *episode) (Fault, string) {
 	return e.aimed(t.secrets)
 }
 
+// patience returns how long an episode waits for the node of its aim.
+func (t *targeter) patience(e *episode) time.Duration {
+	changesByItself := e.Aim.Target() == leaderState || e.Aim.State == Follower
+	switch {
+	case !e.Aim.Optional:
+		return max(leaderPatience, t.test.RecoverWithin)
+	case e.Traits.Any(Operates) && !changesByItself: // The wait would hold up the action that leads to that state.
+		return 0
+	}
+	return leaderPatience
+}
+
 // elect waits until the nodes have a leader, or a node in the aim's state, unless one was found for the aim before.
-func (t *targeter) elect(ctx context.Context, a *Aim) *election {
+func (t *targeter) elect(ctx context.Context, a *Aim, patience time.Duration) *election {
 	for _, e := range t.episodes.all() {
 		if found := e.election.Load(); found != nil && found.err == nil && e.Aim.ID == a.ID {
 			if !a.covers(found.leader) {
@@ -120,7 +133,7 @@ func (t *targeter) elect(ctx context.Context, a *Aim) *election {
 			nodes = append(nodes, n)
 		}
 	}
-	return t.search(ctx, a, nodes)
+	return t.search(ctx, a, nodes, patience)
 }
 
 // electLeader waits until the members have a leader.
@@ -129,19 +142,15 @@ func (t *targeter) electLeader(ctx context.Context) *election {
 	if slices.Contains(declaredStates(t.world.System()), leaderState) {
 		a.State = leaderState
 	}
-	return t.search(ctx, a, t.roster.members())
+	return t.search(ctx, a, t.roster.members(), max(leaderPatience, t.test.RecoverWithin))
 }
 
 // search polls some nodes, in ascending order, until it finds the one that an aim selects.
-func (t *targeter) search(ctx context.Context, a *Aim, nodes []int) *election {
+func (t *targeter) search(ctx context.Context, a *Aim, nodes []int, patience time.Duration) *election {
 	if err := a.Check(t.world.System()); err != nil {
 		return &election{err: err}
 	}
 	limit := leaderAsk
-	patience := max(leaderPatience, t.test.RecoverWithin)
-	if a.Optional {
-		patience = leaderPatience
-	}
 	for end := t.now() + int64(patience); ; {
 		askedAt := t.now()
 		leader, err := t.leaders.find(ctx, a, nodes, limit)

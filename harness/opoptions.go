@@ -19,7 +19,7 @@ type OpOptions struct {
 	Modes map[string]string `json:"modes,omitempty"`
 }
 
-// Pad appends spaces to a value until it has Size bytes. The clients of package kv apply it to writes, and ignore
+// Pad appends spaces to a value until it has Size bytes. The clients of package kv pad their writes too, and ignore
 // the spaces when they read.
 func (o OpOptions) Pad(value string) string {
 	return value + strings.Repeat(" ", max(0, o.Size-len(value)))

@@ -103,8 +103,11 @@ func (s *stepper) inject(task, phase context.Context, e *episode) {
 	s.bursts.begin(s.now())
 	s.faults.spawn(phase, func(ctx context.Context) { s.execute(ctx, e, s.origin+late) })
 	_, triggered := e.Fault.(Triggered)
+	procedure, _ := e.Fault.(Procedure)
+	// A procedure that stops and starts nodes would undo the faults of later steps.
+	overlaps := slices.Contains(e.Step.Begun, Underway) && procedure != nil && procedure.MayRestart() == nil
 	for !e.inPlace.Load() && !e.ended.Load() && s.pause(task) {
-		if triggered && e.placement.Load() != nil {
+		if (triggered || overlaps) && e.placement.Load() != nil {
 			break
 		}
 	}

@@ -214,6 +214,9 @@ func (d stepDraw) episode(s Spec, cast, lead int) (e harness.Episode, err error)
 	if err != nil {
 		return e, err
 	}
+	if e.Aim != nil && s.Kind == harness.ActionKind {
+		e.Aim.Optional = true
+	}
 	e.Traits, e.Waits = traitsOf(e.Fault), s.Limit.caps()
 	e.Step = &harness.Waits{
 		Before: conditionsOf(s.When.First), Begun: conditionsOf(s.When.Until), Healed: conditionsOf(s.When.Then),

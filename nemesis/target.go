@@ -38,7 +38,8 @@ func (l *plan) draw(p *planned, d Draw) bool {
 		if d.among == nil {
 			d.among = d.Members
 		}
-		return p.drawAimed(d, harness.Aim{ID: p.name, State: state, Choice: d.Rand.Uint32()}, d.among)
+		drawnAction := d.action != nil && d.Variant == "" && state != leader && state != harness.Follower
+		return p.drawAimed(d, harness.Aim{ID: p.name, State: state, Choice: d.Rand.Uint32(), Optional: drawnAction}, d.among)
 	case d.placed():
 		if d.chosen = d.Targets("one"); d.chosen == nil {
 			return false

@@ -20,6 +20,7 @@ import (
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/base/jsonfield"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // Open returns a client of the node at addr, host:port. It performs reads, writes,
@@ -389,6 +390,9 @@ func (c *client) Fetch(ctx context.Context, key string) (read versioned.Read, _ 
 	read.Values, err = c.values(a)
 	if err != nil {
 		return read, err
+	}
+	if valueform.Empty.Has(key) && slices.Equal(read.Values, []string{""}) {
+		read.Values = []string{kv.EmptyValue}
 	}
 	read.Values = slices.DeleteFunc(read.Values, func(text string) bool { return text == "" })
 	switch {

@@ -13,13 +13,14 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/watch"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
 )
 
 // Store is a client of one node. After an error that is not [harness.Definite], a change may have taken effect or may
 // still do so. A method must not resend a change, as many libraries do after a broken connection.
 type Store interface {
-	// Get returns the value of the key, "" if it has none.
+	// Get returns the value of the key, "" if it has none. It may return [EmptyValue] for an empty one.
 	Get(ctx context.Context, key string) (string, error)
 	Put(ctx context.Context, key, value string) error
 	Delete(ctx context.Context, key string) error
@@ -84,7 +85,7 @@ func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harnes
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key, err)
 		}
-		Held(&held[i], text)
+		Held(&held[i], valueform.Plain(key, text))
 	}
 	return held, nil
 }
@@ -131,11 +132,11 @@ func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 	case history.Read:
 		text, err := c.Get(ctx, key)
 		if err == nil {
-			op.Out, err = number(text)
+			op.Out, err = number(valueform.Plain(key, text))
 		}
 		return harness.Definite(err)
 	case history.Write:
-		return c.Put(ctx, key, harness.OpOptionsOf(ctx).Pad(op.Arg.String()))
+		return c.Put(ctx, key, encode(ctx, key, op.Arg))
 	case history.Delete:
 		return c.Delete(ctx, key)
 	case history.CAS:

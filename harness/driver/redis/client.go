@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
@@ -233,7 +234,7 @@ func asText(reply any, err error) (string, error) {
 	}
 	text, err := redigo.String(reply, nil)
 	if err == nil && text == "" {
-		text = `""`
+		text = kv.EmptyValue
 	}
 	return text, err
 }

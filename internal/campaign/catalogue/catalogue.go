@@ -11,12 +11,15 @@
 //	worlds       Where it runs: sim, program or real-time. The default is everywhere.
 //	in           The keys that have other values in one of those worlds.
 //	extra-nodes  The cluster has two nodes more than N, if the subject permits that.
+//	bare         The cluster has the smallest quorums that the rules of the promises cover, so no replica hides a loss.
+//	options      Each option of the subject has its lowest or its highest value, or else its first or its last.
 //	steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
 //	               inject A or B [or none] [as NAME]   begins the first possible fault; later turns prefer the next
 //	               briefly A or B [or none]            also heals it at once
 //	               heal [NAME]                         heals one fault, or all; the end of the steps does so too
 //	               await CONDITION, sleep DURATION     between two changes, the conditions come first
 //	               sleep N timeouts                    that many operation timeouts
+//	               for each action: [STEP...]          repeats those steps, in which action stands for each in turn
 //	             A run counts only if its conditions were met, and each fault without "or none" took effect.
 //	             Periodic faults race with the store on purpose, so a scenario with those has rows or tracks instead.
 //	repeat       In real time, steps occur half as often.
@@ -68,6 +71,8 @@ type Entry struct {
 	Survivable bool
 	ExtraNodes bool
 	FullLength bool
+	Options    Extreme
+	Bare       bool
 
 	Weight   int
 	Optional bool
@@ -85,6 +90,14 @@ const (
 	Compaction Procedure = "compaction"
 	Recovery   Procedure = "recovery"
 	Failover   Procedure = "failover" // includes the former leader's catch-up
+)
+
+// Extreme is an end of the values that a subject declares for an option.
+type Extreme string
+
+const (
+	Lowest  Extreme = "lowest"
+	Highest Extreme = "highest"
 )
 
 // A Shape restricts a scenario to subjects of some size. The zero value allows all.
@@ -121,6 +134,9 @@ func (e *Entry) Chosen() bool { return e.Own || e.Named }
 
 // HasSteps reports whether the faults of the entry's runs are steps.
 func (e *Entry) HasSteps() bool { return e.Steps != nil || e.Walks > 0 }
+
+// AwaitsProbe reports whether the entry has no run until an optional probe has ended.
+func (e *Entry) AwaitsProbe() bool { return e.Sites != "" || slices.Contains(e.Needs, ValuesFlag) }
 
 // Exposes reports whether the entry is aimed at a claim.
 func (e *Entry) Exposes(c checkers.Claim) bool {

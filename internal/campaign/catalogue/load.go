@@ -19,10 +19,13 @@ import (
 // OptionsFlag lists the subject's variations and options.
 const OptionsFlag = "with"
 
+// ValuesFlag lists unusual forms of values.
+const ValuesFlag = "values"
+
 // Parameters are the flags that a hunt varies, and that the load of a user's scenario may have.
 var Parameters = []string{
 	"nodes", "n", "clients", "keys", "skew", "reads", "deletes", "speculate", "move-every", OptionsFlag, "freeze",
-	"tail-delay", "faster", "backlog", "rate", "burst", "preempt", "large-values", "quiet-checks", "duration",
+	"tail-delay", "faster", "backlog", "rate", "burst", "preempt", "large-values", "quiet-checks", "duration", ValuesFlag,
 }
 
 func (e *Entry) validateLoad() error {

@@ -56,6 +56,20 @@ first:
   - unacknowledged-leader
   - failover-after-catch-up
   - divergent-majority
+  - graceful-stops
+  - each-action
+  - actions-without-redundancy
+  - aged-without-redundancy
+  - aged-cluster
+  - unusual-values
+  - large-values
+  - hot-deletes
+  - lowest-options
+  - highest-options
+  - interrupted-actions
+  - changing-members
+  - interrupted-changes
+  - crash-after-changes
 
 # The scenarios that only later rounds have time for.
 later:

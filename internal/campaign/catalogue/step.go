@@ -26,10 +26,18 @@ type Step struct {
 	Sleep      time.Duration
 	// Timeouts is a sleep of that many operation timeouts, which the caller of Compile has to convert.
 	Timeouts int
+	// PerAction are steps that the caller of Compile has to repeat for each action of the subject.
+	PerAction []Step
 }
 
 // UnmarshalYAML implements [yaml.Unmarshaler].
 func (s *Step) UnmarshalYAML(n *yaml.Node) (err error) {
+	if n.Kind == yaml.MappingNode {
+		return n.Decode(&struct {
+			Steps *[]Step `yaml:"for each action"`
+		}{&s.PerAction})
+	}
+
 	*s, err = ParseStep(n.Value)
 	return err
 }

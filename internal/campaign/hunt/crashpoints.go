@@ -69,7 +69,7 @@ func (h *hunter) newCrashSteps(block int) *crashSteps {
 			options := h.Run
 			options.CrashPoints = r
 			o, out := h.observeWith(ctx, planner.Run{Spec: h.economize(spec)}, options)
-			h.excuseSingleNode(o)
+			h.excuseSmallCluster(o)
 			o.planned.Entry = &catalogue.Entry{Name: crashPointsName}
 			if r != nil || o.failure != nil { // the coverage counts the others, as states
 				s.ran(o)

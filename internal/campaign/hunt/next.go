@@ -79,19 +79,25 @@ func (h *hunter) try(ctx context.Context, number int, slot planner.Slot, from le
 		o = h.observe(ctx, run)
 	}
 	o.slot = slot
-	h.excuseSingleNode(o)
+	h.excuseSmallCluster(o)
 	return o
 }
 
-// excuseSingleNode removes the failed start of a run for which only a scenario has asked for one node.
-func (h *hunter) excuseSingleNode(o *observation) {
-	if f := o.failure; f == nil || f.start == nil || o.test.Nodes != 1 || h.plan.Main().Calm.Nodes == 1 {
+// excuseSmallCluster removes the failed start of a run for which only a scenario has asked for one node, or for smaller
+// quorums.
+func (h *hunter) excuseSmallCluster(o *observation) {
+	single := o.test.Nodes == 1 && h.plan.Main().Calm.Nodes > 1
+	bare := o.planned.Entry != nil && o.planned.Entry.Bare
+	if o.failure == nil || o.failure.start == nil || !(single || bare) {
 		return
 	}
 
 	o.failure = nil
 	o.unstarted = true
 	o.idle = "the system does not start with one node"
+	if bare {
+		o.idle = "the system does not start with these quorums"
+	}
 	o.run.Findings = nil
 	o.run.Untested = o.idle
 }

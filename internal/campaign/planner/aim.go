@@ -18,7 +18,7 @@ func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 
 	a := r.fitter(round, can)
 	for i, e := range catalogue.FirstRound(r.Spec.World) {
-		if !r.includes(e) || (can.onlySites && e.Sites == "") {
+		if !r.includes(e) || (can.onlyProbed && !e.AwaitsProbe()) {
 			continue
 		}
 
@@ -55,7 +55,7 @@ func (r *Request) laterRound(round int, can Abilities) (runs []Run) {
 		slot := q.Slot(round*len(q.round) + i)
 		seed := r.Spec.Seed + uint64(round)*seedsPerRound + uint64(seedsPerEntry+i*seedsPerWalk)
 		run, err := q.draw(slot, seed, func(topic) Abilities { return can })
-		if err == nil && (!can.onlySites || run.step != "") {
+		if err == nil && (!can.onlyProbed || run.Entry.AwaitsProbe()) {
 			runs = append(runs, run)
 		}
 	}
@@ -66,5 +66,6 @@ func (r *Request) laterRound(round int, can Abilities) (runs []Run) {
 func (r *Request) Expect(l *ledger.Ledger, runs []Run) {
 	for _, run := range runs {
 		l.Plan(run.series, ledger.Plan{Obstacle: r.Limit})
+		r.expectDeclared(l, &run)
 	}
 }

@@ -23,6 +23,7 @@ type fitter struct {
 	wanted []checkers.Claim // those that it names, or else all promises
 	// lenient fits a scenario even without the load that it needs.
 	lenient bool
+	flags   string // in which Spec differs from that of the user's request
 
 	// Only later rounds have the following.
 	space   *Space
@@ -57,6 +58,11 @@ func (r *Request) fitter(turn int, can Abilities) fitter {
 // fit returns the run of a scenario with all possible faults, and runs with fewer for the promises that those suspend.
 // step is the site that they are aimed at, or "". The error says why there is no run.
 func (a *fitter) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run, err error) {
+	if e.Bare {
+		if a, err = a.withLeastRedundancy(); err != nil {
+			return nil, err
+		}
+	}
 	if err := a.checkSubject(e); err != nil {
 		return nil, err
 	}
@@ -97,6 +103,8 @@ func (a *fitter) checkSubject(e *catalogue.Entry) error {
 		return errors.New("the setting does not declare that it survives a faulty node")
 	case e.Frozen && !a.space.mayFreeze(e):
 		return errors.New("progresses is neither promised nor requested")
+	case e.Options != "" && (a.Spec.With != "" || optionsOf(a.Spec, false).values == nil):
+		return errors.New("it has no option to set")
 	case e.Named:
 		return nil
 	}
@@ -138,6 +146,9 @@ func (a *fitter) attack(loaded *Run, promise checkers.Claim) (run Run, promised 
 		return run, nil, a.freeze(e, &run.Spec)
 	}
 
+	if e.Bare {
+		run.unsupported = whyNotStarted
+	}
 	run.mayStall = needsEveryNode(loaded.Spec)
 	run.Spec.Claims = a.claims(e, &m)
 	if !slices.ContainsFunc(run.Spec.Claims, e.Exposes) {

@@ -14,7 +14,9 @@ import (
 // related has the kinds of fault that aimed runs add if nobody chose faults, each with the default kinds that it
 // resembles. A setting that rules out those, or excepts them from a promise, does so for the added kind too:
 // its author had no reason to mention a fault that ordinary runs lack.
-var related = map[string][]string{"link": {"partition"}, "disk": {"power", "kill"}, "clock": nil}
+var related = map[string][]string{
+	"link": {"partition"}, "disk": {"power", "kill"}, "clock": nil, "join": nil, "leave": nil, "replace": {"kill"},
+}
 
 // anyClaim asks for faults whichever promises they suspend.
 const anyClaim checkers.Claim = ""
@@ -180,7 +182,9 @@ func (a *fitter) originsOf(f nemesis.Spec) (origins []nemesis.Spec, permitted bo
 		}
 		origins = append(origins, whole...)
 	}
-	return origins, added && a.AnyFault && experiment.CheckDefault(a.Spec, f) == nil
+
+	losesDisk := f.Reconfigures() && f.Variant == "lost" // No promise covers that unless it says so.
+	return origins, added && !losesDisk && a.AnyFault && experiment.CheckDefault(a.Spec, f) == nil
 }
 
 // wholeKind returns the faults of the request that stand for a whole kind: the kind itself, or all its variants that

@@ -18,7 +18,7 @@ import (
 
 // load returns a run without faults, with the values of a scenario that the user and the subject permit.
 func (a *fitter) load(e *catalogue.Entry, seed uint64) (Run, error) {
-	run := Run{Spec: withFaults(a.Spec, nil), Entry: e}
+	run := Run{Spec: withFaults(a.Spec, nil), Entry: e, Flags: a.flags}
 	s := &run.Spec
 	s.Seed = seed
 	s.Sampled = true
@@ -92,6 +92,12 @@ func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 	for flag, own := range e.Load {
 		values[flag] = own
 	}
+	if e.Options != "" {
+		values[catalogue.OptionsFlag] = []string{optionsOf(a.Spec, false).extreme(e.Options)}
+	}
+	if e.Aimed() && e.AwaitsProbe() && e.Sites == "" {
+		values[catalogue.ValuesFlag] = []string{a.intactForms()}
+	}
 	return values
 }
 
@@ -113,7 +119,10 @@ func (a *fitter) checkUnset(e *catalogue.Entry, s *experiment.Spec, flag string)
 	if e.Own && e.Load[flag] != nil && a.permits(flag) && a.space.hasParameter(flag) {
 		return fmt.Errorf("the subject accepts no value of --%s among %s", flag, strings.Join(e.Load[flag], ", "))
 	}
-	if slices.Contains(e.Needs, flag) && !a.lenient && !slices.ContainsFunc(e.Load[flag], isSet) {
+
+	// The probes name what the subject lacks, which no other choice of the user would change.
+	excused := a.lenient && !slices.Contains([]string{"deletes", "large-values", catalogue.ValuesFlag}, flag)
+	if slices.Contains(e.Needs, flag) && !excused && !slices.ContainsFunc(e.Load[flag], isSet) {
 		return fmt.Errorf("it cannot set --%s", flag)
 	}
 	return nil
@@ -125,7 +134,7 @@ func valueOf(s *experiment.Spec, flag string) string {
 
 // set gives a flag a value if that is permitted and valid.
 func (a *fitter) set(s *experiment.Spec, flag, value string) bool {
-	if !a.permits(flag) {
+	if !a.permits(flag) || (flag == catalogue.ValuesFlag && value == "") {
 		return false
 	}
 	if flag == "nodes" && strings.HasPrefix(value, "+") {
@@ -163,6 +172,8 @@ func (a *fitter) moderate(s *experiment.Spec, flag string) {
 		s.SetDuration(max(s.Duration(), setting.Duration, s.LeastDuration()))
 	case flag == "tail-delay" && a.exceptsPartitions():
 		s.TailDelay = min(s.TailDelay, s.OpTimeout/4)
+	case flag == "large-values":
+		s.LargeValues = affordableLargeValues(s)
 	case flag == "clients" && a.inRealTime():
 		s.Clients = max(min(s.Clients, mostRealClients), s.Nodes)
 	case flag == "clients":

@@ -21,7 +21,7 @@ var errNoFirstFault = errors.New("its first fault is not available")
 // addSteps adds the steps of a scenario.
 func (c *chooser) addSteps() error {
 	e, calm := c.run.Entry, c.mix
-	steps := e.Steps
+	steps := c.forEachAction(e.Steps)
 	if e.Walks > 0 {
 		steps = catalogue.Walk(c.run.Spec.Seed, nemesis.LimitOf(c.listed) != nemesis.Limit{})
 	}
@@ -92,6 +92,8 @@ func (c *chooser) followSteps(steps []catalogue.Step) error {
 func (c *chooser) addStep(wanted nemesis.Spec) catalogue.Pattern {
 	if c.run.step != "" {
 		wanted.Options = atSite(wanted.Options, c.run.step)
+	} else if !c.general && wanted.Has(catalogue.AllFiles) {
+		wanted.Options = atSite(wanted.Options, c.newFile())
 	}
 	faults, origins, ok := c.permit(wanted)
 	// A fault that the user has restricted stands in for that of the scenario, but it cannot be a step.
@@ -104,6 +106,16 @@ func (c *chooser) addStep(wanted nemesis.Spec) catalogue.Pattern {
 		return nil
 	}
 	return faults
+}
+
+// newFile returns a site at which a compaction creates a file, or "*" if none is known. The steps of a run take turns.
+func (c *chooser) newFile() string {
+	sites := c.learned(topic(catalogue.Compaction)).Steps[catalogue.Compaction]
+	sites = slices.DeleteFunc(slices.Clone(sites), func(s harness.Site) bool { return !isAt(s, harness.AfterCreate) })
+	if len(sites) == 0 {
+		return "*"
+	}
+	return sites[(c.turn+len(c.faults))%len(sites)].Name
 }
 
 // numberInSite matches what stands for a number in the name of a site.

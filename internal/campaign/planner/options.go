@@ -10,6 +10,7 @@ import (
 
 	"github.com/docker/go-units"
 
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -90,10 +91,18 @@ func (w *Space) DrawOptions(rng *rand.Rand) string {
 
 // LowestOptions returns the value of --with that has each option whose values have an order, at its lowest.
 func (w *Space) LowestOptions() string {
+	unordered := func(values optionlist.List) bool { return !isOrdered(values) }
+	return options{values: slices.DeleteFunc(slices.Clone(w.options.values), unordered)}.extreme(catalogue.Lowest)
+}
+
+// extreme returns the value of --with that has each option at one end of its values.
+func (o options) extreme(end catalogue.Extreme) string {
 	var list optionlist.List
-	for _, values := range w.options.values {
-		if isOrdered(values) {
+	for _, values := range o.values {
+		if end == catalogue.Lowest {
 			list = append(list, values[0])
+		} else {
+			list = append(list, values[len(values)-1])
 		}
 	}
 	return list.String()

@@ -39,11 +39,11 @@ func (p *Plan) precedesOpening(run *Run) bool {
 	return p.aimsFirst() && (run.Entry.Early || p.blocksRounds(run))
 }
 
-// addSiteRuns completes the queued rounds with the runs that a later probe has made possible.
-func (p *Plan) addSiteRuns() {
+// addProbedRuns completes the queued rounds with the runs that a later probe has made possible.
+func (p *Plan) addProbedRuns() {
 	can := p.shared.can
 	can.refuted = p.refuted
-	can.onlySites = true
+	can.onlyProbed = true
 	for round := range min(p.rounds, p.Rounds) {
 		p.enqueue(p.Aim(new(ledger.Ledger), round, can), round)
 	}

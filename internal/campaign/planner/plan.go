@@ -221,7 +221,7 @@ func (p *Plan) learn(run *Run, r *Result) {
 
 	for _, other := range p.shared.plans {
 		if run.IsProbe() && !p.blocksRounds(run) {
-			other.addSiteRuns()
+			other.addProbedRuns()
 		}
 		other.addRounds()
 	}

@@ -24,8 +24,10 @@ type Abilities struct {
 	failover    time.Duration // how long writes stall when the leader is isolated; 0 if that is unknown
 	fileClasses []string      // a pattern for each class of files that the nodes write
 
-	refuted   []checkers.Claim // unpromised claims that need no further counterexample
-	onlySites bool             // selects the entries that depend on Steps
+	values []string // the forms that the store returns intact
+
+	refuted    []checkers.Claim // unpromised claims that need no further counterexample
+	onlyProbed bool             // selects the entries that await a probe
 }
 
 // The size of a probe.
@@ -58,6 +60,7 @@ func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 
 	general := len(p.runs)
 	p.probeSteps("")
+	p.probeValues()
 	for _, run := range p.runs[general:] {
 		run.Entry.Optional = true // as are the entries that need them
 	}
@@ -70,15 +73,19 @@ func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
 
 // probeBasics plans the probes on which all other runs depend.
 func (p *prober) probeBasics() {
-	calm := withFaults(p.Spec, nil)
-	calm.Keys = 1
-	calm.ColdKeys = false
-	calm.Burst = 0
-	calm.Rate = min(cmp.Or(calm.Rate, probeRate), probeRate)
-	calm.SetDuration(time.Duration(probeOps / calm.Rate * float64(time.Second)))
+	p.probeDeletes(p.calm())
+	p.probeSize(p.calm())
+}
 
-	p.probeDeletes(calm)
-	p.probeSize(calm)
+// calm returns a short run on one key, without faults.
+func (p *prober) calm() experiment.Spec {
+	s := withFaults(p.Spec, nil)
+	s.Keys = 1
+	s.ColdKeys = false
+	s.Burst = 0
+	s.Rate = min(cmp.Or(s.Rate, probeRate), probeRate)
+	s.SetDuration(time.Duration(probeOps / s.Rate * float64(time.Second)))
+	return s
 }
 
 // add plans a probe, which checks the same claims as an aimed run with its faults.

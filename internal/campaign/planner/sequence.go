@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -62,7 +63,7 @@ func Explore(r Request) (*Sequence, error) {
 		return nil, err
 	}
 
-	q := newSequence(main, r.Scenarios, Abilities{Deletes: r.Spec.Subject.Deletes})
+	q := newSequence(main, r.Scenarios, Abilities{Deletes: r.Spec.Subject.Deletes, values: []string{string(valueform.Binary)}})
 	if _, err := q.sample(Slot{scenario: q.random}, main); err != nil {
 		return nil, fmt.Errorf("no valid run can be generated: %w", err)
 	}

@@ -25,6 +25,7 @@ const (
 	basics    topic = "basics"
 	elections topic = "elections"
 	files     topic = "files"
+	forms     topic = "forms"
 )
 
 // A Study is the probes for one topic of a [Sequence]. They are made when a run first needs them, because on a large
@@ -54,6 +55,8 @@ func (q *Sequence) study(ctx context.Context, of topic) *Study {
 			p.probeElection(w)
 		case files:
 			p.probeFiles(w)
+		case forms:
+			p.probeValues()
 		default:
 			p.probeSteps(catalogue.Procedure(of))
 		}
@@ -65,6 +68,14 @@ func (q *Sequence) study(ctx context.Context, of topic) *Study {
 		q.expectSteps(s, catalogue.Procedure(of))
 	})
 	return s
+}
+
+// learned returns what the probes of a topic have found. The first round has made them all in advance.
+func (a *fitter) learned(of topic) Abilities {
+	if a.consult == nil {
+		return a.can
+	}
+	return a.consult(of)
 }
 
 // expectSteps replaces the scenarios of a procedure in the ledger by their runs at each site.

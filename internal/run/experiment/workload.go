@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -37,6 +39,9 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		Speculate: s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 		ColdKeys: s.ColdKeys,
 	})
+	if forms, _ := valueform.Parse(s.Values); forms != nil { // checkLoad reports the error.
+		storeInForms(&made.Workload, forms, keys+s.Keys)
+	}
 	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {
 		made.Type = typeOfModel(w)
 	}
@@ -156,6 +161,10 @@ func (d *deployment) maxValueSize() int {
 // checkLoad rejects load parameters that the workload would ignore.
 func (d *deployment) checkLoad() error {
 	s, w := &d.given, &d.workload
+	if _, err := valueform.Parse(s.Values); err != nil {
+		return fmt.Errorf("--values: %w", err)
+	}
+
 	reread, err := workloads.ParseReread(s.Reread)
 	switch {
 	case err != nil:
@@ -180,6 +189,10 @@ func (d *deployment) checkLoad() error {
 			largestValue, d.maxValueSize())
 	case s.LargeValues > 0 && w.Name != "register":
 		return fmt.Errorf("workload %s cannot pad its values: omit --large-values, or use the workload register", w.Name)
+	case s.Values != "" && w.Name != "register":
+		return fmt.Errorf("workload %s has only numbers as values: omit --values, or use the workload register", w.Name)
+	case strings.Contains(s.Values, string(valueform.Empty)) && s.WriteOnce == 0:
+		return errors.New("only keys that are written once get empty values: raise --write-once")
 	case s.Burst > 1 && s.Rate == 0:
 		return errors.New("--burst multiplies the rate, which is unlimited: set --rate, or omit --burst")
 	case s.Reads+s.Deletes >= 1:

@@ -373,6 +373,7 @@ func testFacts(run *rundir.Run) []fact {
 	if t.LargeValues > 0 {
 		add("values near the size limit", "%d", t.LargeValues)
 	}
+	text("values", t.Values)
 	if t.QuietChecks {
 		add("quiet checks", "after each heal")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // Driver implements the methods of postgres.Driver and mysql.Driver.
@@ -194,7 +195,7 @@ func (d *Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys [
 	}
 	replicas := make([]harness.Replica, len(keys))
 	for i, key := range keys {
-		kv.Held(&replicas[i], valueOf(cells[key]))
+		kv.Held(&replicas[i], valueform.Plain(key, valueOf(cells[key])))
 	}
 	return replicas, nil
 }
@@ -211,7 +212,7 @@ func valueOf(cells []*string) string {
 	text := *cells[0]
 	switch {
 	case text == "":
-		return "(empty)"
+		return kv.EmptyValue
 	case text[0] == '{' && text[len(text)-1] == '}':
 		return "[" + text[1:len(text)-1] + "]"
 	}

@@ -41,3 +41,59 @@
   load: {nodes: [7], n: [3], keys: [1], clients: [8], reads: [0.1], move-every: [0], rate: [300], tail-delay: [0]}
   frozen: true
   weight: 3
+
+- name: hot-deletes
+  doc: Deletes and writes of one key follow each other within a round trip.
+  exposes: [linearizable]
+  worlds: [program, real-time]
+  optional: true
+  steps:
+    - await 150-writes
+    - inject link:delay:part=left:20ms or pause:part=left or kill:quick
+    - await 50-writes
+  load: {duration: 1.2s, rate: 800, keys: 1, clients: 12, reads: 0.6, deletes: 0.15}
+  needs: [deletes]
+
+# The following send their values through a catch-up, a compaction and a restart.
+- &unusual-values
+  name: unusual-values
+  doc: Values are empty or binary, as far as the store returns them intact without faults.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  steps: &catch-up-and-restart
+    - await 20-writes
+    - inject partition:one:part=right or kill:part=right or none
+    - await 230-writes
+    - heal
+    - await agreed
+    - briefly kill:all or power:all
+    - await read-back
+  load: {rate: 80, keys: 20, reads: 0.2, deletes: 0.05, values: "empty,binary"}
+  needs: [values]
+
+- <<: *unusual-values
+  name: large-values
+  doc: Values approach the declared limit while a node is away, and it then has to catch up.
+  steps:
+    - inject kill:part=right or partition:one:part=right or none
+    - sleep 4s
+    - heal
+    - await agreed
+    - briefly kill:all or power:all
+    - await read-back
+  load: {rate: 20, keys: 60, reads: 0.2, large-values: 40}
+  needs: [large-values]
+
+- &lowest-options
+  <<: *unusual-values
+  name: lowest-options
+  doc: Every option of the server has its lowest value.
+  options: lowest
+  load: {rate: 40, keys: 30, reads: 0.2, deletes: 0.15}
+  needs: []
+
+- <<: *lowest-options
+  name: highest-options
+  doc: Every option of the server has its highest value.
+  options: highest

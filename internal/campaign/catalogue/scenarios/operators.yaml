@@ -129,3 +129,96 @@
     - [disk:slow:all:15ms@throughout]
   load: {keys: [16], skew: [0], reads: [0.75, 0.9], nodes: [4], n: [3], clients: [24], with: [no-anti-entropy]}
   weight: 3
+
+# The following are derived from what a subject declares. Each thing happens alone, interrupted, and before a crash.
+
+- &each-action
+  name: each-action
+  doc: Each operator action runs several times in the same processes, and finally before a crash of all nodes.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  steps:
+    - await 40-writes
+    - &alone {for each action: [briefly action or none, sleep 1.5s]}
+    - *alone
+    - *alone
+    - *alone
+    - await read-back
+    - for each action: [briefly action or none, sleep 1.5s, briefly power:all or kill:all or none, await read-back]
+  load: {rate: 15, burst: 3, keys: 80, reads: 0.2, deletes: 0.1}
+
+- <<: *each-action
+  name: actions-without-redundancy
+  doc: The same happens with the smallest quorums that the promises cover, so that no replica hides a loss.
+  bare: true
+
+- name: interrupted-actions
+  doc: The nodes crash during each operator action. The operator repeats it, and a node is then cut off.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  steps:
+    - await 40-writes
+    - for each action:
+        - inject action or none
+        - await underway
+        - briefly kill:all or power:all or none
+        - heal
+        - await serving
+        - briefly action or none
+        - inject partition:one or none
+        - sleep 1s
+        - heal
+        - await read-back
+  load: {rate: 40, keys: 60, reads: 0.2, deletes: 0.1}
+
+- &changing-members
+  name: changing-members
+  doc: A node joins, one leaves and one is replaced, without other faults.
+  exposes: everything
+  optional: true
+  faults:
+    - [join@0s-2s]
+    - [leave@3s-5s]
+    - [replace:live@6s-8s]
+  load: {duration: 16s, rate: 40, keys: 60, reads: 0.3, deletes: 0.1}
+
+- <<: *changing-members
+  name: interrupted-changes
+  doc: Nodes are cut off while the members change.
+  faults:
+    - [join@0s-2s]
+    - [leave@3s-5s]
+    - [replace:live@6s-8s]
+    - [partition:one@1.5s]
+
+- <<: *changing-members
+  name: crash-after-changes
+  doc: All nodes crash after each change of the members.
+  faults:
+    - [join@0s-1s]
+    - [kill:all@2s-2.2s]
+    - [leave@3.5s-4.5s]
+    - [kill:all@5.5s-5.7s]
+    - [replace:live@7s-8s]
+    - [power:all@9s-9.2s, kill:all@9s-9.2s]
+
+- name: graceful-stops
+  doc: The nodes are stopped gracefully, first in turn and then together. One of them then crashes after its restart.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  steps:
+    - await 20-writes
+    - briefly kill:stop:part=lead
+    - await serving
+    - briefly kill:stop:part=left or none
+    - await serving
+    - briefly kill:stop:part=right or none
+    - await 20-writes
+    - briefly power:part=lead or kill:part=lead
+    - await agreed
+    - briefly kill:stop:all
+    - await read-back
+  load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}

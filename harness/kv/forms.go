@@ -1,0 +1,27 @@
+package kv
+
+import (
+	"context"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
+)
+
+// EmptyValue is what [Store.Get] returns for a key whose value is empty, since "" means that the key is absent.
+const EmptyValue = valueform.EmptyText
+
+// encode returns what a write stores. The number comes last, so that a truncated value is garbled.
+func encode(ctx context.Context, key string, number history.Value) string {
+	text := number.String()
+	switch {
+	case valueform.Empty.Has(key) && number == 0:
+		return ""
+	case valueform.Binary.Has(key):
+		text = valueform.AllBytes + text
+	}
+
+	padding := max(0, harness.OpOptionsOf(ctx).Size-len(text))
+	return strings.Repeat(" ", padding) + text
+}

@@ -1,0 +1,96 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// A store has to keep whatever it accepts, but it need not accept every value. So aimed runs use only the forms that
+// the store returns intact without faults, and only the sizes that it declares.
+
+// probeValues plans a probe for each form of values.
+func (p *prober) probeValues() {
+	if p.world().StateMachines || p.pins(catalogue.ValuesFlag) {
+		return
+	}
+
+	for _, form := range valueform.All {
+		s := p.calm()
+		s.Values = string(form)
+		s.Keys = 20 // Some are then read while they are absent, which must not look like an empty value.
+		s.WriteOnce = 0.5
+		if s.Validate() != nil {
+			return
+		}
+
+		entry := probeEntry(s.Values+"-probe", "Clients write and read "+s.Values+" values, without faults.")
+		learn := func(r *Result) {
+			if p.has(s.Values+" values", r) {
+				p.can.values = append(p.can.values, s.Values)
+			}
+		}
+		p.add(Run{Spec: s, Entry: entry, unsupported: whyNotIntact, Learn: learn})
+	}
+
+	if maxValueSize(&p.Spec) == 0 {
+		p.lacks("large values", "the subject declares no max-value-size")
+	}
+}
+
+// whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.
+func whyNotIntact(r *Result) string {
+	const obstacle = "the store did not return them intact in a run without faults"
+	if r.Err != nil || len(r.Findings) > 0 {
+		return obstacle
+	}
+
+	run := r.Outcome.Run
+	balance := 0 // of the acknowledged writes over the others
+	for _, op := range run.History.Ops {
+		unusual := op.F == history.Write && (op.Arg == 0 || r.Spec.Values == string(valueform.Binary))
+		switch {
+		case op.F == history.Read && op.Outcome == history.OK && (op.Out == history.Garbage || op.Out == 0):
+			return obstacle
+		case unusual && op.Outcome == history.OK:
+			balance++
+		case unusual:
+			balance--
+		}
+	}
+
+	if balance <= 0 {
+		return "the store did not accept them in a run without faults"
+	}
+	if slices.ContainsFunc(slices.Concat(run.Replicas...), func(x harness.Replica) bool { return x.Garbled() }) {
+		return obstacle
+	}
+	return ""
+}
+
+// intactForms returns a value of --values with the forms that the probes have found, in a fixed order.
+func (a *fitter) intactForms() string {
+	return strings.Join(slices.Sorted(slices.Values(a.learned(forms).values)), ",")
+}
+
+// largeBytes bounds the large values of an aimed run, because simulating a server's copies of them is slow.
+const largeBytes = 4 << 20
+
+// affordableLargeValues reduces the number of large values of a run. It keeps a few, however large they are.
+func affordableLargeValues(s *experiment.Spec) int {
+	return min(s.LargeValues, max(2, largeBytes/max(1, maxValueSize(s))))
+}
+
+// maxValueSize returns the size limit that a subject declares, or 0.
+func maxValueSize(s *experiment.Spec) int {
+	d, _ := s.Deployed() // An invalid spec is rejected later.
+	if limited, ok := d.System.(harness.SizeLimited); ok {
+		return limited.MaxValueSize()
+	}
+	return 0
+}

@@ -1,0 +1,65 @@
+// Package valueform defines the unusual forms in which the values of registers may be stored.
+//
+// A history has only numbers. The name of a key says how they are stored, so every client and every inspection of a
+// replica can decode them without shared state.
+package valueform
+
+import (
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// A Form is a way to store the numbers of a key.
+type Form string
+
+const (
+	// Empty stores 0 as a value without bytes.
+	Empty Form = "empty"
+	// Binary stores [AllBytes] before each number.
+	Binary Form = "binary"
+)
+
+// All lists the forms.
+var All = []Form{Empty, Binary}
+
+// EmptyText is what drivers return for an empty value.
+const EmptyText = `""`
+
+// AllBytes has each byte once, in ascending order.
+var AllBytes = func() string {
+	all := make([]byte, 256)
+	for i := range all {
+		all[i] = byte(i)
+	}
+	return string(all)
+}()
+
+// Parse parses a list such as "empty,binary".
+func Parse(list string) (forms []Form, err error) {
+	for name := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
+		if form := Form(name); form != Empty && form != Binary {
+			return nil, textfmt.Unknown("form of values", name, []string{string(Empty), string(Binary)})
+		}
+		forms = append(forms, Form(name))
+	}
+	return forms, nil
+}
+
+// Suffix ends the names of the keys that have the form.
+func (f Form) Suffix() string { return "-as-" + string(f) }
+
+// Has reports whether a key has the form.
+func (f Form) Has(key string) bool { return strings.HasSuffix(key, f.Suffix()) }
+
+// Plain returns a stored text of a key as a decimal number. A text that is not in the key's form stays as it is.
+func Plain(key, text string) string {
+	if Empty.Has(key) && text == EmptyText {
+		return "0"
+	}
+
+	if number, ok := strings.CutPrefix(strings.TrimLeft(text, " "), AllBytes); ok && number != "" && Binary.Has(key) {
+		return number
+	}
+	return text
+}
