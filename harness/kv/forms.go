@@ -14,14 +14,11 @@ const EmptyValue = valueform.EmptyText
 
 // encode returns what a write stores. The number comes last, so that a truncated value is garbled.
 func encode(ctx context.Context, key string, number history.Value) string {
-	text := number.String()
-	switch {
-	case valueform.Empty.Has(key) && number == 0:
+	if number == 0 && valueform.Empty.Has(key) {
 		return ""
-	case valueform.Binary.Has(key):
-		text = valueform.AllBytes + text
 	}
 
+	text := valueform.Prefix(key) + number.String()
 	padding := max(0, harness.OpOptionsOf(ctx).Size-len(text))
 	return strings.Repeat(" ", padding) + text
 }

@@ -98,7 +98,7 @@ type Plan struct {
 	Speculate bool `json:"speculate,omitempty"`
 	// LargeValues is how many writes approach the system's size limit; see harness.LargeValues.
 	LargeValues int `json:"large_values,omitempty"`
-	// Values lists the unusual forms in which values are stored, "empty" and "binary"; "": they are decimal numbers.
+	// Values lists the unusual forms in which values are stored, as in "empty,binary"; "": as decimal numbers.
 	Values string `json:"values,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
 	MoveEvery int `json:"move_every,omitempty"`

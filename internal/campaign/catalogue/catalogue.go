@@ -12,6 +12,7 @@
 //	in           The keys that have other values in one of those worlds.
 //	extra-nodes  The cluster has two nodes more than N, if the subject permits that.
 //	bare         The cluster has the smallest quorums that the rules of the promises cover, so no replica hides a loss.
+//	needs        As in a user's file. An aimed scenario that needs values gets the forms that the probes have found.
 //	options      Each option of the subject has its lowest or its highest value, or else its first or its last.
 //	steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
 //	               inject A or B [or none] [as NAME]   begins the first possible fault; later turns prefer the next

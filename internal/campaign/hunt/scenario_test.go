@@ -89,7 +89,8 @@ func TestNamedScenarioWithStepsCanHold(t *testing.T) {
 }
 
 func TestFormerNameSelectsBothScenarios(t *testing.T) {
-	c := Config{Scenarios: "stalled-node,long-outage"}
+	var c Config
+	c.Scenarios = "stalled-node,long-outage"
 	c.Base.World = "program"
 	selected, err := c.scenarios()
 	require.NoError(t, err)

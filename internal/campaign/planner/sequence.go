@@ -63,7 +63,7 @@ func Explore(r Request) (*Sequence, error) {
 		return nil, err
 	}
 
-	q := newSequence(main, r.Scenarios, Abilities{Deletes: r.Spec.Subject.Deletes, values: []string{string(valueform.Binary)}})
+	q := newSequence(main, r.Scenarios, Abilities{Deletes: r.Spec.Subject.Deletes, values: []string{string(valueform.Control)}})
 	if _, err := q.sample(Slot{scenario: q.random}, main); err != nil {
 		return nil, fmt.Errorf("no valid run can be generated: %w", err)
 	}

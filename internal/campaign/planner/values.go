@@ -16,31 +16,34 @@ import (
 
 // probeValues plans a probe for each form of values.
 func (p *prober) probeValues() {
-	if p.world().StateMachines || p.pins(catalogue.ValuesFlag) {
+	s := p.calm()
+	s.Values = string(valueform.Empty)
+	s.Keys = 20 // Some are then read while they are absent, which must not look like an empty value.
+	s.WriteOnce = 0.5
+	if p.world().StateMachines || p.pins(catalogue.ValuesFlag) || s.Validate() != nil {
 		return
 	}
 
-	for _, form := range valueform.All {
-		s := p.calm()
-		s.Values = string(form)
-		s.Keys = 20 // Some are then read while they are absent, which must not look like an empty value.
-		s.WriteOnce = 0.5
-		if s.Validate() != nil {
-			return
-		}
+	p.probeForm(s, valueform.Empty, "empty values")
+	p.probeForm(s, valueform.Control, "control characters")
 
-		entry := probeEntry(s.Values+"-probe", "Clients write and read "+s.Values+" values, without faults.")
-		learn := func(r *Result) {
-			if p.has(s.Values+" values", r) {
-				p.can.values = append(p.can.values, s.Values)
-			}
-		}
-		p.add(Run{Spec: s, Entry: entry, unsupported: whyNotIntact, Learn: learn})
+	// A store for texts may serve any bytes from memory, and then save them as JSON. A limit in bytes says that it is none.
+	if maxValueSize(&s) == 0 {
+		p.lacks("large or binary values", "the subject declares no max-value-size")
+		return
 	}
+	p.probeForm(s, valueform.Binary, "binary values")
+}
 
-	if maxValueSize(&p.Spec) == 0 {
-		p.lacks("large values", "the subject declares no max-value-size")
+func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string) {
+	s.Values = string(form)
+	entry := probeEntry(s.Values+"-probe", "Clients write and read "+feature+", without faults.")
+	learn := func(r *Result) {
+		if p.has(feature, r) {
+			p.can.values = append(p.can.values, s.Values)
+		}
 	}
+	p.add(Run{Spec: s, Entry: entry, unsupported: whyNotIntact, Learn: learn})
 }
 
 // whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.
@@ -53,7 +56,7 @@ func whyNotIntact(r *Result) string {
 	run := r.Outcome.Run
 	balance := 0 // of the acknowledged writes over the others
 	for _, op := range run.History.Ops {
-		unusual := op.F == history.Write && (op.Arg == 0 || r.Spec.Values == string(valueform.Binary))
+		unusual := op.F == history.Write && (op.Arg == 0 || r.Spec.Values != string(valueform.Empty))
 		switch {
 		case op.F == history.Read && op.Outcome == history.OK && (op.Out == history.Garbage || op.Out == 0):
 			return obstacle

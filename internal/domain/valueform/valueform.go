@@ -5,7 +5,9 @@
 package valueform
 
 import (
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
@@ -16,18 +18,19 @@ type Form string
 const (
 	// Empty stores 0 as a value without bytes.
 	Empty Form = "empty"
-	// Binary stores [AllBytes] before each number.
+	// Control stores each ASCII character, including NUL and the line breaks, before each number.
+	Control Form = "control"
+	// Binary stores each of the 256 bytes before each number, which is not valid UTF-8.
 	Binary Form = "binary"
 )
 
-// All lists the forms.
-var All = []Form{Empty, Binary}
+var names = []string{string(Empty), string(Control), string(Binary)}
 
 // EmptyText is what drivers return for an empty value.
 const EmptyText = `""`
 
-// AllBytes has each byte once, in ascending order.
-var AllBytes = func() string {
+// allBytes has each byte once, in ascending order.
+var allBytes = func() string {
 	all := make([]byte, 256)
 	for i := range all {
 		all[i] = byte(i)
@@ -38,8 +41,8 @@ var AllBytes = func() string {
 // Parse parses a list such as "empty,binary".
 func Parse(list string) (forms []Form, err error) {
 	for name := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
-		if form := Form(name); form != Empty && form != Binary {
-			return nil, textfmt.Unknown("form of values", name, []string{string(Empty), string(Binary)})
+		if !slices.Contains(names, name) {
+			return nil, textfmt.Unknown("form of values", name, names)
 		}
 		forms = append(forms, Form(name))
 	}
@@ -52,13 +55,25 @@ func (f Form) Suffix() string { return "-as-" + string(f) }
 // Has reports whether a key has the form.
 func (f Form) Has(key string) bool { return strings.HasSuffix(key, f.Suffix()) }
 
+// Prefix returns what is stored before each number of a key.
+func Prefix(key string) string {
+	switch {
+	case Control.Has(key):
+		return allBytes[:utf8.RuneSelf]
+	case Binary.Has(key):
+		return allBytes
+	}
+	return ""
+}
+
 // Plain returns a stored text of a key as a decimal number. A text that is not in the key's form stays as it is.
 func Plain(key, text string) string {
 	if Empty.Has(key) && text == EmptyText {
 		return "0"
 	}
 
-	if number, ok := strings.CutPrefix(strings.TrimLeft(text, " "), AllBytes); ok && number != "" && Binary.Has(key) {
+	prefix := Prefix(key)
+	if number, ok := strings.CutPrefix(strings.TrimLeft(text, " "), prefix); ok && prefix != "" && number != "" {
 		return number
 	}
 	return text

@@ -48,16 +48,15 @@
   worlds: [program, real-time]
   optional: true
   steps:
-    - await 150-writes
-    - inject link:delay:part=left:20ms or pause:part=left or kill:quick
-    - await 50-writes
-  load: {duration: 1.2s, rate: 800, keys: 1, clients: 12, reads: 0.6, deletes: 0.15}
+    - await 250-writes
+    - briefly pause:one or kill:one or partition:one or power:one
+  load: {rate: 40, burst: 20, keys: 1, clients: 12, reads: 0.6, deletes: 0.15}
   needs: [deletes]
 
 # The following send their values through a catch-up, a compaction and a restart.
 - &unusual-values
   name: unusual-values
-  doc: Values are empty or binary, as far as the store returns them intact without faults.
+  doc: Values are empty, binary or have control characters, as far as the store returns those intact without faults.
   exposes: everything
   worlds: [program, real-time]
   optional: true
@@ -69,7 +68,7 @@
     - await agreed
     - briefly kill:all or power:all
     - await read-back
-  load: {rate: 80, keys: 20, reads: 0.2, deletes: 0.05, values: "empty,binary"}
+  load: {rate: 80, keys: 20, reads: 0.2, deletes: 0.05, values: control}
   needs: [values]
 
 - <<: *unusual-values
@@ -82,7 +81,7 @@
     - await agreed
     - briefly kill:all or power:all
     - await read-back
-  load: {rate: 20, keys: 60, reads: 0.2, large-values: 40}
+  load: {rate: 20, keys: 200, reads: 0.1, large-values: 40}
   needs: [large-values]
 
 - &lowest-options
