@@ -130,16 +130,10 @@ func Usual(of *subject.Subject, world string) Config { return hunt.Usual(of, wor
 //	}
 type Entry = hunt.Entry
 
-// Expected counts the runs in which a log pattern appeared that should appear in some run, or in
-// which an assertion was satisfied. An assertion that must always hold counts whenever it is evaluated.
+// Expected counts the runs in which a log pattern appeared, or in which an assertion was satisfied. Its fields are
+// Pattern, Assertion (the kind, or empty for a log pattern) and Runs.
 //
-//	type Expected struct {
-//		// Pattern is the log pattern, or the message of the assertion.
-//		Pattern string `json:"pattern"`
-//		// Assertion is the kind of the assertion. It is empty for a log pattern.
-//		Assertion harness.AssertionKind `json:"assertion,omitempty"`
-//		Runs      int                   `json:"runs"`
-//	}
+//	type Expected = coverage.Expected
 type Expected = hunt.Expected
 
 // Failure is the first of the runs that broke a claim, or could not be made, for one cause.

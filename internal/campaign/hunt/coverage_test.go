@@ -21,7 +21,7 @@ func TestCoverageIsMergedAndSaved(t *testing.T) {
 	shards := inShards(t, small("abd", 4, 2), 2)
 	for i, runs := range [][][]uint64{{{1, 0, 0, 0, 1}, {1, 0, 0, 3, 1}}, {{1, 7, 0, 0, 1}}} {
 		for _, counts := range runs {
-			shards[i].coverage.add(&program.Cover{Blocks: blocks, Counts: counts})
+			shards[i].coverage.Add(&program.Cover{Blocks: blocks, Counts: counts})
 		}
 		dir := t.TempDir()
 		require.NoError(t, shards[i].Save(dir))

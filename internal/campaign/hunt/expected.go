@@ -4,42 +4,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
-// Expected counts the runs in which a log pattern appeared that should appear in some run, or in
-// which an assertion was satisfied. An assertion that must always hold counts whenever it is evaluated.
-type Expected struct {
-	// Pattern is the log pattern, or the message of the assertion.
-	Pattern string `json:"pattern"`
-	// Assertion is the kind of the assertion. It is empty for a log pattern.
-	Assertion harness.AssertionKind `json:"assertion,omitempty"`
-	Runs      int                   `json:"runs"`
-}
-
-// expectedIn counts one run.
-func expectedIn(a *harness.Account) (all []Expected) {
-	if a.Logs != nil {
-		for _, m := range a.Logs.Expect {
-			all = append(all, Expected{Pattern: m.Pattern, Runs: min(m.Lines, 1)})
-		}
-	}
-	if a.Assertions == nil {
-		return all
-	}
-	for _, x := range a.Assertions.All {
-		e := Expected{Pattern: x.Message, Assertion: x.Kind}
-		if x.Passed != nil || x.Violated() {
-			e.Runs = 1
-		}
-		if x.Kind != harness.AssertUnreachable {
-			all = append(all, e)
-		}
-	}
-	return all
-}
+// Expected counts the runs in which a log pattern appeared, or in which an assertion was satisfied. Its fields are
+// Pattern, Assertion (the kind, or empty for a log pattern) and Runs.
+type Expected = coverage.Expected
 
 func (t *Tally) addExpected(later []Expected) {
 	for _, x := range later {

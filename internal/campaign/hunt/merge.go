@@ -40,7 +40,7 @@ func Merge(shards ...*Report) (*Report, error) {
 			all.Notes = s.Notes
 		}
 		all.Lost, all.Interrupted = append(all.Lost, s.Lost...), all.Interrupted || s.Interrupted
-		all.coverage.merge(&s.coverage)
+		all.coverage.Merge(&s.coverage)
 		maps.Copy(all.corpus.Blocks, s.corpus.Blocks)
 		all.Blocks = append(all.Blocks, s.Blocks...)
 		for name, run := range s.Behaviours {

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -162,7 +163,7 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 		x.At -= out.Run.Start + int64(o.test.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
-	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account)
+	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out.Run.Account)
 	if o.run.Untested != "" {
 		o.idle, o.cause = o.run.Untested, cmp.Or(out.Result(checkers.Tested).Causes...)
 	}

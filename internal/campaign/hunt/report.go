@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -34,7 +35,7 @@ type Report struct {
 	evidence *ledger.Ledger
 	// demands has the obligations and omissions of a running hunt.
 	demands  ledger.Ledger
-	coverage coverage
+	coverage coverage.Code
 	corpus   savedCorpus
 }
 
@@ -109,7 +110,7 @@ func (r *Report) add(number int, o *observation) {
 	}
 	block.project(l.SumOf(o.run.Cell.Group, o.run.Cell.Name))
 	r.Behaviours.Add(number, o.behaviours...)
-	r.coverage.add(o.cover)
+	r.coverage.Add(o.cover)
 	o.cover = nil
 }
 

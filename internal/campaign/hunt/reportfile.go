@@ -80,7 +80,7 @@ func (r *Report) Save(dir string) error {
 		lines := func(w io.Writer) error { return json.NewEncoder(w).Encode(&r.coverage) }
 		err := errors.Join(
 			results.WriteFile(filepath.Join(dir, linesFile), lines),
-			results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.writeProfile))
+			results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.WriteProfile))
 		if err != nil {
 			return err
 		}
