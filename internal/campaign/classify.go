@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -38,12 +39,9 @@ func Classify(
 
 // LoggedPatterns returns the expected log patterns that a run matched. The outcome may be nil.
 func LoggedPatterns(out *trial.Outcome) (patterns []string) {
-	if out == nil || out.Run.Account == nil || out.Run.Account.Logs == nil {
-		return nil
-	}
-	for _, m := range out.Run.Account.Logs.Expect {
-		if m.Lines > 0 {
-			patterns = append(patterns, m.Pattern)
+	for _, x := range coverage.ExpectedIn(out) {
+		if x.Assertion == "" && x.Runs > 0 {
+			patterns = append(patterns, x.Pattern)
 		}
 	}
 	return patterns

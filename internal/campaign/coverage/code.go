@@ -21,12 +21,17 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
+// ProfileFile is the name of the profile for go tool cover.
+const ProfileFile = "coverage.out"
+
 // Code says which lines of the nodes' code were executed.
 type Code struct {
 	// Main is the directory of the main package, as in Files.
 	Main string `json:"main"`
 	// Files is keyed by the names of a build with -trimpath, and then by line.
 	Files map[string]map[int]bool `json:"files"`
+
+	functions map[function]extent // not stored, because a hunt reports packages
 
 	blocks   *instrument.Block // the first block of the programs to which executed refers
 	executed []bool
@@ -46,6 +51,7 @@ func (c *Code) Add(run *instrument.Cover) {
 			c.executed[i] = n > 0
 			c.mark(b.File, b.Line, n > 0)
 			c.mark(b.File, b.EndLine, n > 0)
+			c.markFunction(function{b.File, b.Package, b.Function}, extent{b.Line, b.EndLine, n > 0})
 			if b.Function == "main.main" {
 				c.Main = path.Dir(b.File)
 			}
@@ -74,6 +80,9 @@ func (c *Code) Merge(other *Code) {
 		for line, executed := range lines {
 			c.mark(file, line, executed)
 		}
+	}
+	for f, e := range other.functions {
+		c.markFunction(f, e)
 	}
 }
 

@@ -1,6 +1,11 @@
 package coverage
 
-import "github.com/assay-chaos/assay/harness"
+import (
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/trial"
+)
 
 // Expected counts the runs in which a log pattern appeared that should appear in some run, or in
 // which an assertion was satisfied. An assertion that must always hold counts whenever it is evaluated.
@@ -12,8 +17,13 @@ type Expected struct {
 	Runs      int                   `json:"runs"`
 }
 
-// ExpectedIn counts one run.
-func ExpectedIn(a *harness.Account) (all []Expected) {
+// ExpectedIn counts one run. The outcome may be nil.
+func ExpectedIn(out *trial.Outcome) (all []Expected) {
+	if out == nil || out.Run.Account == nil {
+		return nil
+	}
+
+	a := out.Run.Account
 	if a.Logs != nil {
 		for _, m := range a.Logs.Expect {
 			all = append(all, Expected{Pattern: m.Pattern, Runs: min(m.Lines, 1)})
@@ -32,4 +42,14 @@ func ExpectedIn(a *harness.Account) (all []Expected) {
 		}
 	}
 	return all
+}
+
+// ExpectLogs enters log patterns into a ledger, which names each as not tested until a run in any scope has logged it.
+func ExpectLogs(l *ledger.Ledger, counts []Expected) {
+	for _, x := range counts {
+		if x.Assertion == "" {
+			l.Plan(ledger.Part(ledger.Scope{}, ledger.LogPattern, "`"+textfmt.Printable(x.Pattern)+"`"),
+				ledger.Plan{Delegated: x.Runs > 0, Obstacle: "no node logged a matching line (log-expect)"})
+		}
+	}
 }

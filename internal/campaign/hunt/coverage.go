@@ -13,6 +13,9 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
+// CodeOf returns the code that a hunt has executed.
+func CodeOf(r *Report) *coverage.Code { return &r.coverage }
+
 // PackageCoverage counts the lines of one package that have compiled code.
 type PackageCoverage struct {
 	// Module is the path and version of its module. It is empty for code from a directory, such as
@@ -78,20 +81,19 @@ func (r *Report) coverageTable() [][]string {
 		}
 	}
 	rows := [][]string{{"code", "lines", "executed"}}
-	add := func(indent string, p PackageCoverage) { rows = append(rows, p.row(indent)) }
-	add("", modules[own])
+	rows = append(rows, modules[own].row(""))
 	delete(modules, own)
 	slices.SortStableFunc(packages, func(a, b PackageCoverage) int { return b.Lines - a.Lines })
 	prefix, _, _ := strings.Cut(own, "@")
 	for _, p := range packages[:min(len(packages), shownPackages)] {
 		p.Package = strings.TrimPrefix(p.Package, prefix+"/")
-		add("  ", p)
+		rows = append(rows, p.row("  "))
 	}
 	others := slices.SortedFunc(maps.Values(modules), func(a, b PackageCoverage) int {
 		return cmp.Or(b.Executed-a.Executed, cmp.Compare(a.Package, b.Package))
 	})
 	for _, m := range others[:min(len(others), shownModules)] {
-		add("", m)
+		rows = append(rows, m.row(""))
 	}
 	return rows
 }

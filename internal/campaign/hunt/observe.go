@@ -163,7 +163,7 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 		x.At -= out.Run.Start + int64(o.test.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
-	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out.Run.Account)
+	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out)
 	if o.run.Untested != "" {
 		o.idle, o.cause = o.run.Untested, cmp.Or(out.Result(checkers.Tested).Causes...)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results"
@@ -25,7 +26,7 @@ const (
 	// corpusFile has the rare runs of each block, for a merge.
 	corpusFile = "corpus.json"
 	// ProfileFile has the coverage of a hunt of programs, for go tool cover.
-	ProfileFile = "coverage.out"
+	ProfileFile = coverage.ProfileFile
 )
 
 // Name is a short name for the hunt, fit for a directory.

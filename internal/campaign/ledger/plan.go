@@ -12,11 +12,12 @@ import (
 type Topic string
 
 const (
-	Runs    Topic = ""        // ordinary runs, or the aimed runs of a scenario
-	Fault   Topic = "fault"   // any evidence under that fault covers it
-	Claim   Topic = "claim"   // any obligation or evidence about that claim covers it
-	Promise Topic = "promise" // a run that decides that claim covers it, under any fault
-	Feature Topic = "feature" // such as deletes or hunts
+	Runs       Topic = ""        // ordinary runs, or the aimed runs of a scenario
+	Fault      Topic = "fault"   // any evidence under that fault covers it
+	Claim      Topic = "claim"   // any obligation or evidence about that claim covers it
+	Promise    Topic = "promise" // a run that decides that claim covers it, under any fault
+	Feature    Topic = "feature" // such as deletes or hunts
+	LogPattern Topic = "log"     // one that some run should log
 )
 
 // Part returns the series of something that a complete campaign would test.

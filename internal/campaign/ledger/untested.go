@@ -16,6 +16,7 @@ const (
 	faultGap gapKind = iota
 	settingGap
 	claimGap
+	logGap
 	featureGap
 	promiseGap
 	aimedGap
@@ -51,6 +52,8 @@ func (l *Ledger) Untested() (phrases []string) {
 			add(faultGap, s.World, s.Name)
 		case s.Topic == Claim, s.Topic == Promise:
 			add(claimGap, s.World, s.Name)
+		case s.Topic == LogPattern:
+			add(logGap, s.World, s.Name)
 		case s.Topic == Runs && s.Extra:
 			add(aimedGap, s.World, s.Name)
 		case s.Topic == Runs:
@@ -84,7 +87,9 @@ func (k gapKind) phrase(names []string) string {
 	case k == promiseGap:
 		return "some promises under " + list
 	}
-	noun := map[gapKind]string{settingGap: "setting", aimedGap: "aimed run", variantGap: "fault variant"}[k]
+	noun := map[gapKind]string{
+		settingGap: "setting", logGap: "log pattern", aimedGap: "aimed run", variantGap: "fault variant",
+	}[k]
 	if len(names) > 2 {
 		return textfmt.Plural(len(names), noun) + " such as " + names[0]
 	}

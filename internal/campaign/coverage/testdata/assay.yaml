@@ -1,0 +1,7 @@
+# The tests of gotest and nightly use this store, which never takes a snapshot.
+name: kv
+driver: http
+roles:
+  node: {go: ./server, count: 1, ports: [8080]}
+promises: [recovers]
+log-expect: [serving, took a snapshot]
