@@ -68,7 +68,8 @@ func init() {
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
 	f.StringVar(&given.claims, "assay.claims", "", "claims to check, such as linearizable (default: what the setting promises)")
 	f.Var(&given.checker, "assay.checker", "checker of linearizability: both, assay or porcupine (default: the test's own)")
-	f.BoolVar(&given.details, "assay.details", false, "make a passing test list all that it did not test, with the reasons")
+	f.BoolVar(&given.details, "assay.details", false,
+		"make a passing test list all that it did not test, with the reasons, and the code of a simulated server that never ran")
 	f.BoolVar(&given.twice, "assay.twice", false, "run every simulated seed twice, and fail at the first difference")
 	f.StringVar(&given.out, "assay.out", "",
 		"directory for the run directories of failures (default: the test's artifacts, with -artifacts)")

@@ -10,9 +10,11 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -30,6 +32,7 @@ type series struct {
 	cases       int // regression cases
 	crossCheck  checkers.CrossCheck
 	leader      *harness.Leadership
+	code        coverage.Code
 	failing     []planner.Result
 	undecided   *planner.Result // the first such ordinary run
 }
@@ -41,6 +44,7 @@ func (all *series) add(r planner.Result) {
 		all.ops += len(out.Run.History.Ops)
 		all.faults += len(out.Run.History.Faults)
 	}
+	all.code.Add(r.Cover)
 	if len(r.Findings) > 0 {
 		all.failing = append(all.failing, r)
 	}
@@ -69,6 +73,7 @@ func (k *test) runAll() {
 	request.Each = func(r planner.Result) bool {
 		charge()
 		all.add(r)
+		coverage.ExpectLogs(l, coverage.ExpectedIn(r.Outcome))
 		if all.failing == nil {
 			return true
 		}
@@ -212,10 +217,17 @@ func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		o.Dir = k.directory(&s)
 	}
+
+	// Coverage needs a flag, because it costs about a tenth more CPU time.
+	if k.flags.details && experiment.WorldNamed(s.World).Compiled {
+		o.Cover = new(instrument.Cover)
+	}
+
 	o.Built = sync.OnceFunc(func() { k.progress.startRun(&run) })
 	out, err := k.execute(ctx, s, o)
 	r := run.Classify(ctx, out, err)
 	r.Dir = o.Dir
+	r.Cover = o.Cover
 	return r
 }
 

@@ -1,8 +1,12 @@
 package gotest
 
 import (
+	"cmp"
+	"crypto/rand"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // These widths leave room within 120 columns for what go test adds to a log: a file name, or an indentation.
@@ -66,15 +71,30 @@ func (k *test) summarize(l *ledger.Ledger, all *series) {
 	if changes := leadership.Count(all.leader); changes != "" {
 		facts = append(facts, changes)
 	}
+
 	sentences, names := k.untested(l, all)
+	if all.code.Files != nil {
+		// Tests share the directory. That of t.TempDir would be gone before the user could open the file.
+		profile := filepath.Join(cmp.Or(k.usableRoot(), os.TempDir()), "coverage-"+rand.Text()[:8]+".out")
+		sentences = append(sentences, all.code.Report(profile)...)
+	}
 	untested, next := wrapEach(sentences), "To search further, add -assay.for=5m."
 	if k.flags.during > 0 {
 		next = fmt.Sprintf("To search other seeds, add -assay.seed=%d.", k.base.Seed+uint64(k.ordinaryRuns(l).Runs))
 	}
+
+	var hidden []string // what -assay.details would add
 	if strings.Count(untested, "\n") > 2 && !k.flags.details {
 		untested = wrapEach([]string{"Not tested: " + ledger.Largest(names, 180) + "."})
-		next = "For the reasons, add -assay.details. " + next
+		hidden = append(hidden, "the reasons")
 	}
+	if experiment.WorldNamed(k.base.World).Compiled && !k.flags.details {
+		hidden = append(hidden, "the code that never ran")
+	}
+	if hidden != nil {
+		next = "For " + textfmt.List(hidden) + ", add -assay.details. " + next
+	}
+
 	verdict := "held: " + k.describeRuns(l, all) + "\n"
 	if all.cases == 0 || k.flags.details { // Otherwise the regression cases have taken this line.
 		verdict += wrapEach([]string{strings.Join(facts, "; ") + "."})

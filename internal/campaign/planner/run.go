@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -73,6 +74,8 @@ type Result struct {
 	Dir     *results.Dir
 	// Logged are the expected log patterns that the run matched.
 	Logged []string
+	// Cover is nil unless the front end has measured the coverage of the nodes' code.
+	Cover *instrument.Cover
 	// CPU is optional.
 	CPU time.Duration
 
