@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -115,6 +116,11 @@ func (n *night) huntSetting(
 	if err != nil {
 		return nil, nil, cmp.Or(ctx.Err(), err)
 	}
+
+	// These count even if the hunt was too short for a verdict.
+	n.code.Merge(hunt.CodeOf(report))
+	coverage.ExpectLogs(&n.ledger, report.Total().Expected)
+
 	report.Interrupted = false        // Its share of the time has ended. Run records an interruption by the user.
 	if !experiment.Simulated(world) { // Only these have kept their directories.
 		failed = report.Total().Failures

@@ -25,6 +25,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -33,6 +34,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -117,8 +119,9 @@ type night struct {
 	overhead map[string]time.Duration // of the latest run in each world, beyond its nominal time
 	canaries canaries
 	survey   survey
-	counted  int   // runs
-	saveErr  error // the first; the search goes on
+	code     coverage.Code // without the runs of the matrix and the repetitions of failures
+	counted  int           // runs
+	saveErr  error         // the first; the search goes on
 
 	sightings []*sighting
 	current   []*group       // parallel to summary.Failures
@@ -333,6 +336,10 @@ func (n *night) finish(err error) (*Summary, error) {
 	}
 	listErr := campaign.UpdateList(n.cfg.Dir, n.learn)
 	n.accept()
+	if n.code.Files != nil {
+		n.summary.Notes = append(n.summary.Notes, n.code.Report(filepath.Join(n.dir, coverage.ProfileFile))...)
+	}
+
 	s := n.report()
 	s.Thoroughness = n.survey.bounds(s.total())
 	return s, errors.Join(err, listErr, s.write(n.dir, n.earlier), n.prune())

@@ -9,8 +9,10 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -36,10 +38,15 @@ func (n *night) classify(ctx context.Context, run planner.Run, out *trial.Outcom
 
 // execute makes a run, on any goroutine.
 func (n *night) execute(ctx context.Context, run planner.Run, o experiment.Options) planner.Result {
+	if experiment.WorldNamed(run.Spec.World).Compiled {
+		o.Cover = new(instrument.Cover)
+	}
+
 	began := n.cfg.now()
 	out, err := experiment.Execute(ctx, run.Spec, n.cfg.withSelf(o))
 	r := n.classify(ctx, run, out, err)
 	r.Elapsed = n.cfg.now().Sub(began)
+	r.Cover = o.Cover
 	return r
 }
 
@@ -130,6 +137,8 @@ func (n *night) show(r *planner.Result, known *entry) {
 // noteRun saves the failure of an entered run at once, and removes its directory unless the summary refers to it.
 func (n *night) noteRun(ctx context.Context, r *planner.Result, known *entry) {
 	n.show(r, known)
+	n.code.Add(r.Cover)
+	coverage.ExpectLogs(&n.ledger, coverage.ExpectedIn(r.Outcome))
 	if n.see(r, known) {
 		n.publish(ctx)
 	}

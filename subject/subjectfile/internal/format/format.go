@@ -87,7 +87,7 @@ type System struct {
 	// Regular expressions that no line of a node's output may match. Every run then checks the claim
 	// no-forbidden-log.
 	LogNever []string `yaml:"log-never" json:",omitempty"`
-	// Regular expressions that some run should log. Runs and hunts report which appeared; the verdict
+	// Regular expressions that some run should log. Reports name those that never appeared; the verdict
 	// does not change.
 	LogExpect []string `yaml:"log-expect" json:",omitempty"`
 	// Facts on which the nodes must agree throughout a run, by name. Every run then checks the claim
