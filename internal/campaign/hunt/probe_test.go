@@ -2,13 +2,24 @@ package hunt
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/results"
 )
+
+func TestViolationInAProbeCountsWithoutTimeForARun(t *testing.T) {
+	h := asked(t, "setting", "one-one", "nemesis", "partition", "claims", "linearizable")
+	h.probe(t.Context(), planner.Run{Spec: h.plan.Main().Spec, Entry: &catalogue.Entry{Name: "a-probe"}})
+	h.budget.deadline = time.Unix(1, 0)
+
+	require.NoError(t, h.search(t.Context()))
+	require.Equal(t, results.ExitBroken, h.report.ExitStatus())
+}
 
 func TestViolationInAProbeIsEnteredOncePerBlock(t *testing.T) {
 	h := asked(t, "setting", "one-one", "nemesis", "partition", "claims", "linearizable")

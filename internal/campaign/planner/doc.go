@@ -6,11 +6,12 @@
 // decides how much of it is executed. The plan consists of rounds, in which the scenarios of package catalogue take
 // turns.
 //
-// The first round is a default Go test (plan.go). It has the subject's own configuration, and these runs:
+// The first round is a default Go test (plan.go). It has these runs:
 //
 //  1. One ordinary run with the request's load and faults, and one without each fault that suspends a promise.
 //  2. The probes, which show what the subject can do (probe.go).
 //  3. The aimed runs: one for each scenario of [catalogue.FirstRound]. State machines are cheap, so they have four.
+//     Some are derived from what the subject declares (declared.go), or from the values that it keeps (values.go).
 //  4. Ordinary runs with further seeds.
 //
 // The later rounds are a [Sequence]. Each of their runs draws the server's options and the size of the cluster

@@ -24,7 +24,7 @@ import (
 
 // aimed returns two rounds of aimed runs of a subject that can do everything.
 func aimed(t *testing.T, r Request) []Run {
-	all := Abilities{Deletes: true, ExtraNodes: true}
+	all := Abilities{Deletes: true, ExtraNodes: true, values: []string{"control"}}
 	all.Steps = map[catalogue.Procedure][]harness.Site{
 		catalogue.Compaction: {{Name: "after-rename/data/log"}, {Name: "after-create/data/N.snap"}},
 		catalogue.Recovery:   {{Name: "after-truncate/data/log"}},
@@ -61,6 +61,10 @@ func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
 		s.Claims = append(checkers.UsualClaims(), checkers.Progresses)
 		runs := aimed(t, Request{Spec: s, AnyFault: true})
 		for _, e := range catalogue.FirstRound(world) {
+			if needsDeclarations(e) {
+				continue
+			}
+
 			i := slices.IndexFunc(runs, func(r Run) bool { return r.Entry == e })
 			require.NotEqual(t, -1, i, "%s in %s", e.Name, world)
 			faults, _ := runs[i].Spec.FaultList()
@@ -74,6 +78,11 @@ func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
 			}
 		}
 	}
+}
+
+// needsDeclarations reports whether an entry needs what the reference store lacks. The suite defaults has such stores.
+func needsDeclarations(e *catalogue.Entry) bool {
+	return e.Bare || e.Options != "" || strings.Contains(e.Name, "action") || e.Name == "large-values"
 }
 
 func TestAimedRunsKeepTheUsersChoices(t *testing.T) {
@@ -94,9 +103,9 @@ func TestAimedRunsKeepTheUsersChoices(t *testing.T) {
 
 func TestExceptionsExtendToRelatedFaults(t *testing.T) {
 	for except, want := range map[string][]string{
-		"clock":     {"disk", "kill", "link", "partition", "power"},
-		"partition": {"clock", "disk", "kill", "power"},
-		"kill:all":  {"clock", "link", "partition", "power"},
+		"clock":     {"disk", "join", "kill", "leave", "link", "partition", "power", "replace"},
+		"partition": {"clock", "disk", "join", "kill", "leave", "power", "replace"},
+		"kill:all":  {"clock", "join", "leave", "link", "partition", "power"},
 	} {
 		s := exceptClock(t, "abd", "partition,kill,power")
 		s.Subject.Settings[0].Promises[0].Except = except

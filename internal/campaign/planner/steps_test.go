@@ -42,7 +42,11 @@ func TestEachStepGetsARun(t *testing.T) {
 
 func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "partition")}
-	require.Empty(t, r.Probes(new(ledger.Ledger), new(Abilities)))
+	var names []string
+	for _, probe := range r.Probes(new(ledger.Ledger), new(Abilities)) {
+		names = append(names, probe.Entry.Name)
+	}
+	require.Equal(t, []string{"empty-probe", "control-probe"}, names)
 }
 
 func TestRealWorldsHaveOnlyFileSites(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 // The order determines the result of shrinking a given run, so a new parameter comes last.
 func TestParametersKeepTheirShrinkOrder(t *testing.T) {
 	want := strings.Fields(`with burst reads deletes skew write-once cold-keys reread speculate move-every
-		large-values backlog faster tail-delay preempt quiet-checks`)
+		large-values backlog faster tail-delay preempt quiet-checks values`)
 	all := new(Spec).resettable()
 	for i, flag := range want {
 		require.Equal(t, flag, all[i].flag)

@@ -177,6 +177,7 @@
   name: changing-members
   doc: A node joins, one leaves and one is replaced, without other faults.
   exposes: everything
+  extra-nodes: true # No node can leave a cluster of N.
   optional: true
   faults:
     - [join@0s-2s]

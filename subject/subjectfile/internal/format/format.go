@@ -117,7 +117,7 @@ type System struct {
 	// Whether a compare-and-set may fail although the key has the expected value.
 	SpuriousCAS bool `yaml:"spurious-cas"`
 	// The size in bytes of the largest value that the system accepts, as a number or a template. With
-	// --large-values, and in some runs of a hunt, a few writes are padded with spaces to approach it.
+	// --large-values, and in some runs of a test, a few writes are padded with spaces to approach it.
 	MaxValueSize string `yaml:"max-value-size" json:"-"`
 	// How long after the last fault every node must serve again. The default is 1m.
 	RecoverWithin time.Duration `yaml:"recover-within"`

@@ -1,0 +1,35 @@
+package kv
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
+)
+
+func TestChangedValuesAreGarbled(t *testing.T) {
+	large := harness.WithOpOptions(t.Context(), harness.OpOptions{Size: 1000})
+	for _, key := range []string{"r0", "r0-as-empty", "r0-as-control", "r0-as-binary"} {
+		stored := encode(large, key, 12)
+		require.Len(t, stored, 1000)
+
+		got, err := number(valueform.Plain(key, stored))
+		require.NoError(t, err)
+		require.Equal(t, history.Value(12), got)
+
+		_, err = number(valueform.Plain(key, stored[:900]))
+		require.ErrorIs(t, err, harness.ErrGarbled, key)
+	}
+}
+
+func TestOnlyItsOwnKeysHaveTheEmptyValue(t *testing.T) {
+	require.Empty(t, encode(t.Context(), "r0-as-empty", 0))
+	require.Equal(t, "0", valueform.Plain("r0-as-empty", EmptyValue))
+
+	require.Equal(t, "0", encode(t.Context(), "r0", 0))
+	_, err := number(valueform.Plain("r0", EmptyValue))
+	require.ErrorIs(t, err, harness.ErrGarbled)
+}

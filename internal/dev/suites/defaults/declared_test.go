@@ -1,0 +1,127 @@
+package defaults
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject/subjectfile"
+)
+
+const ring, inSync = "testdata/ring/assay.yaml", "testdata/insync/assay.yaml"
+
+func specOf(t *testing.T, file string) experiment.Spec {
+	s, _ := campaign.Defaults(subjectfile.Must(t, file), experiment.Program)
+	s.Setting = "default"
+	s.Nemesis = "partition,kill,power"
+	s.Nodes = s.Subject.Settings[0].Nodes
+	s.Seed = 1
+	return s
+}
+
+// firstRound returns the aimed runs by scenario, and a ledger that expects them.
+func firstRound(s experiment.Spec) (map[string]planner.Run, *ledger.Ledger) {
+	r := planner.Request{Spec: s, AnyFault: true}
+	l := new(ledger.Ledger)
+	runs := r.Aim(l, 0, planner.Abilities{Deletes: true})
+	r.Expect(l, runs)
+
+	byName := map[string]planner.Run{}
+	for _, run := range slices.Backward(runs) {
+		byName[run.Entry.Name] = run
+	}
+	return byName, l
+}
+
+func TestEachActionIsPlannedAndExpected(t *testing.T) {
+	s := specOf(t, ring)
+	s.Nemesis += ",action"
+	runs, l := firstRound(s)
+
+	for _, action := range []string{"action:cleanup", "action:decommission", "action:join"} {
+		require.Equal(t, 5, strings.Count(runs["each-action"].Spec.Nemesis, action))
+		require.Regexp(t, action+"@[^,]*underway", runs["interrupted-actions"].Spec.Nemesis)
+		require.Regexp(t, action+".* no run could complete it", l.Omissions())
+	}
+	require.NotContains(t, runs, "lowest-options")
+}
+
+func TestOptionsTakeTheirExtremes(t *testing.T) {
+	runs, _ := firstRound(specOf(t, inSync))
+	require.Equal(t, "checkpoint_every=20,backlog=0,max_batch=1", runs["lowest-options"].Spec.With)
+	require.Equal(t, "checkpoint_every=2000,backlog=1000,max_batch=256", runs["highest-options"].Spec.With)
+	require.Equal(t, 32, runs["large-values"].Spec.LargeValues, "4 MiB in all")
+}
+
+func TestSmallestQuorumsStayWithinTheRules(t *testing.T) {
+	for rule, want := range map[string][]int{
+		"r + w > n":           {1, 1, 1},
+		"r + w > n && w > 1":  {2, 1, 2},
+		"r + w > n && n == 3": {3, 1, 3},
+		"r >= 2 && n >= 3":    nil,
+		"":                    nil,
+	} {
+		s := specOf(t, ring)
+		s.Subject.Settings[0].Promises[0].If = rule
+		s.Subject.Settings[0].Promises[1].If = rule
+		runs, _ := firstRound(s)
+
+		run, planned := runs["aged-without-redundancy"]
+		require.Equal(t, want != nil, planned, rule)
+		if planned {
+			require.Equal(t, want, []int{run.Spec.N, run.Spec.R, run.Spec.W}, rule)
+			require.NotContains(t, run.Spec.Claims, checkers.Recovers, "that promise has no rule")
+		}
+	}
+}
+
+func TestChosenQuorumsStay(t *testing.T) {
+	s := specOf(t, ring)
+	s.R, s.W = 2, 2
+	runs, _ := firstRound(s)
+	require.Contains(t, runs, "aged-cluster")
+	require.NotContains(t, runs, "aged-without-redundancy")
+}
+
+func TestActionIsSkippedWithoutANodeInItsState(t *testing.T) {
+	testsize.Long(t)
+	s := specOf(t, ring)
+	s.Nemesis = "action:join@0s-2ms@then=serving,action:decommission@4ms-6ms,action:join@1s-1.1s"
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, checkers.Held, out.Verdict, "%+v", out.Results)
+
+	skipped := func(p harness.PlannedFault) bool { return p.ID == nil && p.Idle }
+	require.Equal(t, 0, slices.IndexFunc(out.Run.Account.Planned, skipped))
+	require.Len(t, out.Run.History.Faults, 2)
+	require.Less(t, out.Run.History.Faults[0].Start, int64(2*s.Before), "the first step must not wait")
+}
+
+func TestOtherDesignsPass(t *testing.T) {
+	testsize.Long(t)
+	stores := []string{ring, inSync}
+	for _, store := range testsize.Pick(stores[:1], stores) {
+		broken, output := goTest(t, "TestOtherStore", childEnv+"="+store)
+		require.Empty(t, broken, output)
+		require.NotRegexp(t, "Not tested: .*(action|values)", output)
+	}
+}
+
+func TestDefaultTestFindsTheRingBugs(t *testing.T) {
+	testsize.Long(t)
+	for _, bug := range testsize.Pick([]string{"empty-value-is-tombstone"}, allBugs(t, "testdata/ring/README.md", 8)) {
+		t.Run(bug, func(t *testing.T) {
+			broken, output := goTest(t, "TestOtherStore", childEnv+"="+ring, "BUG="+bug)
+			require.NotEmpty(t, broken, output)
+		})
+	}
+}
