@@ -183,7 +183,7 @@
     - [join@0s-2s]
     - [leave@3s-5s]
     - [replace:live@6s-8s]
-  load: {duration: 16s, rate: 40, keys: 60, reads: 0.3, deletes: 0.1}
+  load: {duration: 16s, rate: 60, keys: 100, reads: 0.3, deletes: 0.2}
 
 - <<: *changing-members
   name: interrupted-changes
