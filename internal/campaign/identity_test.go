@@ -36,3 +36,19 @@ func TestSameFailure(t *testing.T) {
 		require.Equal(t, c.same, !c.b.IsNew([]Identity{c.a}), name)
 	}
 }
+
+func TestTheNetworkIsNoCauseOfAProvisionalFailure(t *testing.T) {
+	const network, restart = ingredient.Network, ingredient.Restart
+	seen := func(ingredients ...string) Identity {
+		return Identity{Profile: ingredient.Profile{Maybe: ingredients}, Final: true, Provisional: true}
+	}
+	kill, partition := seen(restart, network), seen(network)
+	require.True(t, kill.Same(kill))
+	require.True(t, partition.Same(kill), "a kill also cuts the network")
+	require.False(t, kill.Same(partition), "the restart cannot have caused it")
+
+	race := Identity{Profile: ingredient.Profile{Needs: []string{network}}}
+	require.False(t, race.Same(Identity{}))
+	race.Provisional = true
+	require.True(t, race.Same(Identity{}), "network faults may only make it more frequent")
+}

@@ -124,23 +124,14 @@ func (k *test) seeksOthers(last *planner.Result, failures int) bool {
 }
 
 // identities returns the failures of a run, beginning with the decisive one. The codes of violations depend on the load,
-// which differs between scenarios, so they are left out. So is the network, which nearly every fault includes.
+// which differs between scenarios, so they are left out.
 func (k *test) identities(r *planner.Result) (all []campaign.Identity) {
-	ingredients := slices.DeleteFunc(ingredient.Of(&r.Spec), func(name string) bool { return name == ingredient.Network })
+	profile := ingredient.Profile{Maybe: ingredient.Of(&r.Spec)}
 	for _, f := range slices.Concat([]ledger.Finding{k.decisive(r.Findings)}, r.Findings) {
-		all = append(all, campaign.Identity{
-			Key: ledger.Key{Kind: f.Symptom()}, Profile: ingredient.Profile{Maybe: ingredients}, Final: true,
-		})
+		key := ledger.Key{Kind: f.Symptom()}
+		all = append(all, campaign.Identity{Key: key, Profile: profile, Final: true, Provisional: true})
 	}
 	return all
-}
-
-// isNew reports whether a run has another failure than the listed ones. One that needs no more than the network cannot
-// have been caused by their other faults.
-func (k *test) isNew(r *planner.Result, listed []campaign.Identity) bool {
-	id := k.identities(r)[0]
-	id.Profile.Maybe = append(id.Profile.Maybe, ingredient.Network)
-	return id.IsNew(listed)
 }
 
 // decisive returns the finding of a run that decides the test. An expected violation explains a broken
@@ -173,7 +164,7 @@ func (k *test) reportFailures(runs []planner.Result) {
 		case unexpected == nil:
 			unexpected = &r
 			listed = append(listed, k.identities(&r)...)
-		case k.isNew(&r, listed):
+		case k.identities(&r)[0].IsNew(listed):
 			listed = append(listed, k.identities(&r)...)
 			run := fmt.Sprint("seed ", r.Spec.Seed)
 			if r.Entry != nil {

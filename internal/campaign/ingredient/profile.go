@@ -1,6 +1,10 @@
 package ingredient
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/base/xslices"
+)
 
 // Profile is what a failure needs. It has occurred without any other ingredient.
 type Profile struct {
@@ -12,12 +16,17 @@ type Profile struct {
 
 // Has reports whether the failure may need all of some ingredients.
 func (p Profile) Has(names ...string) bool {
-	for _, name := range names {
-		if !slices.Contains(p.Needs, name) && !slices.Contains(p.Maybe, name) {
-			return false
-		}
-	}
-	return true
+	return xslices.Without(names, slices.Concat(p.Needs, p.Maybe)...) == nil
+}
+
+// Without returns the profile of a failure that has also occurred without an ingredient.
+func (p Profile) Without(name string) Profile {
+	return Profile{Needs: xslices.Without(p.Needs, name), Maybe: xslices.Without(p.Maybe, name)}
+}
+
+// Perhaps returns the profile with an ingredient among those whose effect is not known.
+func (p Profile) Perhaps(name string) Profile {
+	return Profile{Needs: xslices.Without(p.Needs, name), Maybe: xslices.AppendNew(p.Maybe, name)}
 }
 
 // Agrees reports whether neither failure is known to need an ingredient that the other does without.
@@ -39,5 +48,5 @@ func (p Profile) Overlaps(other Profile) bool {
 
 // faults returns the ingredients that are not part of the load or the cluster.
 func (p Profile) faults() []string {
-	return slices.DeleteFunc(slices.Concat(p.Needs, p.Maybe), func(name string) bool { return name == Deletes || name == ExtraNodes })
+	return xslices.Without(slices.Concat(p.Needs, p.Maybe), Deletes, ExtraNodes)
 }

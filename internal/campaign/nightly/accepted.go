@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -105,15 +106,11 @@ func (a *acceptance) check() error {
 	if _, err := time.Parse(time.DateOnly, a.Until); a.Until != "" && err != nil {
 		return fmt.Errorf("until %q is not a date: use the form 2027-03-31", a.Until)
 	}
-	for _, name := range a.Needs {
-		if slices.Contains([]string{"partition", "pause", "link", "kill"}, name) {
-			return fmt.Errorf("%s is no ingredient: write restart for a kill, and network for the others", name)
-		}
+	if faults := xslices.Intersect(a.Needs, []string{"partition", "pause", "link", "kill"}); faults != nil {
+		return fmt.Errorf("%s is no ingredient: write restart for a kill, and network for the others", faults[0])
 	}
-	for _, c := range a.Claims {
-		if !slices.Contains(checkers.Claims(), c) {
-			return fmt.Errorf("unknown claim %q; see help claims", c)
-		}
+	if unknown := xslices.Without(a.Claims, checkers.Claims()...); unknown != nil {
+		return fmt.Errorf("unknown claim %q; see help claims", unknown[0])
 	}
 	return nil
 }
@@ -156,7 +153,7 @@ func (a *acceptance) obstacle(f *Failure, g *group, date string) string {
 		return "a run that cannot be carried out tests nothing"
 	case len(further) > 0:
 		return "its acceptance does not list " + checkers.ListClaims(further)
-	case a.Needs == nil && !g.members[0].repeatable() && !selfEvident(g.symptoms[0]):
+	case a.Needs == nil && !g.members[0].repeatable() && !campaign.SelfEvident(g.symptoms[0]):
 		return "in real time, only its ingredients distinguish it from another bug: add them to its acceptance, " +
 			"as in needs: [power], or write needs: [] if it occurs without faults"
 	case a.absentNeed(g) != "":
@@ -212,7 +209,7 @@ func (n *night) accept() {
 	for i, g := range n.current {
 		const doubt = "there was no time to check that all runs counted as %s are that failure; %s"
 		lead := g.members[0]
-		unexamined := lead.repeatable() && !lead.examined && !g.settled() && !selfEvident(lead.symptom)
+		unexamined := lead.repeatable() && !lead.examined && !g.settled() && !campaign.SelfEvident(lead.symptom)
 		switch f := &n.summary.Failures[i]; {
 		case !unexamined && len(g.doubtful()) == 0 && len(n.missingControls(f, g)) == 0:
 		case f.Accepted != "":

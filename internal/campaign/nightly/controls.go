@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -17,7 +19,7 @@ import (
 // missingControls returns the ingredients that an acceptance of a failure in real time names, and that no control run
 // has confirmed.
 func (n *night) missingControls(f *Failure, g *group) (needs []string) {
-	if g.members[0].repeatable() || selfEvident(g.symptoms[0]) {
+	if g.members[0].repeatable() || campaign.SelfEvident(g.symptoms[0]) {
 		return nil
 	}
 	for _, a := range n.accepted {
@@ -27,7 +29,7 @@ func (n *night) missingControls(f *Failure, g *group) (needs []string) {
 		for _, need := range a.Needs {
 			confirms := func(s *sighting) bool { return slices.Contains(s.profile.Needs, need) }
 			if !slices.ContainsFunc(g.members, confirms) {
-				needs = appendNew(needs, need)
+				needs = xslices.AppendNew(needs, need)
 			}
 		}
 	}
@@ -81,6 +83,6 @@ func (s *sighting) noteControl(need string, verdict checkers.Verdict) {
 	case checkers.Held:
 		s.profile.Needs = append(s.profile.Needs, need)
 	case checkers.Broken:
-		s.profile.Maybe = slices.DeleteFunc(slices.Clone(s.profile.Maybe), func(name string) bool { return name == need })
+		s.profile.Maybe = xslices.Without(s.profile.Maybe, need)
 	}
 }

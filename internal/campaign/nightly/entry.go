@@ -72,7 +72,7 @@ func (e *entry) mayExplain() bool {
 // recurred reports whether the entry is still the failure that was announced.
 func (e *entry) recurred() bool {
 	// A message identifies its bug without a reproducer.
-	evident := e.repeated != nil || e.inherited() || selfEvident(e.symptom())
+	evident := e.repeated != nil || e.inherited() || campaign.SelfEvident(e.symptom())
 	return evident && !e.afterGreen && !e.lessFrequent
 }
 

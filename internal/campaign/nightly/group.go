@@ -1,8 +1,10 @@
 package nightly
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
@@ -61,7 +63,7 @@ func (n *night) groupOf(e *entry) *group {
 		g.settings = []string{e.Test.Setting}
 	}
 	for _, c := range e.Cases() {
-		g.symptoms = appendNew(g.symptoms, c.Symptom())
+		g.symptoms = xslices.AppendNew(g.symptoms, c.Symptom())
 	}
 	if e.repeated != nil {
 		g.add(e.repeated)
@@ -72,32 +74,21 @@ func (n *night) groupOf(e *entry) *group {
 
 func (g *group) add(s *sighting) {
 	g.members = append(g.members, s)
-	g.symptoms = appendNew(g.symptoms, s.symptom)
-	g.settings = appendNew(g.settings, s.setting)
-	if g.settled() {
-		return
-	}
-	// A race needs no fault, but network faults may make it far more frequent. So they do not separate the failures
-	// that appear together.
-	if s.profile.Has(ingredient.Network) || g.profile.Has(ingredient.Network) {
-		g.profile.Maybe = appendNew(g.profile.Maybe, ingredient.Network)
-	}
-	if !s.profile.Has(ingredient.Network) {
-		g.profile = withoutNetwork(g.profile)
+	g.symptoms = xslices.AppendNew(g.symptoms, s.symptom)
+	g.settings = xslices.AppendNew(g.settings, s.setting)
+
+	// Members that differ in the network leave its effect open; see [campaign.Identity.Provisional].
+	if !g.settled() && s.profile.Has(ingredient.Network) != g.profile.Has(ingredient.Network) {
+		g.profile = g.profile.Perhaps(ingredient.Network)
 	}
 }
 
 // settled reports whether an earlier nightly run has examined the failure.
 func (g *group) settled() bool { return g.entry != nil && g.entry.Profile != nil }
 
-func withoutNetwork(p ingredient.Profile) ingredient.Profile {
-	p.Needs = slices.DeleteFunc(slices.Clone(p.Needs), func(name string) bool { return name == ingredient.Network })
-	return p
-}
-
 func (n *night) explains(g *group, s *sighting) bool {
-	if main := g.symptoms[0]; selfEvident(main) || selfEvident(s.symptom) {
-		consequence := selfEvident(main) && slices.ContainsFunc(s.with, main.Covers)
+	if main := g.symptoms[0]; campaign.SelfEvident(main) || campaign.SelfEvident(s.symptom) {
+		consequence := campaign.SelfEvident(main) && slices.ContainsFunc(s.with, main.Covers)
 		return main.Covers(s.symptom) || consequence
 	}
 	inSetting := slices.Contains(g.settings, s.setting) || (g.members != nil && g.members[0].settings[s.setting])
@@ -106,21 +97,11 @@ func (n *night) explains(g *group, s *sighting) bool {
 
 // resembles reports whether a sighting has the symptoms and the ingredients of a failure, in whatever setting.
 func (n *night) resembles(g *group, s *sighting) bool {
-	return !g.surpassed && g.agrees(s) && (g.hasSymptom(s.symptom) || n.accompanies(g, s))
+	known := campaign.Identity{Profile: g.profile, Provisional: !g.settled() && s.repeatable()}
+	return !g.surpassed && known.Same(s.identity()) && (g.hasSymptom(s.symptom) || n.accompanies(g, s))
 }
 
 func (g *group) hasSymptom(k failure.Kind) bool { return slices.Contains(g.symptoms, k) }
-
-// agrees compares the ingredients. A group may have several symptoms and settings, which its other methods compare.
-func (g *group) agrees(s *sighting) bool {
-	own := campaign.Identity{Profile: g.profile}
-	seen := campaign.Identity{Profile: s.profile, Final: !s.repeatable()}
-	if !g.settled() && s.repeatable() {
-		own.Profile = withoutNetwork(own.Profile)
-		seen.Profile = withoutNetwork(seen.Profile)
-	}
-	return own.Same(seen)
-}
 
 // accompanies reports whether a further symptom belongs to a failure. For a known failure, that requires a reason why
 // earlier nightly runs did not record it.
@@ -161,18 +142,14 @@ func clearlyBelow(low, high *rundir.Recurrence) bool {
 // example returns the member whose run stands for the failure. Until the first is saved, another may.
 func (g *group) example() *sighting {
 	lead := g.members[0]
-	for _, s := range g.members {
-		if s.published && s.symptom == lead.symptom {
-			return s
-		}
-	}
-	return lead
+	saved := xslices.Find(g.members, func(s *sighting) bool { return s.published && s.symptom == lead.symptom })
+	return cmp.Or(saved, lead)
 }
 
 // doubtful returns the members that may be another failure, the most productive first. Each has an ingredient that the
 // failure does not need, and that no similar member has been examined for.
 func (g *group) doubtful() (all []*sighting) {
-	if selfEvident(g.symptoms[0]) {
+	if campaign.SelfEvident(g.symptoms[0]) {
 		return nil
 	}
 	type class struct {

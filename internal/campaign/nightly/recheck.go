@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -48,18 +49,10 @@ func (n *night) replay(ctx context.Context, until time.Time) {
 		case !n.fitsAtAll(&s):
 			n.ledger.Gap("the known failure of %s was not run again: there was no time", origin)
 		default:
-			n.repeat(ctx, e, s, n.share(until, stillOpen(n.entries[i:])+1))
+			waiting := xslices.Count(n.entries[i:], func(e *entry) bool { return e.Passed == "" })
+			n.repeat(ctx, e, s, n.share(until, waiting+1))
 		}
 	}
-}
-
-func stillOpen(entries []*entry) (open int) {
-	for _, e := range entries {
-		if e.Passed == "" {
-			open++
-		}
-	}
-	return open
 }
 
 func originOf(k *campaign.Known) string { return cmp.Or(k.First, k.Name) }
@@ -86,7 +79,7 @@ func (n *night) repeat(ctx context.Context, e *entry, spec experiment.Spec, unti
 		}
 		return r
 	})
-	if !simulated || e.repeated == nil || selfEvident(e.symptom()) {
+	if !simulated || e.repeated == nil || campaign.SelfEvident(e.symptom()) {
 		return
 	}
 	ctx, cancel := n.withDeadline(ctx, until)
@@ -102,10 +95,8 @@ func (n *night) recheck(
 	ctx context.Context, e *entry, spec experiment.Spec, until time.Time,
 	run func(s experiment.Spec, variation bool) planner.Result,
 ) {
-	k, checked := e.Known, spec.Answered()
-	k.Claims = slices.DeleteFunc(slices.Clone(k.Claims), func(c checkers.Claim) bool {
-		return !slices.Contains(checked, c) // A shrunk run checks only one claim.
-	})
+	k := e.Known
+	k.Claims = xslices.Intersect(k.Claims, spec.Answered()) // A shrunk run checks only one claim.
 	var latest *planner.Result
 	e.evidence = k.Recheck(ctx, spec, func(_ context.Context, s experiment.Spec) (ledger.Run, string) {
 		variation := latest != nil

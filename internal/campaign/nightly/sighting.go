@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -54,10 +56,7 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 	if len(r.Findings) == 0 {
 		return false
 	}
-	var symptoms []failure.Kind
-	for _, found := range r.Findings {
-		symptoms = append(symptoms, found.Symptom())
-	}
+	symptoms := xslices.Map(r.Findings, ledger.Finding.Symptom)
 	ingredients, cutsNetwork := ingredient.Of(&r.Spec), ingredient.CutsNetwork(&r.Spec)
 	for _, found := range r.Findings {
 		key := sightingKey{
@@ -71,15 +70,15 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		if at < 0 {
 			at, first = len(n.sightings), true
 			n.sightings = append(n.sightings, &sighting{
-				sightingKey: key, ingredients: ingredients, with: slices.Clone(symptoms), logged: slices.Clone(r.Logged),
+				sightingKey: key, ingredients: ingredients, with: symptoms, logged: r.Logged,
 				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: newFailure(r, found.Kind),
 				profile: ingredient.Profile{Maybe: ingredients}, settings: map[string]bool{key.setting: true},
 			})
 		}
 		s := n.sightings[at]
-		s.with = slices.DeleteFunc(s.with, func(k failure.Kind) bool { return !slices.Contains(symptoms, k) })
-		s.logged = slices.DeleteFunc(s.logged, func(pattern string) bool { return !slices.Contains(r.Logged, pattern) })
-		s.kinds = appendNew(s.kinds, found.Kind)
+		s.with = xslices.Intersect(s.with, symptoms)
+		s.logged = xslices.Intersect(s.logged, r.Logged)
+		s.kinds = xslices.AppendNew(s.kinds, found.Kind)
 		s.runs = append(s.runs, n.counted)
 		if isOrdinary(r) {
 			s.ordinary++
@@ -91,13 +90,20 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 	return first
 }
 
+// examinationTime estimates how long it takes to test the sighting for one ingredient.
+func (s *sighting) examinationTime() time.Duration {
+	return s.took * time.Duration(mostVariations(s.spec.World))
+}
+
+// identity has no key, because [night.explains] compares the symptoms and the settings of a whole group.
+func (s *sighting) identity() campaign.Identity {
+	return campaign.Identity{Profile: s.profile, Final: !s.repeatable()}
+}
+
 // repeatable reports whether the sighting is a violation in a simulator.
 func (s *sighting) repeatable() bool {
 	return s.symptom.Claim != "" && experiment.Simulated(s.spec.World)
 }
-
-// selfEvident reports whether a symptom identifies its bug, as the message of a panic does.
-func selfEvident(k failure.Kind) bool { return k.Detail != "" }
 
 // minor reports whether a claim only restates, in weaker terms, that clients observed something wrong.
 func minor(c checkers.Claim) bool {
@@ -110,10 +116,11 @@ func minor(c checkers.Claim) bool {
 func (n *night) byPriority() []*sighting {
 	score := func(s *sighting) float64 {
 		score := float64(len(s.runs)) / float64(max(len(s.runs), n.ledger.Counts[s.series].Runs)+2)
-		for _, merit := range []bool{s.repeatable(), s.examined} {
-			if merit {
-				score++
-			}
+		if s.repeatable() {
+			score++
+		}
+		if s.examined {
+			score++
 		}
 		return score
 	}

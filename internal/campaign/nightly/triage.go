@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
@@ -41,7 +42,7 @@ func (n *night) triage(ctx context.Context) {
 
 // experiment makes the most useful experiment, and reports whether one was left.
 func (n *night) experiment(ctx context.Context, until time.Time) bool {
-	groups := slices.DeleteFunc(n.groups(), func(g *group) bool { return !g.members[0].repeatable() })
+	groups := xslices.Filter(n.groups(), func(g *group) bool { return g.members[0].repeatable() })
 	ctx, cancel := n.withDeadline(ctx, until)
 	defer cancel()
 	for i, g := range groups {
@@ -85,7 +86,7 @@ func (n *night) vary(ctx context.Context, s experiment.Spec, nth int, symptom fa
 		s = campaign.Variation(s, nth)
 	}
 	s.Claims = nil
-	s.Claims = appendNew(s.Judged(), symptom.Claim)
+	s.Claims = xslices.AppendNew(s.Judged(), symptom.Claim)
 	r := n.execute(ctx, planner.Run{Spec: s}, experiment.Options{})
 	counted := slices.ContainsFunc(r.Answers, func(a ledger.Answer) bool { return a.Claim == symptom.Claim })
 	return r, r.Err == nil && counted
