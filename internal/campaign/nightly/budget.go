@@ -3,9 +3,11 @@ package nightly
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -37,26 +39,20 @@ func (n *night) searchEnd() time.Time {
 	reserve := share + 3*share*time.Duration(len(n.toShrink())) + n.controlTime()
 	for _, g := range n.current {
 		for _, s := range g.doubtful() {
-			reserve += min(share, s.took*time.Duration(mostVariations(s.spec.World)))
+			reserve += min(share, s.examinationTime())
 		}
 	}
 	return n.deadline().Add(-min(reserve, n.cfg.Budget/100*60) - n.savingTime())
 }
 
 // savingTime estimates how long the waiting failures take to save. Each run is repeated, traced and drawn.
-func (n *night) savingTime() (sum time.Duration) {
-	for _, f := range n.toShrink() {
-		sum += 4 * f.took
-	}
-	return sum
+func (n *night) savingTime() time.Duration {
+	return xslices.Sum(n.toShrink(), func(f *sighting) time.Duration { return 4 * f.took })
 }
 
 // within limits the end of a stage to the end of the search, which moves as failures are found.
 func (n *night) within(until time.Time) time.Time {
-	if end := n.searchEnd(); end.Before(until) {
-		return end
-	}
-	return until
+	return slices.MinFunc([]time.Time{until, n.searchEnd()}, time.Time.Compare)
 }
 
 // pace returns the time by which a simulated run lengthens a stage.

@@ -46,13 +46,12 @@ func Compare(a, b *Summary) *results.Comparison {
 // listGaps gives the reasons for an unknown verdict that belong to no cell, such as runs that were not made.
 func listGaps(a, b *Summary) results.ComparisonPart {
 	part := results.ComparisonPart{Heading: "Unknown", Columns: []string{"nightly run", "why"}}
-	add := func(side string, s *Summary) {
+	sides := [...]string{"first", "second"}
+	for i, s := range []*Summary{a, b} {
 		for _, why := range s.Doubts {
-			part.Rows = append(part.Rows, results.ComparisonRow{Cells: []string{side, why}})
+			part.Rows = append(part.Rows, results.ComparisonRow{Cells: []string{sides[i], why}})
 		}
 	}
-	add("first", a)
-	add("second", b)
 	return part
 }
 

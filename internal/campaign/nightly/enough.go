@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -41,11 +42,8 @@ func (n *night) budgetFor(onlyNeeded bool) (budget time.Duration) {
 }
 
 // budgetToExamine estimates the budget whose reserve lets the triage examine a failure; see [night.searchEnd].
-func (n *night) budgetToExamine(g *group) (budget time.Duration) {
-	for _, s := range g.members {
-		budget = max(budget, 12*s.took*time.Duration(mostVariations(s.spec.World)))
-	}
-	return budget
+func (n *night) budgetToExamine(g *group) time.Duration {
+	return 12 * xslices.Max(g.members, (*sighting).examinationTime)
 }
 
 // roundBudget rounds an estimate up to whole minutes. It is at least twice the budget that was too small.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -54,30 +55,21 @@ func (f *Failure) entry() *campaign.Known {
 }
 
 // Keys returns what a failure stands for in a ledger, starting with the one that its saved run shows.
-func Keys(f *Failure) (keys []ledger.Key) {
-	for _, c := range f.entry().Cases() {
-		keys = append(keys, c.Key)
-	}
-	if keys == nil { // a failed run of an earlier release
+func Keys(f *Failure) []ledger.Key {
+	cases := f.entry().Cases()
+	if cases == nil { // a failed run of an earlier release
 		return []ledger.Key{ledger.KeyOf(f.Test.Setting, failure.Kind{Detail: f.Detail})}
 	}
-	return keys
+	return xslices.Map(cases, func(c ledger.Case) ledger.Key { return c.Key })
 }
 
 func (f *Failure) key() ledger.Key { return Keys(f)[0] }
 
 func (f *Failure) addKind(kind failure.Kind) {
-	f.Test.Failures = appendNew(f.Test.Failures, kind)
+	f.Test.Failures = xslices.AppendNew(f.Test.Failures, kind)
 	if kind.Claim != "" {
-		f.Claims = appendNew(f.Claims, kind.Claim)
+		f.Claims = xslices.AppendNew(f.Claims, kind.Claim)
 	}
-}
-
-func appendNew[T comparable](all []T, x T) []T {
-	if slices.Contains(all, x) {
-		return all
-	}
-	return append(slices.Clip(all), x)
 }
 
 // findFailure returns the failure that has a key, or nil.
@@ -119,18 +111,17 @@ func (n *night) regroup() {
 	n.current, n.summary.Failures = n.groups(), nil
 	for _, g := range n.current {
 		f := g.example().example
-		runs := map[int]bool{}
+		var runs []int
 		for _, s := range g.members {
-			f.Settings = appendNew(f.Settings, s.setting)
+			f.Settings = xslices.AppendNew(f.Settings, s.setting)
 			for _, kind := range s.kinds {
 				f.addKind(kind)
 			}
-			for _, number := range s.runs {
-				runs[number] = true
-			}
+			runs = append(runs, s.runs...)
 		}
 		slices.Sort(f.Settings)
-		f.Runs, f.Needs = len(runs), g.profile.Needs
+		f.Runs = len(xslices.SortedSet(runs))
+		f.Needs = g.profile.Needs
 		f.Since = n.knownSince(g, &f)
 		if e := g.entry; e != nil {
 			f.Name = e.Label

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -65,9 +66,7 @@ func tooShort(report *hunt.Report) bool {
 // mergeHunt adds the ledger of a hunt, and its failing runs.
 func (n *night) mergeHunt(ctx context.Context, stage *Stage, report *hunt.Report, failed ...hunt.Failure) error {
 	n.ledger.Merge(report.Ledger().WithoutNeeds()) // A short hunt would list most of its faults as skipped.
-	for _, note := range report.Notes {
-		n.summary.Notes = appendNew(n.summary.Notes, note)
-	}
+	n.summary.Notes = xslices.AppendNew(n.summary.Notes, report.Notes...)
 	for _, hunted := range failed {
 		s, err := hunted.Spec(n.cfg.Subject)
 		if err != nil {

@@ -131,15 +131,12 @@ func (s *Summary) JUnit(w io.Writer) error {
 		Name    string       `xml:"name,attr"`
 		Suites  []junitSuite `xml:"testsuite"`
 	}{Name: "assay nightly " + s.Date, Suites: s.junitSuites()}
-	if _, err := io.WriteString(w, xml.Header); err != nil {
+
+	text, err := xml.MarshalIndent(out, "", "  ")
+	if err != nil {
 		return err
 	}
-	enc := xml.NewEncoder(w)
-	enc.Indent("", "  ")
-	if err := enc.Encode(out); err != nil {
-		return err
-	}
-	_, err := io.WriteString(w, "\n")
+	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
 	return err
 }
 
@@ -165,11 +162,7 @@ func (st *Stage) timeOf(c *Cell) time.Duration {
 	if c.Took > 0 || c.Runs == 0 {
 		return c.Took
 	}
-	runs := 0
-	for _, other := range st.Cells {
-		runs += other.Runs
-	}
-	return st.Took / time.Duration(runs) * time.Duration(c.Runs)
+	return st.Took / time.Duration(st.total().Runs) * time.Duration(c.Runs)
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -35,22 +36,17 @@ func readKnown(dir string) (listed, cases []campaign.Known, err error) {
 
 // know enters the failures of earlier nightly runs, the open ones first, and then some regression cases.
 func (n *night) know(listed []campaign.Known, cases ...campaign.Known) {
-	var closed []*entry
 	for i, k := range slices.Concat(listed, cases) {
 		n.names[k.Label] = true
 		e := &entry{Known: k, id: idOf(&k), afterGreen: k.Quiet > 0}
 		e.open = i < len(listed) && k.Passed == "" && n.isOwn(&k.Test)
-		if !e.open {
-			closed = append(closed, e)
-			continue
-		}
-		if k.Label == "" { // Earlier releases did not count the nightly runs without it.
+		if e.open && k.Label == "" { // Earlier releases did not count the nightly runs without it.
 			previous := n.previous()
 			e.afterGreen = e.afterGreen || (previous.Date > k.Last && previous.ExitStatus() == tally.Held)
 		}
 		n.entries = append(n.entries, e)
 	}
-	n.entries = append(n.entries, closed...)
+	n.entries = xslices.MatchingFirst(n.entries, func(e *entry) bool { return e.open })
 }
 
 // previous returns the latest earlier summary, or an empty one.
@@ -134,8 +130,8 @@ func (n *night) listed(g *group, f *Failure) campaign.Known {
 			}
 		}
 		for _, c := range e.Cases() {
-			k.Test.Failures = appendNew(k.Test.Failures, c.Kind)
-			k.Claims = appendNew(k.Claims, c.Claim)
+			k.Test.Failures = xslices.AppendNew(k.Test.Failures, c.Kind)
+			k.Claims = xslices.AppendNew(k.Claims, c.Claim)
 		}
 	}
 	if !g.settled() && lead.examined && lead == g.example() {

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
@@ -191,7 +192,7 @@ func TestEveryQuorumIsRun(t *testing.T) {
 	require.Equal(t, "held", s.Word(), s.Doubts)
 	var rows []string
 	for _, scope := range Scopes(s) {
-		rows = appendNew(rows, cfg.rowName(scope))
+		rows = xslices.AppendNew(rows, cfg.rowName(scope))
 	}
 	require.ElementsMatch(t, []string{"majority-lww 3/1/3", "majority-lww 5/2/4"}, rows)
 }

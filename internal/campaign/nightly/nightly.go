@@ -33,6 +33,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -183,10 +184,8 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if cfg.rows != nil {
 		requested = slices.Collect(maps.Keys(cfg.rows))
 	}
-	for _, name := range requested {
-		if !slices.Contains(cfg.Settings, name) {
-			n.ledger.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, name), ledger.Plan{Obstacle: "nothing is promised there"})
-		}
+	for _, name := range xslices.Without(requested, cfg.Settings...) {
+		n.ledger.Plan(ledger.Part(ledger.Scope{}, ledger.Feature, name), ledger.Plan{Obstacle: "nothing is promised there"})
 	}
 	n.checkpoint()
 	err = n.runStages(ctx)
@@ -206,8 +205,11 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 
 // The ranges of a nightly run's parameters.
 var (
-	budgetRange = rangecheck.Range[time.Duration]{Flag: "for", Least: 5 * time.Second, Most: rangecheck.Longest}
-	dockerRange = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
+	budgetRange  = rangecheck.Range[time.Duration]{Flag: "for", Least: 5 * time.Second, Most: rangecheck.Longest}
+	dockerRange  = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
+	recoverRange = rangecheck.Range[time.Duration]{Flag: "recover-within", Most: 24 * time.Hour}
+	startRange   = rangecheck.Range[time.Duration]{Flag: "start-timeout", Most: 24 * time.Hour}
+	keepRange    = rangecheck.Range[int]{Flag: "keep", Most: 100_000, Or: "0: all"}
 )
 
 // validate checks the configuration, and removes the settings that promise nothing.
@@ -215,7 +217,10 @@ func (c *Config) validate() error {
 	if _, err := time.Parse(time.DateOnly, c.Date); err != nil {
 		return fmt.Errorf("nightly: --date %q is not a date: use the form 2026-11-25", c.Date)
 	}
-	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
+	err := rangecheck.First(
+		budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers),
+		recoverRange.Check(c.RecoverWithin), startRange.Check(c.StartTimeout), keepRange.Check(c.Keep))
+	if err != nil {
 		return fmt.Errorf("nightly: %w", err)
 	}
 	faults := experiment.Spec{
@@ -238,29 +243,17 @@ func (c *Config) validate() error {
 			return fmt.Errorf("nightly: %w", err)
 		}
 	}
-	simulated := 0
 	for _, w := range c.Worlds {
 		if err := experiment.CheckWorld(w); err != nil {
 			return fmt.Errorf("nightly: %w", err)
 		}
-		if experiment.Simulated(w) {
-			simulated++
-		}
 	}
+	simulated := xslices.Count(c.Worlds, experiment.Simulated)
 	if len(c.Worlds)-simulated > 1 {
 		return fmt.Errorf("nightly: only one real-time world is allowed: use %s or %s", experiment.Docker, experiment.Local)
 	}
 	if simulated > 1 {
 		return fmt.Errorf("nightly: only one simulated world is allowed: use one of %s", textfmt.List(c.Worlds))
-	}
-	wait := func(flag string, d time.Duration) error {
-		return rangecheck.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
-	}
-	if err := rangecheck.First(wait("recover-within", c.RecoverWithin), wait("start-timeout", c.StartTimeout)); err != nil {
-		return err
-	}
-	if err := (rangecheck.Range[int]{Flag: "keep", Most: 100_000, Or: "0: all"}).Check(c.Keep); err != nil {
-		return fmt.Errorf("nightly: %w", err)
 	}
 	if err := c.expandQuorums(); err != nil {
 		return err
@@ -287,19 +280,11 @@ func (n *night) makeDir() error {
 }
 
 // simulated returns the simulated world to use, or "".
-func (n *night) simulated() string {
-	if i := slices.IndexFunc(n.cfg.Worlds, experiment.Simulated); i >= 0 {
-		return n.cfg.Worlds[i]
-	}
-	return ""
-}
+func (n *night) simulated() string { return xslices.Find(n.cfg.Worlds, experiment.Simulated) }
 
 // realTime returns the real-time world to use, or "".
 func (n *night) realTime() string {
-	if i := slices.IndexFunc(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) }); i >= 0 {
-		return n.cfg.Worlds[i]
-	}
-	return ""
+	return xslices.Find(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) })
 }
 
 // withWaits returns a spec with the time bounds of the configuration.

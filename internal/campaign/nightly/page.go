@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/assay-chaos/assay/internal/base/report"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 var (
@@ -48,10 +49,7 @@ func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 }
 
 func trendBars(nights []*Summary) (bars []trendBar) {
-	mostRuns := 1
-	for _, n := range nights {
-		mostRuns = max(mostRuns, n.total().Runs)
-	}
+	mostRuns := max(1, xslices.Max(nights, func(n *Summary) int { return n.total().Runs }))
 	for _, n := range nights {
 		bars = append(bars, trendBar{
 			Verdict: report.Verdict(n.Word()), Date: n.Date, Day: n.Date[max(0, len(n.Date)-len("01-02")):],

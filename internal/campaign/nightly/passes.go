@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 )
@@ -27,17 +28,12 @@ type Variant struct {
 func variantOf(t *results.Test) Variant { return Variant{t.Subject, t.Workload, t.Release, t.With} }
 
 func (st *Stage) addPass(scope Scope, t *results.Test, held []ledger.Answer) {
-	next := Passes{Scope: scope, Variant: variantOf(t), Runs: 1}
-	for _, r := range held {
-		next.Claims = append(next.Claims, r.Claim)
-	}
-	for i, p := range st.Passes {
-		if p.Scope == scope && p.Variant == next.Variant && slices.Equal(p.Claims, next.Claims) {
-			st.Passes[i].Runs++
-			return
-		}
-	}
-	st.Passes = append(st.Passes, next)
+	claims := xslices.Map(held, func(a ledger.Answer) checkers.Claim { return a.Claim })
+	first := Passes{Scope: scope, Variant: variantOf(t), Claims: claims}
+	passes := xslices.FindOrAppend(&st.Passes, first, func(p Passes) bool {
+		return p.Scope == scope && p.Variant == first.Variant && slices.Equal(p.Claims, claims)
+	})
+	passes.Runs++
 }
 
 // CountPasses returns how many runs like a real-time test passed and checked a claim; "" stands for any claim.

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -123,10 +124,7 @@ func (s *Summary) trendTable(nights []*Summary) report.Table {
 }
 
 func appendFigures(row []string, numbers ...int) []string {
-	for _, n := range numbers {
-		row = append(row, textfmt.Count(n))
-	}
-	return row
+	return append(row, xslices.Map(numbers, textfmt.Count)...)
 }
 
 // evidence returns the ledger, which is empty for a summary of an earlier release.
@@ -177,28 +175,21 @@ func (f *Failure) item() report.Item {
 // undecidedItems returns one item per cause of undecided runs: either of the cells that tolerate
 // them, or of the cells that are unknown because of them.
 func (s *Summary) undecidedItems(tolerated bool) (items []report.Item) {
-	var causes []string
-	byCause := map[string][]Undecided{}
+	var undecided []Undecided
 	for _, st := range s.Stages {
 		for _, c := range st.Cells {
 			if tolerated == (c.status() == tally.Unknown) {
 				continue
 			}
 			for _, u := range st.undecidedOf(c) {
-				if byCause[u.Cause] == nil {
-					causes = append(causes, u.Cause)
-				}
 				u.Cell += " (" + st.Name + ")"
-				byCause[u.Cause] = append(byCause[u.Cause], u)
+				undecided = append(undecided, u)
 			}
 		}
 	}
-	for _, cause := range causes {
-		all, runs := byCause[cause], 0
-		for _, u := range all {
-			runs += u.Runs
-		}
-		facts := textfmt.Plural(runs, "run")
+
+	for _, all := range xslices.GroupBy(undecided, func(u Undecided) string { return u.Cause }) {
+		facts := textfmt.Plural(xslices.Sum(all, func(u Undecided) int { return u.Runs }), "run")
 		if len(all) > 1 {
 			facts += " in " + textfmt.Plural(len(all), "combination") + " of setting and faults"
 		}
@@ -211,12 +202,8 @@ func (s *Summary) undecidedItems(tolerated bool) (items []report.Item) {
 }
 
 // undecidedOf returns the causes of a cell's undecided runs. Earlier releases recorded only one.
-func (st *Stage) undecidedOf(c *Cell) (all []Undecided) {
-	for _, u := range st.Undecided {
-		if u.Cell == c.Name {
-			all = append(all, u)
-		}
-	}
+func (st *Stage) undecidedOf(c *Cell) []Undecided {
+	all := xslices.Filter(st.Undecided, func(u Undecided) bool { return u.Cell == c.Name })
 	if all == nil && c.undecided() > 0 && c.Broken+c.Failed == 0 {
 		why := cmp.Or(c.Why, "no reason was recorded")
 		return []Undecided{{Cell: c.Name, Cause: why, Runs: c.undecided(), Reason: why, Command: c.Command}}

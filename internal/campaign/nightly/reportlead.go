@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/results"
@@ -141,14 +142,9 @@ func (s *Summary) trendLine(nights []*Summary) report.Paragraph {
 		return report.Paragraph{Label: "Trend", Text: "there is no earlier nightly run to compare with."}
 	}
 	all := append(recent(nights), s)
-	marks, held := "", 0
-	for _, n := range all {
-		marks += report.Verdict(n.Word()).Mark() + " "
-		if n.ExitStatus() == tally.Held {
-			held++
-		}
-	}
-	text := fmt.Sprintf("%s(%d of %d held; the latest is last)", marks, held, len(all))
+	marks := xslices.Map(all, func(n *Summary) string { return report.Verdict(n.Word()).Mark() })
+	held := xslices.Count(all, func(n *Summary) bool { return n.ExitStatus() == tally.Held })
+	text := fmt.Sprintf("%s (%d of %d held; the latest is last)", strings.Join(marks, " "), held, len(all))
 	return report.Paragraph{Label: "Trend", Text: text}
 }
 
@@ -169,9 +165,9 @@ func (s *Summary) testedLine() report.Paragraph {
 		if e.Need == 0 || !e.Decided() || masked {
 			continue
 		}
-		settings, claims = appendNew(settings, o.Setting), appendNew(claims, string(o.Claim))
+		settings, claims = xslices.AppendNew(settings, o.Setting), xslices.AppendNew(claims, string(o.Claim))
 		if o.Fault != ledger.NoFault {
-			faults = appendNew(faults, o.Fault)
+			faults = xslices.AppendNew(faults, o.Fault)
 		}
 	}
 	text := textfmt.List(stages) + "."

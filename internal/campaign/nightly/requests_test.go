@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -54,7 +55,7 @@ func TestHeadlineFaultsComeFirstAndAreRequired(t *testing.T) {
 
 		var required []string
 		for _, o := range n.ledger.Blocking() {
-			required = appendNew(required, o.Fault)
+			required = xslices.AppendNew(required, o.Fault)
 		}
 		require.ElementsMatch(t, strings.Split(want, ","), required)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -72,7 +73,7 @@ func (c *Config) rowName(s Scope) string {
 // plainSettings returns the settings of the rows.
 func (c *Config) plainSettings() (settings []string) {
 	for _, name := range c.Settings {
-		settings = appendNew(settings, cmp.Or(c.rows[name].setting, name))
+		settings = xslices.AppendNew(settings, cmp.Or(c.rows[name].setting, name))
 	}
 	return settings
 }

@@ -1,6 +1,7 @@
 package nightly
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/results"
@@ -96,26 +98,17 @@ func (s *Summary) refersTo(path string) bool {
 
 // stage returns a stage by name, and adds it if it is new.
 func (s *Summary) stage(name string) *Stage {
-	for _, st := range s.Stages {
-		if st.Name == name {
-			return st
-		}
-	}
-	s.Stages = append(s.Stages, &Stage{Name: name})
-	return s.Stages[len(s.Stages)-1]
+	return *xslices.FindOrAppend(&s.Stages, &Stage{Name: name}, func(st *Stage) bool { return st.Name == name })
 }
 
 // runs returns the number of runs in a stage.
 func (s *Summary) runs(stage string) int {
-	n := 0
 	for _, st := range s.Stages {
 		if st.Name == stage {
-			for _, c := range st.Cells {
-				n += c.Runs
-			}
+			return xslices.Sum(st.Cells, func(c *Cell) int { return c.Runs })
 		}
 	}
-	return n
+	return 0
 }
 
 // total adds all cells up.
@@ -135,9 +128,7 @@ func (s *Summary) ExitStatus() int {
 	}
 	statuses := []int{tally.Held}
 	for _, st := range s.Stages {
-		for _, c := range st.Cells {
-			statuses = append(statuses, c.status())
-		}
+		statuses = append(statuses, xslices.Map(st.Cells, (*Cell).status)...)
 	}
 	if len(s.Doubts) > 0 || s.total().Promises == 0 {
 		statuses = append(statuses, tally.Unknown)
@@ -148,18 +139,13 @@ func (s *Summary) ExitStatus() int {
 // Word is the verdict of the night.
 func (s *Summary) Word() string { return tally.Word(s.ExitStatus()) }
 
-// write saves the summary in every format.
+// write saves the summary in every format that it can, and returns the first error.
 func (s *Summary) write(dir string, nights []*Summary) error {
-	if err := results.WriteJSON(filepath.Join(dir, summaryFile), s); err != nil {
-		return err
-	}
-	if err := results.WriteFile(filepath.Join(dir, markdownFile), func(w io.Writer) error { return s.Markdown(w, nights) }); err != nil {
-		return err
-	}
-	if err := results.WriteFile(filepath.Join(dir, pageFile), func(w io.Writer) error { return s.HTML(w, nights) }); err != nil {
-		return err
-	}
-	return results.WriteFile(filepath.Join(dir, junitFile), s.JUnit)
+	return cmp.Or(
+		results.WriteJSON(filepath.Join(dir, summaryFile), s),
+		results.WriteFile(filepath.Join(dir, markdownFile), func(w io.Writer) error { return s.Markdown(w, nights) }),
+		results.WriteFile(filepath.Join(dir, pageFile), func(w io.Writer) error { return s.HTML(w, nights) }),
+		results.WriteFile(filepath.Join(dir, junitFile), s.JUnit))
 }
 
 // Nights reads the summaries of the nights in a directory, the oldest first. What
