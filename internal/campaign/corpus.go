@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -140,10 +141,7 @@ func CaseOf(out *trial.Outcome) results.Test {
 		t.Claims, t.StopOnViolation = []checkers.Claim{broken[0].Claim}, false
 		broken = broken[:1]
 	}
-	t.Failures = nil
-	for _, r := range broken {
-		t.Failures = append(t.Failures, failure.Of(r))
-	}
+	t.Failures = xslices.Map(broken, failure.Of)
 	return t
 }
 

@@ -12,9 +12,10 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-type listJSON struct {
-	Schema int      `json:"schema"`
-	Runs   []*Known `json:"runs"`
+// listJSON is read with pointers, so that a null among its runs can be reported.
+type listJSON[K Known | *Known] struct {
+	Schema int `json:"schema"`
+	Runs   []K `json:"runs"`
 }
 
 // ReadList returns only the failures in the [ListFile] of a directory.
@@ -28,7 +29,7 @@ func ReadList(dir string) (all []Known, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the known failures: %w", err)
 	}
-	var list listJSON
+	var list listJSON[*Known]
 	switch err := formats.KnownFailures.DecodeJSON(path, text, &list); {
 	case errors.Is(err, formats.ErrLater):
 		return nil, err
@@ -49,11 +50,7 @@ func WriteList(dir string, all []Known) error {
 	if len(all) == 0 {
 		return nil
 	}
-	list := listJSON{Schema: formats.KnownFailures.Current}
-	for i := range all {
-		list.Runs = append(list.Runs, &all[i])
-	}
-	return results.WriteJSON(filepath.Join(dir, ListFile), list)
+	return results.WriteJSON(filepath.Join(dir, ListFile), listJSON[Known]{formats.KnownFailures.Current, all})
 }
 
 // UpdateList changes the [ListFile] of a directory under a lock, so that concurrent campaigns lose nothing.

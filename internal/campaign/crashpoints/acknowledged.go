@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // writes has the operations of a history of registers that may have changed a key.
@@ -33,11 +35,8 @@ func writesOf(h *history.History) *writes {
 // calls has the times at which the operations of a history began, ascending.
 type calls []int64
 
-func callsOf(h *history.History) (c calls) {
-	for _, op := range h.Ops {
-		c = append(c, op.Call)
-	}
-	return c
+func callsOf(h *history.History) calls {
+	return xslices.Map(h.Ops, func(op history.Op) int64 { return op.Call })
 }
 
 // invokedBy returns how many operations had begun by a time.
@@ -69,20 +68,11 @@ func (w *writes) at(crash time.Duration) (all []expectation) {
 		e := expectation{key: w.keys[key], index: int32(key)}
 		for _, op := range ops {
 			if op.Call <= int64(crash) && op.End() >= latest {
-				e.allowed = append(e.allowed, storedBy(op))
+				stored, _ := optext.Writes(&op)
+				e.allowed = append(e.allowed, stored)
 			}
 		}
 		all = append(all, e)
 	}
 	return all
-}
-
-func storedBy(op history.Op) history.Value {
-	switch op.F {
-	case history.CAS:
-		return op.Arg2
-	case history.Delete:
-		return history.Nil
-	}
-	return op.Arg
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -113,12 +114,8 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 	spec, origin := s.Spec, c.origin()
 	at := origin.At - spec.Before
 	entries := c.entries()
-	schedule := []harness.Episode{{For: at + downtime, Fault: c.fault(), Eager: true}}
-	for _, e := range spec.Schedule {
-		if e.At <= at {
-			schedule = append(schedule, e)
-		}
-	}
+	begun := xslices.Filter(spec.Schedule, func(e harness.Episode) bool { return e.At <= at })
+	schedule := append([]harness.Episode{{For: at + downtime, Fault: c.fault(), Eager: true}}, begun...)
 	if why.later {
 		entries = append(entries, laterLoss)
 		schedule = append(schedule, harness.Episode{At: min(at+afterCrash, spec.During-downtime), For: downtime,
@@ -135,9 +132,7 @@ func (s *source) repeat(c *candidate, why *suspicion) (_ experiment.Spec, err er
 		if err != nil {
 			return spec, err
 		}
-		if !slices.Contains(earlier, parsed[0]) {
-			earlier = append(earlier, parsed[0])
-		}
+		earlier = xslices.AppendNew(earlier, parsed[0])
 	}
 	spec.Nemesis = nemesis.List(earlier)
 	spec.Schedule, err = experiment.CopySchedule(schedule)

@@ -3,10 +3,10 @@ package crashpoints
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
@@ -43,7 +43,7 @@ type Coverage struct {
 
 // Add adds later coverage.
 func (c *Coverage) Add(later *Coverage) {
-	c.Sites = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Sites, later.Sites))))
+	c.Sites = xslices.SortedSet(c.Sites, later.Sites)
 	c.States += later.States
 	c.Recovered += later.Recovered
 	c.Served += later.Served

@@ -19,6 +19,7 @@
 package crashpoints
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -90,12 +91,7 @@ type candidate struct {
 }
 
 // origin returns the state in the source run.
-func (c *candidate) origin() *crashpoint.State {
-	if c.first != nil {
-		return c.first
-	}
-	return c.State
-}
+func (c *candidate) origin() *crashpoint.State { return cmp.Or(c.first, c.State) }
 
 // kind is a coarser group, which ignores the call stack and what else is lost. One state of each kind is checked
 // before the others, so that a short hunt gets to all sources.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -37,11 +38,7 @@ func newContrast() *contrast {
 // add counts the new behaviours of a run, and records them if it has passed.
 func (c *contrast) add(o *observation) {
 	behaviours := slices.Concat(o.behaviours, c.blocks.executed(o.cover))
-	for _, name := range behaviours {
-		if !c.passing[name] {
-			o.fresh++
-		}
-	}
+	o.fresh += xslices.Count(behaviours, func(name string) bool { return !c.passing[name] })
 	if o.failure != nil || o.idle != "" {
 		return
 	}
@@ -82,18 +79,9 @@ func (c *contrast) sign(failures []Failure) {
 			}
 		}
 		slices.Sort(lines)
-		slices.Sort(functions)
-		all := append(lines, slices.Compact(functions)...)
+		all := append(lines, xslices.SortedSet(functions)...)
 		f.Signature = all[:min(len(all), longestSignature)]
 	}
-}
-
-// shared returns the entries of a that b has too.
-func shared(a, b []string) []string {
-	if a = slices.DeleteFunc(slices.Clone(a), func(s string) bool { return !slices.Contains(b, s) }); len(a) == 0 {
-		return nil
-	}
-	return a
 }
 
 // A Group is the violations that probably have one cause.
@@ -111,7 +99,7 @@ func (r *Report) Groups() (groups []Group) {
 	crashed := func(i int) bool { return violations[i].Claim == checkers.NoCrash }
 	for i, f := range violations {
 		at := slices.IndexFunc(groups, func(g Group) bool {
-			common := len(shared(g.Signature, f.Signature))
+			common := len(xslices.Intersect(g.Signature, f.Signature))
 			return common > 0 && 2*common >= min(len(g.Signature), len(f.Signature)) &&
 				!(crashed(i) && slices.ContainsFunc(g.Failures, crashed))
 		})
@@ -119,7 +107,7 @@ func (r *Report) Groups() (groups []Group) {
 			groups = append(groups, Group{[]int{i}, f.Signature})
 			continue
 		}
-		groups[at] = Group{append(groups[at].Failures, i), shared(groups[at].Signature, f.Signature)}
+		groups[at] = Group{append(groups[at].Failures, i), xslices.Intersect(groups[at].Signature, f.Signature)}
 	}
 	return groups
 }
@@ -181,10 +169,7 @@ func (f *Failure) describe() view.Failure {
 }
 
 func describeSignature(signature []string) string {
-	var parts []string
-	for _, name := range signature[:min(len(signature), shownSignature)] {
-		parts = append(parts, describeBehaviour(name))
-	}
+	parts := xslices.Map(signature[:min(len(signature), shownSignature)], describeBehaviour)
 	if more := len(signature) - len(parts); more > 0 {
 		return fmt.Sprintf("%s (hunt.json has %d more)", textfmt.List(parts), more)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -60,15 +61,8 @@ type crashSpace struct{ *planner.Space }
 
 // crashSpaces begins with the workloads of registers, whose data can be checked on every state.
 func (h *hunter) crashSpaces() []crashSpace {
-	var registers, others []crashSpace
-	for _, w := range h.plan.Spaces {
-		if w.Workload().Tunable {
-			registers = append(registers, crashSpace{w})
-		} else {
-			others = append(others, crashSpace{w})
-		}
-	}
-	return append(registers, others...)
+	all := xslices.Map(h.plan.Spaces, func(w *planner.Space) crashSpace { return crashSpace{w} })
+	return xslices.MatchingFirst(all, func(w crashSpace) bool { return w.Workload().Tunable })
 }
 
 // crashSource returns the run of a source, unless that does not apply.
@@ -150,6 +144,10 @@ func (w crashSpace) countsUnder(s experiment.Spec, faults string, claims ...chec
 	})
 }
 
+var powerLosses = []harness.PowerLoss{
+	harness.LoseUnsynced, harness.LoseTorn, harness.LosePadded, harness.LoseNames, harness.LoseReordered, harness.LoseAny,
+}
+
 // crashFaults returns the crashes that the hunt may inject, and under which the subject promises something.
 func (w crashSpace) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
 	may := func(kind, variant string) bool {
@@ -161,12 +159,7 @@ func (w crashSpace) crashFaults(s experiment.Spec) (f crashpoint.Faults) {
 		return ok && w.countsUnder(s, wanted.String())
 	}
 	f.Kill = may("kill", "") || may("power", "") // a power loss may spare everything
-	for _, loss := range []harness.PowerLoss{harness.LoseUnsynced, harness.LoseTorn, harness.LosePadded,
-		harness.LoseNames, harness.LoseReordered, harness.LoseAny} {
-		if may("power", string(loss)) {
-			f.Losses = append(f.Losses, loss)
-		}
-	}
+	f.Losses = xslices.Filter(powerLosses, func(loss harness.PowerLoss) bool { return may("power", string(loss)) })
 	// Common file systems keep the order within a directory, and careful engines rely on that.
 	f.AnyOrder = !w.AnyFault
 	// As in the scenarios, only a cluster that survives a faulty node must cope with damaged files.

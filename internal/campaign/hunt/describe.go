@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
@@ -62,13 +63,11 @@ func (r *Report) describe(p *Page) *view.Hunt {
 func (r *Report) answer(t *Tally) string {
 	var broken []string
 	for _, f := range r.Violations() {
-		if !slices.Contains(broken, string(f.Claim)) {
-			broken = append(broken, string(f.Claim))
-		}
+		broken = xslices.AppendNew(broken, string(f.Claim))
 	}
 	for _, c := range t.claims() { // a failure names only one of the claims that its run broke
-		if t.Claims[c].Broken > 0 && broken != nil && !slices.Contains(broken, string(c)) {
-			broken = append(broken, string(c))
+		if t.Claims[c].Broken > 0 && broken != nil {
+			broken = xslices.AppendNew(broken, string(c))
 		}
 	}
 	switch {

@@ -1,6 +1,8 @@
 package hunt
 
-import "slices"
+import (
+	"github.com/assay-chaos/assay/internal/base/xslices"
+)
 
 // A lead is an exposure in a run, which a targeted run repeats up to that moment. The zero value is none.
 type lead struct {
@@ -44,12 +46,7 @@ func (all *targets) add(o *observation) {
 }
 
 func (all *targets) trail(name string) *trail {
-	if i := slices.IndexFunc(all.trails, func(t *trail) bool { return t.name == name }); i >= 0 {
-		return all.trails[i]
-	}
-	t := &trail{name: name}
-	all.trails = append(all.trails, t)
-	return t
+	return *xslices.FindOrAppend(&all.trails, &trail{name: name}, func(t *trail) bool { return t.name == name })
 }
 
 // next returns the latest lead of the trail that was followed least, or the zero lead.

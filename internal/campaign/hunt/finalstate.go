@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -20,17 +21,15 @@ func needsFinalState(c checkers.Claim) bool {
 
 // misplacedData returns why no power fault can reach the data of a run's nodes, or "" if one may.
 func misplacedData(disks []harness.DiskUse) string {
-	untouched := 0
 	for _, use := range disks {
 		if len(use.Outside) > 0 {
 			return fmt.Sprintf("node %d wrote %q outside its data directories: add that directory to the key data, "+
 				"or to not-data if its loss would not matter", use.Node, use.Outside[0])
 		}
-		if use.Untouched {
-			untouched++
-		}
 	}
-	if untouched == 0 || untouched < len(disks) {
+
+	touched := slices.ContainsFunc(disks, func(use harness.DiskUse) bool { return !use.Untouched })
+	if touched || len(disks) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("no node wrote to %s: set the key data to the directory that holds the data", disks[0].Dir)

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
@@ -173,7 +174,7 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 
 // noteFaults records the faults of a run, and keeps its evidence only by kind and for the named variants.
 func (o *observation) noteFaults(named []string) {
-	o.injected = slices.DeleteFunc(slices.Clone(o.run.Verified), func(f string) bool { return f == ledger.NoFault })
+	o.injected = xslices.Without(o.run.Verified, ledger.NoFault)
 	for _, f := range o.listed {
 		name := ledger.FaultName(f)
 		if o.idle == "" && !slices.Contains(o.run.Verified, name) {
@@ -182,17 +183,13 @@ func (o *observation) noteFaults(named []string) {
 		if !slices.Contains(named, name) {
 			name = f.Kind
 		}
-		if !slices.Contains(o.faults, name) {
-			o.faults = append(o.faults, name)
-		}
+		o.faults = xslices.AppendNew(o.faults, name)
 	}
 	// This also drops a drawn fault that met nothing in a run that tested enough. It may not apply to the subject,
 	// and is then reported as not covered.
-	untracked := func(f string) bool {
-		return f != ledger.NoFault && !slices.Contains(named, f) && !slices.Contains(o.faults, f)
-	}
-	o.run.Verified = slices.DeleteFunc(o.run.Verified, untracked)
-	o.run.Unverified = slices.DeleteFunc(o.run.Unverified, untracked)
+	tracked := slices.Concat([]string{ledger.NoFault}, named, o.faults)
+	o.run.Verified = xslices.Intersect(o.run.Verified, tracked)
+	o.run.Unverified = xslices.Intersect(o.run.Unverified, tracked)
 }
 
 // broken returns the claims that the run broke, the most serious first.

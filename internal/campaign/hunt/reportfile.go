@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
@@ -72,42 +73,29 @@ func (r *Report) stored() stored {
 	return s
 }
 
-// Save writes hunt.json, hunt.txt, index.html and any coverage and corpus into a directory that exists.
+// Save writes hunt.json, hunt.txt, index.html and any coverage and corpus into a directory that exists. It writes all
+// that it can, and returns the first error.
 func (r *Report) Save(dir string) error {
-	if err := results.WriteFile(filepath.Join(dir, jsonFile), r.JSON); err != nil {
-		return err
-	}
+	err := results.WriteFile(filepath.Join(dir, jsonFile), r.JSON)
 	if r.coverage.Files != nil {
 		lines := func(w io.Writer) error { return json.NewEncoder(w).Encode(&r.coverage) }
-		err := errors.Join(
+		err = cmp.Or(err,
 			results.WriteFile(filepath.Join(dir, linesFile), lines),
 			results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.WriteProfile))
-		if err != nil {
-			return err
-		}
 	}
 	if len(r.corpus.Blocks) > 0 {
-		if err := results.WriteJSON(filepath.Join(dir, corpusFile), r.corpus); err != nil {
-			return err
-		}
+		err = cmp.Or(err, results.WriteJSON(filepath.Join(dir, corpusFile), r.corpus))
 	}
-	if err := (&Page{Dir: dir}).Write(r); err != nil {
-		return err
-	}
-	return results.WriteFile(filepath.Join(dir, textFile), func(w io.Writer) error {
-		_, err := io.WriteString(w, r.Text(textfmt.Width))
-		return err
-	})
+
+	text := atomicfile.Bytes([]byte(r.Text(textfmt.Width)))
+	return cmp.Or(err, (&Page{Dir: dir}).Write(r), results.WriteFile(filepath.Join(dir, textFile), text))
 }
 
 // Checkpoint writes hunt.json and index.html for a running hunt, as they would be if it were interrupted now.
 func Checkpoint(r *Report, dir string) error {
 	stopped := *r
 	stopped.Interrupted = true
-	if err := results.WriteFile(filepath.Join(dir, jsonFile), stopped.JSON); err != nil {
-		return err
-	}
-	return (&Page{Dir: dir}).Write(&stopped)
+	return cmp.Or(results.WriteFile(filepath.Join(dir, jsonFile), stopped.JSON), (&Page{Dir: dir}).Write(&stopped))
 }
 
 // Load reads the report in a directory. An error names the file.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
@@ -158,11 +159,7 @@ func (t *Tally) add(later *Tally) {
 	t.Strikes += later.Strikes
 	t.Mutants += later.Mutants
 	t.Idle = cmp.Or(t.Idle, later.Idle)
-	for _, q := range later.Quorums {
-		if !slices.Contains(t.Quorums, q) {
-			t.Quorums = append(t.Quorums, q)
-		}
-	}
+	t.Quorums = xslices.AppendNew(t.Quorums, later.Quorums...)
 	for kind, n := range later.Faults {
 		t.Faults[kind] += n
 	}
@@ -199,8 +196,8 @@ func (t *Tally) addFailure(f Failure) {
 	if same := &t.Failures[at]; f.Runs > 0 {
 		same.Runs += f.Runs
 		same.Expected = same.Expected && f.Expected
-		same.Signature = shared(same.Signature, f.Signature)
-		same.logged = shared(same.logged, f.logged)
+		same.Signature = xslices.Intersect(same.Signature, f.Signature)
+		same.logged = xslices.Intersect(same.logged, f.logged)
 	}
 }
 

@@ -2,8 +2,8 @@ package hunt
 
 import (
 	"errors"
-	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
@@ -32,12 +32,9 @@ func (h *hunter) target(l lead) (experiment.Spec, error) {
 	if schedule == nil || strike.For < s.OpTimeout {
 		return s, errNoTarget
 	}
-	list := slices.Clone(l.parent.listed)
-	for _, f := range added {
-		if !slices.Contains(list, f) { // promises depend on the list, so kill is added beside kill:one
-			list = append(list, f)
-		}
-	}
+
+	// Promises depend on the list, so kill is added beside kill:one.
+	list := xslices.AppendNew(l.parent.listed, added...)
 	s.Nemesis, s.Schedule = nemesis.List(list), schedule
 	at := strike.Begin()
 	s.During = max(s.During, at+strike.For)

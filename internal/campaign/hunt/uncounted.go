@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
 )
 
@@ -38,11 +39,9 @@ func (o *observation) uncounted(number int) Uncounted {
 // addUncounted adds later runs, and keeps the most frequent cause first.
 func (t *Tally) addUncounted(later []Uncounted) {
 	for _, u := range later {
-		if i := slices.IndexFunc(t.Uncounted, func(v Uncounted) bool { return v.Cause == u.Cause }); i >= 0 {
-			t.Uncounted[i].Runs += u.Runs
-		} else {
-			t.Uncounted = append(t.Uncounted, u)
-		}
+		first := Uncounted{Cause: u.Cause, Number: u.Number, Reason: u.Reason}
+		sum := xslices.FindOrAppend(&t.Uncounted, first, func(v Uncounted) bool { return v.Cause == u.Cause })
+		sum.Runs += u.Runs
 	}
 	slices.SortFunc(t.Uncounted, func(a, b Uncounted) int { return cmp.Or(cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.Number, b.Number)) })
 }

@@ -2,10 +2,12 @@ package hunt
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -18,11 +20,9 @@ func (o *observation) notePromises(w *planner.Space, run *experiment.Run) {
 			o.unpromised[r.Claim] = x.Reason
 		}
 	}
-	if o.broken() != nil {
-		o.failure.Expected = !slices.ContainsFunc(o.broken(), func(c checkers.Claim) bool {
-			_, unpromised := o.unpromised[c]
-			return !unpromised
-		})
+	if broken := o.broken(); broken != nil {
+		promised := xslices.Without(broken, slices.Collect(maps.Keys(o.unpromised))...)
+		o.failure.Expected = promised == nil
 	}
 }
 

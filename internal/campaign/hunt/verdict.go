@@ -6,9 +6,11 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -88,7 +90,7 @@ func (r *Report) shortfalls(t *Tally, l *ledger.Ledger) (all []string) {
 // gaps returns sentences on the requested runs that are missing.
 func (r *Report) gaps() (all []string) {
 	if r.Lost != nil {
-		all = append(all, "there is no report of shard "+textfmt.List(texts(r.Lost...)))
+		all = append(all, "there is no report of shard "+textfmt.List(xslices.Map(r.Lost, strconv.Itoa)))
 	}
 	if r.Interrupted {
 		all = append(all, "the hunt was "+results.Interrupted)
@@ -149,11 +151,4 @@ func (r *Report) Thoroughness() *Thoroughness {
 		}
 	}
 	return t
-}
-
-func texts[T any](values ...T) (all []string) {
-	for _, v := range values {
-		all = append(all, fmt.Sprint(v))
-	}
-	return all
 }

@@ -3,6 +3,7 @@ package ingredient
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -42,14 +43,12 @@ func Examine(s experiment.Spec, known Known, most int, try Trial) (p Profile, pl
 		}
 	}
 	left := Of(&x.base)
-	gone := func(name string) bool { return !slices.Contains(left, name) }
-	return Profile{slices.DeleteFunc(p.Needs, gone), slices.DeleteFunc(p.Maybe, gone)}, x.base
+	return Profile{xslices.Intersect(p.Needs, left), xslices.Intersect(p.Maybe, left)}, x.base
 }
 
 // includedIn reports whether an ingredient cannot be removed without one that is needed.
 func includedIn(needs []string, name string) bool {
-	inChain := func(name string) bool { return slices.Contains(chain, name) }
-	return inChain(name) && slices.ContainsFunc(needs, inChain)
+	return slices.Contains(chain, name) && xslices.Intersect(needs, chain) != nil
 }
 
 // examination is the plainest failing run so far, and the rate of its variations.

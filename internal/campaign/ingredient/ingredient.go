@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -45,9 +46,9 @@ func Of(s *experiment.Spec) (all []string) {
 	if d, err := s.Deployed(); err == nil && d.N > 0 && d.N < s.Nodes {
 		all = append(all, ExtraNodes)
 	}
-	slices.Sort(all)
+	all = xslices.SortedSet(all)
 	slices.SortStableFunc(all, func(a, b string) int { return slices.Index(chain, a) - slices.Index(chain, b) })
-	return slices.Compact(all)
+	return all
 }
 
 func ofFault(f harness.Fault) []string {
@@ -165,9 +166,7 @@ func withSchedule(s experiment.Spec, schedule []harness.Episode) experiment.Spec
 			entry = listed[i]
 			entry.When = nemesis.Timing{Boot: entry.When.Boot} // it may refer to an entry that is gone
 		}
-		if !slices.Contains(list, entry) {
-			list = append(list, entry)
-		}
+		list = xslices.AppendNew(list, entry)
 	}
 	s.Schedule, s.Nemesis = schedule, nemesis.List(list)
 	return s

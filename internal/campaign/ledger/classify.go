@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -82,7 +83,7 @@ func Classify(e Ending) Run {
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
 	if len(tested.Masked) > 0 {
 		unmasked, _ := e.faults(slices.Concat(tested.Unverified, tested.Masked))
-		r.Masked = slices.DeleteFunc(slices.Clone(r.Verified), func(f string) bool { return slices.Contains(unmasked, f) })
+		r.Masked = xslices.Without(r.Verified, unmasked...)
 	}
 	return r
 }
@@ -138,7 +139,7 @@ func (e *Ending) faults(rejected []string) (verified, unverified []string) {
 			unverified = union(unverified, name, f.Kind)
 		}
 	}
-	return verified, slices.DeleteFunc(unverified, func(name string) bool { return slices.Contains(verified, name) })
+	return verified, xslices.Without(unverified, verified...)
 }
 
 func tookEffect(p *harness.PlannedFault, h *history.History) bool {
@@ -147,15 +148,7 @@ func tookEffect(p *harness.PlannedFault, h *history.History) bool {
 	})
 }
 
-func sitesUnreached(planned []harness.PlannedFault) (unreached bool) {
-	for _, p := range planned {
-		if !p.Traits.Any(harness.AtSite) {
-			continue
-		}
-		if !p.Unreached {
-			return false
-		}
-		unreached = true
-	}
-	return unreached
+func sitesUnreached(planned []harness.PlannedFault) bool {
+	atSites := xslices.Filter(planned, func(p harness.PlannedFault) bool { return p.Traits.Any(harness.AtSite) })
+	return atSites != nil && !slices.ContainsFunc(atSites, func(p harness.PlannedFault) bool { return !p.Unreached })
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Legend explains the cells of [Ledger.Grid].
@@ -32,19 +33,14 @@ func (l *Ledger) GridIn(world string) [][]string {
 		sums[at] = sums[at].merge(e)
 		missing[at] = missing[at] || !e.Decided()
 		faults = union(faults, o.Fault)
-		if !slices.Contains(claims, o.Claim) {
-			claims = append(claims, o.Claim)
-		}
+		claims = xslices.AppendNew(claims, o.Claim)
 	}
 	if claims == nil {
 		return nil
 	}
 	order := checkers.Claims()
 	slices.SortStableFunc(claims, func(a, b checkers.Claim) int { return slices.Index(order, a) - slices.Index(order, b) })
-	rows := [][]string{{"fault"}}
-	for _, c := range claims {
-		rows[0] = append(rows[0], string(c))
-	}
+	rows := [][]string{append([]string{"fault"}, xslices.Strings(claims)...)}
 	for _, fault := range faults {
 		row := []string{fault}
 		for _, c := range claims {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Topic is the kind of thing that a series tests.
@@ -195,11 +196,8 @@ func (o Omission) join(all []Omission, list func(Omission) []string) []Omission 
 }
 
 // Sentences returns the text of each omission.
-func Sentences(all []Omission) (sentences []string) {
-	for _, o := range all {
-		sentences = append(sentences, o.String())
-	}
-	return sentences
+func Sentences(all []Omission) []string {
+	return xslices.Map(all, Omission.String)
 }
 
 // storedLedger has no methods. Its field omitted also has the derived sentences, for programs that read the JSON.
@@ -214,7 +212,6 @@ func (l Ledger) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON implements json.Unmarshaler.
 func (l *Ledger) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, (*storedLedger)(l))
-	derived := Sentences(l.Missing())
-	l.Omitted = union(slices.DeleteFunc(l.Omitted, func(s string) bool { return slices.Contains(derived, s) }))
+	l.Omitted = union(xslices.Without(l.Omitted, Sentences(l.Missing())...))
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
@@ -45,12 +46,9 @@ func (r Run) AsRepetition(failed failure.Activity, claims ...checkers.Claim) Run
 // doesAsMuch reports whether the faults of the failing run took effect again, the same kinds of operation
 // succeeded, at least half as many did, and the system served after the faults.
 func doesAsMuch(a, failed failure.Activity) bool {
-	for _, kind := range failed.Succeeded {
-		if !slices.Contains(a.Succeeded, kind) {
-			return false
-		}
-	}
-	return a.Recovered && 2*a.Served >= failed.Served && tally.Tolerated(failed.Faults-a.Faults, failed.Faults)
+	sameKinds := xslices.Without(failed.Succeeded, a.Succeeded...) == nil
+	return sameKinds && a.Recovered && 2*a.Served >= failed.Served &&
+		tally.Tolerated(failed.Faults-a.Faults, failed.Faults)
 }
 
 // Has reports whether the run had a failure.

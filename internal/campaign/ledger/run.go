@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
@@ -65,12 +66,7 @@ type Answer struct {
 
 // Verdict returns the verdict on a claim, which is unknown if the claim did not count.
 func (r *Run) Verdict(c checkers.Claim) checkers.Verdict {
-	for _, a := range r.Answers {
-		if a.Claim == c {
-			return a.Verdict
-		}
-	}
-	return checkers.Unknown
+	return xslices.Find(r.Answers, func(a Answer) bool { return a.Claim == c }).Verdict
 }
 
 // Status returns the exit status that the run has on its own.

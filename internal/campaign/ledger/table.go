@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 type ordered[K any] interface {
@@ -40,10 +42,7 @@ type row[K, V any] struct {
 
 // MarshalJSON implements json.Marshaler.
 func (t Table[K, V]) MarshalJSON() ([]byte, error) {
-	var rows []row[K, V]
-	for _, key := range t.Keys() {
-		rows = append(rows, row[K, V]{key, t[key]})
-	}
+	rows := xslices.Map(t.Keys(), func(key K) row[K, V] { return row[K, V]{key, t[key]} })
 	return json.Marshal(rows)
 }
 
@@ -71,8 +70,4 @@ func merged[K comparable, V mergeable[V]](a, b map[K]V) map[K]V {
 }
 
 // union returns a new sorted set.
-func union(set []string, more ...string) []string {
-	all := slices.Concat(set, more)
-	slices.Sort(all)
-	return slices.Compact(all)
-}
+func union(set []string, more ...string) []string { return xslices.SortedSet(set, more) }

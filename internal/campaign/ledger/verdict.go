@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
@@ -93,32 +94,26 @@ func (l *Ledger) Remarks() (lines []string) {
 // describe returns one sentence for the claims of a scope that lack evidence under the same faults. verb
 // is what no run did.
 func (l *Ledger) describe(unmet []Obligation, verb string) (sentences []string) {
-	type group struct {
-		scope  Scope
-		faults string
+	withoutFault := func(o Obligation) Obligation { return Obligation{Scope: o.Scope, Claim: o.Claim} }
+	byClaim := xslices.GroupBy(unmet, withoutFault)
+
+	// Claims share a sentence if they have the same scope and the same list of faults.
+	scopeAndFaults := func(ofClaim []Obligation) Obligation {
+		faults := xslices.Map(ofClaim, func(o Obligation) string { return faultText(o.Fault) })
+		return Obligation{Scope: ofClaim[0].Scope, Fault: textfmt.List(faults)}
 	}
-	var groups []group
-	claims, examples := map[group][]checkers.Claim{}, map[group]Example{}
-	for len(unmet) > 0 {
-		first := unmet[0]
-		var faults []string
+	for _, group := range xslices.GroupBy(byClaim, scopeAndFaults) {
+		var claims []checkers.Claim
 		var example Example
-		for len(unmet) > 0 && unmet[0].Scope == first.Scope && unmet[0].Claim == first.Claim {
-			faults = append(faults, faultText(unmet[0].Fault))
-			example = example.earlier(l.Evidence[unmet[0]].FirstUndecided)
-			unmet = unmet[1:]
+		for _, o := range slices.Concat(group...) {
+			claims = xslices.AppendNew(claims, o.Claim)
+			example = example.earlier(l.Evidence[o].FirstUndecided)
 		}
-		g := group{first.Scope, textfmt.List(faults)}
-		if claims[g] == nil {
-			groups = append(groups, g)
-		}
-		claims[g] = append(claims[g], first.Claim)
-		examples[g] = examples[g].earlier(example)
-	}
-	for _, g := range groups {
-		text := fmt.Sprintf("%s: no run %s %s under %s", g.scope, verb, checkers.ListClaims(claims[g]), g.faults)
-		if reason := examples[g].Reason; reason != "" {
-			text += " (" + reason + ")"
+
+		common := scopeAndFaults(group[0])
+		text := fmt.Sprintf("%s: no run %s %s under %s", common.Scope, verb, checkers.ListClaims(claims), common.Fault)
+		if example.Reason != "" {
+			text += " (" + example.Reason + ")"
 		}
 		sentences = append(sentences, text)
 	}

@@ -9,9 +9,11 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -36,7 +38,7 @@ func (c *Config) cells(rows []row) (cells []*cell) {
 	for _, r := range rows {
 		for _, m := range c.Mixes {
 			cells = append(cells, &cell{
-				row: r, mix: m, kinds: kindsOf(new(c.spec(r, m, 0))), applies: c.applies(r, m),
+				row: r, mix: m, kinds: kindsOf(new(c.spec(r, m))), applies: c.applies(r, m),
 				exploratory: c.explores(m, r), witnesses: map[checkers.Claim]*planner.Result{},
 			})
 		}
@@ -46,7 +48,7 @@ func (c *Config) cells(rows []row) (cells []*cell) {
 
 // tried returns the cells that have runs.
 func tried(cells []*cell) []*cell {
-	return slices.DeleteFunc(slices.Clone(cells), func(cl *cell) bool { return !cl.applies })
+	return xslices.Filter(cells, func(cl *cell) bool { return cl.applies })
 }
 
 func (cl *cell) key(extra bool) ledger.Cell {
@@ -54,13 +56,9 @@ func (cl *cell) key(extra bool) ledger.Cell {
 }
 
 // kindsOf returns the distinct kinds of fault of a run.
-func kindsOf(s *experiment.Spec) (kinds []string) {
+func kindsOf(s *experiment.Spec) []string {
 	faults, _ := s.FaultList() // an invalid list fails the run
-	for _, f := range faults {
-		kinds = append(kinds, f.Kind)
-	}
-	slices.Sort(kinds)
-	return slices.Compact(kinds)
+	return xslices.SortedSet(xslices.Map(faults, func(f nemesis.Spec) string { return f.Kind }))
 }
 
 // includes reports whether the cell's verdict is about any fault of some kinds.
@@ -83,7 +81,7 @@ func cellFor(s *experiment.Spec, cells []*cell, found *cell) *cell {
 
 // entry returns what the ledger has on a claim in a cell.
 func (c *Config) entry(l *ledger.Ledger, cl *cell, claim checkers.Claim) (results.Cell, error) {
-	s := c.spec(cl.row, cl.mix, 0)
+	s := c.spec(cl.row, cl.mix)
 	ordinary, extra := l.Cells[cl.key(false)], l.Cells[cl.key(true)]
 	x, err := s.Expect(claim)
 	switch brokenPromises := ordinary.Claims[claim].Broken.Count + extra.Claims[claim].Broken.Count; {

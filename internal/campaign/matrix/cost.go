@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -61,8 +62,7 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 		loads = append(loads, fmt.Sprintf("%g operations per second on %s", s.Rate, textfmt.Plural(s.Keys, "key")))
 	}
 	if t.Rows != nil {
-		slices.Sort(loads)
-		load := strings.Join(slices.Compact(loads), ", or ")
+		load := strings.Join(xslices.SortedSet(loads), ", or ")
 		t.Title = "Cost: operations served, and latency p50 and p99 (" + load + ")"
 		m.Prices = t
 	}
@@ -70,17 +70,9 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 }
 
 // splitsIdle reports whether a row has splits, and none of them affected the store.
-func splitsIdle(runs []priceRun) (idle bool) {
-	for i := range runs {
-		if runs[i].kind != split {
-			continue
-		}
-		if !runs[i].idle || runs[i].err != nil {
-			return false
-		}
-		idle = true
-	}
-	return idle
+func splitsIdle(runs []priceRun) bool {
+	splits := xslices.Filter(runs, func(p priceRun) bool { return p.kind == split })
+	return splits != nil && !slices.ContainsFunc(splits, func(p priceRun) bool { return !p.idle || p.err != nil })
 }
 
 // needs returns what a recommended setting must keep, or nil.
@@ -88,10 +80,7 @@ func (c *Config) needs(rows []row) *results.Needs {
 	if !c.Recommend || len(c.Claims) == 0 {
 		return nil
 	}
-	n := new(results.Needs)
-	for _, claim := range c.Claims {
-		n.Claims = append(n.Claims, string(claim))
-	}
+	n := &results.Needs{Claims: xslices.Strings(c.Claims)}
 	for _, mix := range c.Mixes {
 		if !c.explores(mix, rows...) {
 			n.Mixes = append(n.Mixes, mix.Name)
@@ -102,7 +91,7 @@ func (c *Config) needs(rows []row) *results.Needs {
 
 // unchecked returns the promises of a row that the chosen Claims omit.
 func (c *Config) unchecked(r *row) []checkers.Claim {
-	s := c.spec(*r, Mix{}, 0)
+	s := c.spec(*r, Mix{})
 	promised := planner.Promises(&s)
 	return slices.DeleteFunc(s.Judged(), func(claim checkers.Claim) bool {
 		return !promised(claim) || slices.Contains(s.Claims, claim)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -38,7 +39,7 @@ func (c *Config) named(r row, m Mix) bool {
 
 // applies reports whether a row has runs under a mix. Power and disk faults are not a default for every row.
 func (c *Config) applies(r row, m Mix) bool {
-	s := c.spec(r, m, 0)
+	s := c.spec(r, m)
 	if c.added[m] {
 		return slices.Contains(r.added, m)
 	}
@@ -55,7 +56,7 @@ func (c *Config) addMixes(rows []row) {
 			continue
 		}
 		for _, m := range []Mix{replaceMix, rollbackMix} {
-			s := c.spec(r, m, 0)
+			s := c.spec(r, m)
 			s.Nemesis = s.Usual(s.Nemesis)
 			if len(kindsOf(&s)) == 2 && s.Validate() == nil {
 				rows[i].added = append(rows[i].added, m)
@@ -78,11 +79,11 @@ func (c *Config) addMixes(rows []row) {
 func (c *Config) narrowMixes(r row) (mixes []Mix) {
 	deployed, _ := r.spec.Deployed() // the row was validated
 	for _, m := range c.Mixes {
-		s := c.spec(r, m, 0)
+		s := c.spec(r, m)
 		s.Promised = true
 		s.Claims = slices.DeleteFunc(c.stated(&r.spec), func(claim checkers.Claim) bool {
 			tests := func(other Mix) bool {
-				return other.Nemesis != "" && c.applies(r, other) && planner.Promises(new(c.spec(r, other, 0)))(claim)
+				return other.Nemesis != "" && c.applies(r, other) && planner.Promises(new(c.spec(r, other)))(claim)
 			}
 			wanted := c.requires(r, m) || slices.Contains(deployed.Claimed, claim)
 			return !wanted || slices.ContainsFunc(c.Mixes, tests)
@@ -114,9 +115,7 @@ func MixOf(list string) Mix { return Mix{strings.NewReplacer(",", "+", " ", "").
 func durations(rows []row) string {
 	var all []string
 	for i := range rows {
-		if d := textfmt.Span(rows[i].spec.Duration()); !slices.Contains(all, d) {
-			all = append(all, d)
-		}
+		all = xslices.AppendNew(all, textfmt.Span(rows[i].spec.Duration()))
 	}
 	return strings.Join(all, " or ")
 }

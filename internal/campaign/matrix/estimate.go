@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // estimate is a measured value with half the width of its 95 % confidence interval.
@@ -70,17 +71,14 @@ func mean(values []float64) (float64, bool) {
 }
 
 // byNode groups either the reads or the writes by the node that received them.
-func byNode(ops []*history.Op, reads bool) (groups [][]*history.Op) {
+func byNode(ops []*history.Op, reads bool) [][]*history.Op {
 	at := map[int16][]*history.Op{}
 	for _, o := range ops {
 		if o.F.ReadOnly() == reads {
 			at[o.Node] = append(at[o.Node], o)
 		}
 	}
-	for _, node := range slices.Sorted(maps.Keys(at)) {
-		groups = append(groups, at[node])
-	}
-	return groups
+	return xslices.Map(slices.Sorted(maps.Keys(at)), func(node int16) []*history.Op { return at[node] })
 }
 
 // readLatency averages the medians of the nodes. One median of all reads would hide a distant minority.
@@ -112,11 +110,6 @@ func medianLatency(ops []*history.Op) (float64, bool) {
 }
 
 func servedShare(ops []*history.Op) (float64, bool) {
-	served := 0
-	for _, o := range ops {
-		if o.Served() {
-			served++
-		}
-	}
+	served := xslices.Count(ops, (*history.Op).Served)
 	return float64(served) / float64(len(ops)), len(ops) > 0
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -160,7 +161,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	}
 	cells := c.cells(rows)
 	if fit := tried(cells); len(fit) == 0 {
-		s := c.spec(cells[0].row, cells[0].mix, 0)
+		s := c.spec(cells[0].row, cells[0].mix)
 		return nil, s.Validate()
 	}
 	if c.save == nil {
@@ -174,19 +175,17 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	return p.m, cmp.Or(err, ctx.Err(), p.priceErr)
 }
 
-// spec returns run i of a cell.
-func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
+// spec returns the first run of a cell.
+func (c *Config) spec(r row, m Mix) experiment.Spec {
 	s := r.spec
 	s.Nemesis = m.Nemesis
 	if m == rollbackMix {
 		step := min(s.During/8, time.Second).Truncate(time.Millisecond)
 		s.Nemesis = fmt.Sprintf("disk:rollback:one:%v@0s-%v,partition:same@%v-%v", 4*step, 2*step, step, 7*step)
 	}
-	s.Seed += uint64(i)
 	s.Adjust(experiment.DropFaults | experiment.AddNodes)
 	s.Claims = c.judged(&r)
-	s = planner.WithDeletesFor(s, s.Claims)
-	return s
+	return planner.WithDeletesFor(s, s.Claims)
 }
 
 func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
@@ -194,12 +193,9 @@ func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.
 // fileName returns a mix's part of a directory name. Mixes that differ only in punctuation are numbered.
 func (c *Config) fileName(m Mix) string {
 	name := experiment.FaultsInName(m.Name)
-	similar := 0
-	for _, other := range c.Mixes {
-		if other.Name < m.Name && experiment.FaultsInName(other.Name) == name {
-			similar++
-		}
-	}
+	similar := xslices.Count(c.Mixes, func(other Mix) bool {
+		return other.Name < m.Name && experiment.FaultsInName(other.Name) == name
+	})
 	if similar == 0 {
 		return name
 	}
@@ -239,12 +235,7 @@ func (c *Config) unfelt(cells []*cell) (says string) {
 func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	all := c.sizes()
 	if c.nodesFollowQuorums() {
-		all = nil
-		for _, r := range rows {
-			all = append(all, r.spec.Nodes)
-		}
-		slices.Sort(all)
-		all = slices.Compact(all)
+		all = xslices.SortedSet(xslices.Map(rows, func(r row) int { return r.spec.Nodes }))
 	}
 	sizes, others := textfmt.Plural(all[len(all)-1], "node"), ""
 	for _, n := range slices.Backward(all[:len(all)-1]) {
@@ -283,15 +274,10 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		m.Setups = append(m.Setups, c.setup(&r))
 	}
 	claims := c.claims(rows)
-	for _, claim := range claims {
-		m.Claims = append(m.Claims, string(claim))
-	}
-	for _, claim := range []checkers.Claim{checkers.NoCrash, checkers.Assertions} { // any run may break these, whatever was asked for
-		if !slices.Contains(claims, claim) {
-			claims = append(claims, claim)
-		}
-	}
-	for _, claim := range claims {
+	m.Claims = xslices.Strings(claims)
+
+	// Any run may break these two, whatever was asked for.
+	for _, claim := range xslices.AppendNew(claims, checkers.NoCrash, checkers.Assertions) {
 		for _, r := range rows {
 			if !slices.Contains(m.Claims, string(claim)) || slices.Contains(c.judged(&r), claim) {
 				m.Rows = append(m.Rows, results.Row{Group: string(claim), Name: r.label})
@@ -345,10 +331,7 @@ func ParseMixesIn(of *subject.Subject, zones, list string) ([]Mix, error) {
 		}
 		spec.Nemesis = strings.ReplaceAll(word, "+", ",")
 		if _, err := spec.FaultList(); err != nil {
-			var names []string
-			for _, m := range all {
-				names = append(names, m.Name)
-			}
+			names := xslices.Map(all, func(m Mix) string { return m.Name })
 			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +",
 				word, err, strings.Join(names, ", "))
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -20,7 +21,7 @@ import (
 func (c *Config) request(cl *cell, row []*cell) planner.Request {
 	stated := slices.DeleteFunc(c.stated(&cl.row.spec), c.isIncidental)
 	r := planner.Request{
-		Spec:       c.spec(cl.row, cl.mix, 0),
+		Spec:       c.spec(cl.row, cl.mix),
 		Series:     ledger.Series{Scope: cl.row.scope(), Extra: cl.exploratory},
 		SeriesName: func(*experiment.Spec) string { return cl.mix.Name },
 		Stated:     checkers.SortClaims(append(stated, checkers.NoCrash)),
@@ -89,8 +90,7 @@ func (c *Config) expectFaults(l *ledger.Ledger, cells []*cell) {
 			kinds = append(kinds, cl.kinds...)
 		}
 	}
-	slices.Sort(kinds)
-	s.Nemesis = strings.Join(slices.Compact(kinds), ",")
+	s.Nemesis = strings.Join(xslices.SortedSet(kinds), ",")
 	for _, list := range lists {
 		planner.ExpectFaults(l, s, list)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -98,14 +99,12 @@ func distinct(rows []row) []row {
 	for _, r := range rows {
 		named[r.label]++
 	}
-	seen := map[string]bool{}
 	var out []row
 	for _, r := range rows {
 		if named[r.label] > 1 {
 			r.qualify(fmt.Sprintf("on %d nodes", r.spec.Nodes), fmt.Sprintf("on-%d", r.spec.Nodes))
 		}
-		if !seen[r.label] {
-			seen[r.label] = true
+		if !slices.ContainsFunc(out, func(other row) bool { return other.label == r.label }) {
 			out = append(out, r)
 		}
 	}
@@ -184,9 +183,7 @@ func (c *Config) sizesOf(setting string) (own []int) {
 	s := c.Base
 	s.Setting, s.N = setting, max(s.N, c.Grid)
 	for _, s.Nodes = range c.sizes() {
-		if nodes := s.DefaultNodes(); !slices.Contains(own, nodes) {
-			own = append(own, nodes)
-		}
+		own = xslices.AppendNew(own, s.DefaultNodes())
 	}
 	return own
 }

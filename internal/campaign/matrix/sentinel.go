@@ -89,11 +89,11 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 			if e.Expected == results.Holds {
 				continue
 			}
-			s := c.spec(cl.row, cl.mix, 0)
+			s := c.spec(cl.row, cl.mix)
 			key, known := s.Measured(claim)
-			m := Measured{key, known}
-			m.Broken, m.Runs = m.Broken+e.Broken, m.Runs+e.Runs+e.Failed
-			out = append(out, m)
+			known.Broken += e.Broken
+			known.Runs += e.Runs + e.Failed
+			out = append(out, Measured{key, known})
 		}
 	}
 	return out, nil
@@ -102,7 +102,7 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 // known returns how many runs of a cell were measured, and whether they suffice to identify its canaries.
 func (c *Config) known(cl *cell) (runs int, enough bool) {
 	enough = true
-	s := c.spec(cl.row, cl.mix, 0)
+	s := c.spec(cl.row, cl.mix)
 	for _, claim := range s.Claims {
 		if x, err := s.Expect(claim); err != nil || x.Holds {
 			continue

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -67,7 +68,7 @@ func zoneSplits(zones harness.Zones, nodes []int) (splits []situation) {
 	slices.SortStableFunc(zones, func(a, b harness.Zone) int { return len(a.Nodes) - len(b.Nodes) })
 	for _, z := range zones {
 		lost := z.Nodes
-		rest := slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return slices.Contains(z.Nodes, n) })
+		rest := xslices.Without(nodes, z.Nodes...)
 		known := slices.ContainsFunc(splits, func(x situation) bool { return slices.Equal(x.lost, rest) })
 		if len(rest) < len(lost) {
 			lost = rest

@@ -1,10 +1,12 @@
 package rerun
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -82,21 +84,14 @@ func (c *Count) add(run ledger.Run, sought failure.Kind) {
 		c.Passed++
 	case Undecided:
 		c.Undecided++
-		if c.Undecided == 1 {
-			c.WhyUndecided = run.Reason()
-		}
+		c.WhyUndecided = cmp.Or(c.WhyUndecided, run.Reason())
 	case Failed:
 		c.Failed++
-		if c.Failed == 1 {
-			c.WhyFailed = run.Reason()
-		}
+		c.WhyFailed = cmp.Or(c.WhyFailed, run.Reason())
 	}
 	for _, kind := range otherFailures(run, sought) {
-		i := slices.IndexFunc(c.Others, func(x Other) bool { return x.Covers(kind) })
-		if i < 0 {
-			i, c.Others = len(c.Others), append(c.Others, Other{Kind: kind})
-		}
-		c.Others[i].Runs++
+		other := xslices.FindOrAppend(&c.Others, Other{Kind: kind}, func(x Other) bool { return x.Covers(kind) })
+		other.Runs++
 	}
 	c.setRate()
 }

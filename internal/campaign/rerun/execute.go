@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -34,10 +35,7 @@ func (p Position) String() string {
 	at := "at " + textfmt.Seconds(int64(p.At), 1) + " s"
 	switch {
 	case len(p.Unready) > 0:
-		var nodes []string
-		for _, n := range p.Unready {
-			nodes = append(nodes, "n"+strconv.Itoa(n))
-		}
+		nodes := xslices.Map(p.Unready, func(n int) string { return "n" + strconv.Itoa(n) })
 		return fmt.Sprintf("%s, waiting for %s to be ready (--start-timeout)", at, textfmt.List(nodes))
 	case p.Phase == harness.PhaseSettle:
 		return at + ", waiting for the replicas (--settle)"

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -91,11 +92,7 @@ func (r Run) String() string {
 	case tally.Held:
 		detail = textfmt.Plural(r.Ops, "operation")
 	case tally.Broken:
-		var kinds []string
-		for _, k := range r.Broken {
-			kinds = append(kinds, k.String())
-		}
-		detail = strings.Join(kinds, ", ")
+		detail = strings.Join(xslices.Map(r.Broken, failure.Kind.String), ", ")
 	}
 	line := fmt.Sprintf("seed %-4d %-8s %s", r.Seed, r.Verdict, detail)
 	if r.Nemesis != "" {

@@ -13,11 +13,13 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/cputime"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -136,9 +138,7 @@ func (c *Config) summarize(r *planner.Result) Run {
 		run.Nemesis = r.Spec.Nemesis
 	}
 	if r.Status() == tally.Broken {
-		for _, f := range r.Findings {
-			run.Broken = append(run.Broken, f.Kind)
-		}
+		run.Broken = xslices.Map(r.Findings, func(f ledger.Finding) failure.Kind { return f.Kind })
 	} else {
 		run.Reason = r.Reason()
 	}

@@ -2,7 +2,10 @@
 // Each arranges one [Hunt] into the blocks of package report, which escapes foreign text.
 package view
 
-import "github.com/assay-chaos/assay/internal/campaign/ledger"
+import (
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
+)
 
 // Hunt is what a reader learns about a hunt.
 type Hunt struct {
@@ -77,12 +80,7 @@ type Count struct {
 }
 
 // Most returns the largest count.
-func (c Counts) Most() (most int) {
-	for _, row := range c.Rows {
-		most = max(most, row.Runs)
-	}
-	return most
-}
+func (c Counts) Most() int { return xslices.Max(c.Rows, func(row Count) int { return row.Runs }) }
 
 // A List is omitted if it has no items.
 type List struct {
