@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -37,10 +38,7 @@ func (k *check) reason(run *results.Run, r *checkers.Result) string {
 
 // printClaims prints a line for each claim, and with --verbose its measurements.
 func (k *check) printClaims(b *strings.Builder, width int, run *results.Run, found []checkers.Result) {
-	longest := 19
-	for _, r := range found {
-		longest = max(longest, len(r.Claim))
-	}
+	longest := max(19, xslices.Max(found, func(r checkers.Result) int { return len(r.Claim) }))
 	indent := textfmt.Spaces(longest + 12)
 	for _, r := range found {
 		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, k.reason(run, &r)))

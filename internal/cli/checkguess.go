@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
@@ -101,9 +102,5 @@ func parseAssumptions(list string) (all []verdict.Assumption) {
 
 // listAssumptions is the inverse of parseAssumptions.
 func listAssumptions(all []verdict.Assumption) string {
-	var names []string
-	for _, a := range all {
-		names = append(names, string(a))
-	}
-	return strings.Join(names, ",")
+	return strings.Join(xslices.Strings(all), ",")
 }

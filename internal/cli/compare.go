@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/results"
 )
@@ -99,13 +100,8 @@ func differ(c *results.Comparison) string {
 	var where []string
 	n := 0
 	for _, p := range c.Parts {
-		before := n
-		for _, r := range p.Rows {
-			if r.Changed {
-				n++
-			}
-		}
-		if n > before {
+		if changed := xslices.Count(p.Rows, func(r results.ComparisonRow) bool { return r.Changed }); changed > 0 {
+			n += changed
 			where = append(where, strings.ToLower(p.Heading))
 		}
 	}
@@ -124,23 +120,22 @@ func compare(first, second string) (*results.Comparison, error) {
 	if a, b := isNight(first), isNight(second); a != b {
 		return nil, fmt.Errorf("%s and %s are a run and a nightly run: give two of the same kind", first, second)
 	} else if a {
-		x, err := nightly.Load(first)
-		if err != nil {
-			return nil, err
-		}
-		y, err := nightly.Load(second)
+		x, y, err := loadBoth(nightly.Load, first, second)
 		if err != nil {
 			return nil, err
 		}
 		return nightly.Compare(x, y), nil
 	}
-	x, err := results.Load(first)
-	if err != nil {
-		return nil, err
-	}
-	y, err := results.Load(second)
+	x, y, err := loadBoth(results.Load, first, second)
 	if err != nil {
 		return nil, err
 	}
 	return results.CompareRuns(x, y)
+}
+
+func loadBoth[T any](load func(dir string) (T, error), first, second string) (x, y T, err error) {
+	if x, err = load(first); err == nil {
+		y, err = load(second)
+	}
+	return x, y, err
 }

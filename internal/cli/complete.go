@@ -10,10 +10,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/workloads"
 )
 
 // offer has the completions of a flag, which depend on the selected subject.
@@ -35,21 +37,11 @@ func listOf(words func(*subject.Subject) []string) *offer { return &offer{",", w
 func choice[T ~string](words ...T) *offer { return oneOf(some(words...)) }
 
 func some[T ~string](list ...T) func(*subject.Subject) []string {
-	return func(*subject.Subject) []string {
-		names := make([]string, len(list))
-		for i, w := range list {
-			names[i] = string(w)
-		}
-		return names
-	}
+	return func(*subject.Subject) []string { return xslices.Strings(list) }
 }
 
 func workloadNames(s *subject.Subject) []string {
-	var names []string
-	for _, w := range s.Offers() {
-		names = append(names, w.Name)
-	}
-	return names
+	return xslices.Map(s.Offers(), func(w workloads.Workload) string { return w.Name })
 }
 
 func nemesisNames(s *subject.Subject) []string {
@@ -66,12 +58,7 @@ func nemesisNames(s *subject.Subject) []string {
 	return names
 }
 
-func claimNames(more ...string) []string {
-	for _, c := range checkers.Claims() {
-		more = append(more, string(c))
-	}
-	return more
-}
+func claimNames(more ...string) []string { return append(more, xslices.Strings(checkers.Claims())...) }
 
 // complete registers shell completion for a command's flags and for run directories.
 func (p *Program) complete(c *cobra.Command) {
@@ -111,11 +98,7 @@ func (p *Program) offer(c *cobra.Command, f *pflag.Flag) {
 }
 
 func subjectNames(all []*subject.Subject) []string {
-	names := make([]string, len(all))
-	for i, s := range all {
-		names[i] = s.Name
-	}
-	return names
+	return xslices.Map(all, func(s *subject.Subject) string { return s.Name })
 }
 
 // runDirs returns the run directories with the typed prefix, or those in the default directory if nothing was

@@ -64,8 +64,7 @@ func (p *Program) explainCommand() *cobra.Command {
 	f.DurationVar(&k.Time, "for", explain.DefaultTime, "time limit, without the time to build programs")
 	f.IntVar(&k.Runs, "runs", 0, "limit the number of continuations instead of the time")
 	f.IntVar(&k.Jobs, "jobs", 0, "runs at a time (default: one per processor)")
-	f.BoolVar(&k.asJSON, "json", false, "print the result as JSON, and no progress")
-	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &k.asJSON, &k.quiet, "the result")
 	return c
 }
 

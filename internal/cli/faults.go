@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
@@ -118,11 +119,10 @@ func groupVariants(kind string, all []experiment.Ability) (groups []variantGroup
 		if a.Fault.Kind != kind {
 			continue
 		}
-		i := slices.IndexFunc(groups, func(g variantGroup) bool { return g.Reason() == a.Reason() && g.Requirement() == a.Requirement() })
-		if i < 0 {
-			i, groups = len(groups), append(groups, variantGroup{Ability: a})
-		}
-		groups[i].names = append(groups[i].names, cmp.Or(a.Fault.Variant, kind))
+		g := xslices.FindOrAppend(&groups, variantGroup{Ability: a}, func(g variantGroup) bool {
+			return g.Reason() == a.Reason() && g.Requirement() == a.Requirement()
+		})
+		g.names = append(g.names, cmp.Or(a.Fault.Variant, kind))
 	}
 	return groups
 }

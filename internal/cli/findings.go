@@ -40,8 +40,7 @@ func (k *findings) flags(f *pflag.FlagSet) {
 	f.StringVar(&k.corpus, "corpus", "", "has no effect; earlier releases read runs from this directory")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
 	k.shrinkFlag = f.Lookup("shrink-time")
-	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
-	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &k.asJSON, &k.quiet, "the report")
 }
 
 func (k *findings) check() error {

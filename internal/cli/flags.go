@@ -109,3 +109,9 @@ func warnOfZeroReads(flags *pflag.FlagSet) {
 		complain(errors.New("--reads 0 selects the default, so half of the operations read: use --reads 0.01 for few reads"))
 	}
 }
+
+// outputFlags defines --json and --quiet. result names what the command prints.
+func outputFlags(f *pflag.FlagSet, asJSON, quiet *bool, result string) {
+	f.BoolVar(asJSON, "json", false, "print "+result+" as JSON, and no progress")
+	f.BoolVarP(quiet, "quiet", "q", false, "print no progress")
+}

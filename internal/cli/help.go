@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
@@ -64,21 +65,16 @@ A comma in --nemesis means:
 func (p *Program) faultHelp() string {
 	text := fmt.Sprintf(faultTopic, nemesis.Help())
 	for _, s := range p.Subjects {
-		var lists []string
-		settings := map[string][]string{}
-		for _, name := range s.Names() {
-			list := defaultCluster(s, name).Help()
-			if list != "" && settings[list] == nil {
-				lists = append(lists, list)
-			}
-			settings[list] = append(settings[list], name)
-		}
-		for _, list := range lists {
+		helpOf := func(setting string) string { return defaultCluster(s, setting).Help() }
+		groups := xslices.GroupBy(s.Names(), helpOf)
+		for _, settings := range groups {
 			of := s.Name
-			if len(settings) > 1 {
-				of += " (" + strings.Join(settings[list], ", ") + ")"
+			if len(groups) > 1 {
+				of += " (" + strings.Join(settings, ", ") + ")"
 			}
-			text += "\nTargets and actions of " + of + ":\n" + list
+			if list := helpOf(settings[0]); list != "" {
+				text += "\nTargets and actions of " + of + ":\n" + list
+			}
 		}
 	}
 	return text

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -199,10 +200,8 @@ func (h *huntFlags) progress(say *teller) func(*hunt.Report) {
 		if time.Since(last) < every {
 			return
 		}
-		t, took, failures := r.Total(), time.Since(began).Seconds(), 0
-		for _, f := range t.Failures {
-			failures += f.Runs
-		}
+		t, took := r.Total(), time.Since(began).Seconds()
+		failures := xslices.Sum(t.Failures, func(f hunt.Failure) int { return f.Runs })
 		done := took / h.For.Seconds()
 		if h.For == 0 {
 			done = float64(t.Runs) * float64(h.Shard.Of) / float64(h.Seeds)

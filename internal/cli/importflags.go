@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // importFlags are the options for reading histories from other tools.
@@ -28,10 +29,7 @@ type fieldRoles struct{ *exchange.Fields }
 func (fieldRoles) Type() string { return "name=role" }
 
 func (v fieldRoles) String() string {
-	var all []string
-	for _, name := range slices.Sorted(maps.Keys(v.Roles)) {
-		all = append(all, name+"="+v.Roles[name])
-	}
+	all := xslices.Map(slices.Sorted(maps.Keys(v.Roles)), func(name string) string { return name + "=" + v.Roles[name] })
 	return strings.Join(all, ",")
 }
 

@@ -83,7 +83,6 @@ func (p *Program) inspectCommand() *cobra.Command {
 	f.Lookup("node").DefValue = "" // The help would add "(default [])".
 	f.BoolVar(&r.Goroutines, "goroutines", false, "print the stack of every goroutine")
 	f.StringVar(&r.Disk, "disk", "", "export the nodes' files to this new `directory`")
-	f.BoolVar(&asJSON, "json", false, "print the nodes as JSON, and no progress")
-	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &asJSON, &quiet, "the nodes")
 	return c
 }

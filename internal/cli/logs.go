@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -243,10 +244,7 @@ func (f *logsFlags) printEntries(ctx context.Context, out io.Writer, t *timeline
 	w := bufio.NewWriterSize(out, 64<<10)
 	var line []byte
 	for e, err := range t.Entries(filter) {
-		if err == nil {
-			err = ctx.Err()
-		}
-		if err != nil {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return logged, errors.Join(err, w.Flush())
 		}
 		if e.Kind == timeline.Log {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -95,13 +96,7 @@ func misspelt(root *cobra.Command, args []string, err error) error {
 }
 
 func commandNames(root *cobra.Command) []string {
-	var names []string
-	for _, c := range root.Commands() {
-		if c.IsAvailableCommand() {
-			names = append(names, c.Name())
-		}
-	}
-	return names
+	return xslices.Map(xslices.Filter(root.Commands(), (*cobra.Command).IsAvailableCommand), (*cobra.Command).Name)
 }
 
 // validate checks the subjects before any command uses them.
@@ -245,10 +240,7 @@ func (p *Program) world() string { return experiment.Worlds(p.Subjects[0])[0] }
 func (p *Program) subjectFlag(f *pflag.FlagSet) *string {
 	name := new(string)
 	if len(p.Subjects) > 1 {
-		var names []string
-		for _, s := range p.Subjects {
-			names = append(names, s.Name)
-		}
+		names := subjectNames(p.Subjects)
 		f.StringVar(name, "subject", names[0], "the subject under test: "+strings.Join(names, ", "))
 	}
 	return name

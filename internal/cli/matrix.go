@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
@@ -178,10 +179,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			return ended(m.ExitStatus(), err)
 		},
 	}
-	var mixNames []string
-	for _, m := range matrix.Mixes(p.world()) {
-		mixNames = append(mixNames, m.Name)
-	}
+	mixNames := xslices.Map(matrix.Mixes(p.world()), func(m matrix.Mix) string { return m.Name })
 	f := c.Flags()
 	about = p.subjectFlag(f)
 	f.StringVar(&settings, "setting", "", "`list` of settings (default: all); see help settings")

@@ -130,7 +130,6 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, traitsOf("hunt", "recover-within").usage)
 	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, traitsOf("hunt", "start-timeout").usage)
 	f.IntVar(&cfg.Workers, "jobs", 0, "most runs at a time (default: by processors and load)")
-	f.BoolVar(&asJSON, "json", false, "print the verdict and the summary as JSON, and no progress")
-	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &asJSON, &quiet, "the verdict and the summary")
 	return c
 }

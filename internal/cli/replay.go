@@ -78,8 +78,7 @@ func (p *Program) replayCommand() *cobra.Command {
 			return replay(c.Context(), before, spec, f)
 		},
 	}
-	c.Flags().BoolVar(&f.asJSON, "json", false, "print the result as JSON, and no progress")
-	c.Flags().BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(c.Flags(), &f.asJSON, &f.quiet, "the result")
 	return c
 }
 

@@ -90,8 +90,7 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f.DurationVar(&k.For, "for", 0, "stop after this long, also within a run")
 	f.IntVar(&k.Jobs, "jobs", 0, "most runs at a time (default: by processors and load)")
 	f.StringVar(&k.Out, "out", runsDir, "parent of the saved run's directory")
-	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
-	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &k.asJSON, &k.quiet, "the report")
 	return c
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/seeds"
@@ -76,8 +76,7 @@ func (p *Program) runCommand() *cobra.Command {
 	fl.StringVar(&f.out, "out", runsDir, "parent of the run directory")
 	f.seriesFlags(fl)
 	fl.BoolVar(&f.shrink, "shrink", false, "shrink a run that breaks a claim")
-	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
-	fl.BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(fl, &f.asJSON, &f.quiet, "the verdicts")
 	return c
 }
 
@@ -256,13 +255,10 @@ func reportWith(w io.Writer, dir *results.Dir, asJSON bool, more additions) erro
 		width, _ := columns(w)
 		return show(w, results.StoryIn(run, width))
 	}
+	account := cmp.Or(run.Account, new(harness.Account))
 	var expected []harness.LogMatches
-	if a := run.Account; a != nil && a.Logs != nil {
-		expected = a.Logs.Expect
-	}
-	var assertions *harness.AssertionScan
-	if run.Account != nil {
-		assertions = run.Account.Assertions
+	if account.Logs != nil {
+		expected = account.Logs.Expect
 	}
 	return printIndented(w, struct {
 		Path string       `json:"path"`
@@ -273,5 +269,5 @@ func reportWith(w io.Writer, dir *results.Dir, asJSON bool, more additions) erro
 		Assertions *harness.AssertionScan `json:"assertions,omitempty"`
 		additions
 		Leadership *harness.Leadership `json:"leadership,omitempty"`
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions, more, leadership.Of(run.Account)})
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, account.Assertions, more, account.Leadership})
 }

@@ -54,8 +54,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search; 10m in docker and local")
 	f.IntVar(&k.jobs, "jobs", 0, "runs at a time in the program world (default: one per processor, at most 4)")
 	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")
-	f.BoolVar(&k.asJSON, "json", false, "print the verdicts as JSON, and no progress")
-	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+	outputFlags(f, &k.asJSON, &k.quiet, "the verdicts")
 	return c
 }
 

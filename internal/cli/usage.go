@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // everything is the last argument of a help command that lists the rare commands and flags too.
@@ -46,7 +47,7 @@ func usage(c *cobra.Command, all bool) string {
 	if all || c.HasParent() {
 		parts = append(parts, flagSections(c, all)...)
 	}
-	parts = slices.DeleteFunc(append(parts, details), func(part string) bool { return part == "" })
+	parts = xslices.Without(append(parts, details), "")
 	return strings.Join(parts, "\n\n") + "\n"
 }
 
@@ -87,7 +88,7 @@ func rootSections(root *cobra.Command, all bool) (sections []string) {
 			names = append(names, strings.Fields(t.rare)...)
 		}
 		sections = append(sections, section(t.heading, commandRows(root, names)))
-		others = slices.DeleteFunc(others, func(name string) bool { return slices.Contains(names, name) })
+		others = xslices.Without(others, names...)
 	}
 	names, rows := topicRows(root)
 	if all {

@@ -21,9 +21,7 @@ func (k *test) explains(workload string) bool {
 		k.Fatal("assay: -assay.explain conflicts with -assay.inspect: use one at a time")
 	}
 	run, err := results.Load(dir)
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	if !experiment.Simulated(run.Test.World) {
 		k.Fatalf("assay: %s is not a simulated run, so it cannot be explained", dir)
 	}
@@ -55,9 +53,7 @@ func (k *test) explain(run *results.Run) {
 	if errors.Is(err, explain.ErrChanged) {
 		k.Fatalf("assay: %s: %v, probably because the server or the test was edited: run the test again with -assay.out", run.Path, err)
 	}
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	k.Logf("\n%s", results.ExplanationStory(e))
 	if err := explain.Save(run, e); err != nil {
 		k.Errorf("assay: %s", advice(err))

@@ -136,11 +136,7 @@ func (k *test) command(s *experiment.Spec) []string {
 
 // pattern returns the -run pattern that matches only this test.
 func (k *test) pattern() string {
-	var name []string
-	for _, part := range strings.Split(k.Name(), "/") {
-		name = append(name, "^"+regexp.QuoteMeta(part)+"$")
-	}
-	return strings.Join(name, "/")
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(k.Name()), "/", "$/^") + "$"
 }
 
 // words returns the command line that repeats some runs of a test.

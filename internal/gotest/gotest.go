@@ -124,9 +124,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	for _, world := range worlds {
 		k.began = budgetclock.Now()
 		k.allowance = new(planner.Allowance)
-		if err := k.prepare(world, workload); err != nil {
-			t.Fatalf("assay: %s", advice(err))
-		}
+		k.require(k.prepare(world, workload))
 		k.runAll()
 	}
 }

@@ -29,9 +29,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	k.hunts = true
 	cfg, err := k.prepareHunt(worlds[0], workload)
-	if err != nil {
-		t.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	if k.opts.breaks == "" {
 		k.knownCases()
 	}
@@ -50,9 +48,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		}
 	}
 	r, err := hunt.Run(ctx, cfg)
-	if err != nil {
-		t.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	if r.Interrupted && len(r.Total().Failures) == 0 {
 		k.failIfLate()
 	}

@@ -40,12 +40,8 @@ func (k *test) inspects(workload string) bool {
 		return false
 	}
 	run, err := results.Load(f.dir)
-	if err == nil {
-		err = inspect.Check(run)
-	}
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
+	k.require(inspect.Check(run))
 	if k.made(run, "inspect", workload) {
 		k.inspect(run)
 	}
@@ -55,9 +51,7 @@ func (k *test) inspects(workload string) bool {
 func (k *test) inspect(run *results.Run) {
 	k.Helper()
 	in, err := inspect.Run(k.Context(), run, k.storedSpec(run), k.with(experiment.Options{}), k.flags.inspect.Request)
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	k.Logf("\n%s", in.Text(textfmt.Width))
 	if err := in.Err(); err != nil {
 		k.Errorf("assay: %s", advice(err))

@@ -28,3 +28,11 @@ func (k *test) Fatalf(format string, args ...any) {
 	k.Helper()
 	k.T.Fatal(textfmt.Terminal(fmt.Sprintf(format, args...)))
 }
+
+// require ends the test if there is an error, and names any flags in it as go test has them.
+func (k *test) require(err error) {
+	k.Helper()
+	if err != nil {
+		k.Fatalf("assay: %s", advice(err))
+	}
+}

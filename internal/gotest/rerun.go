@@ -1,14 +1,15 @@
 package gotest
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/rerun"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -45,9 +46,8 @@ func (k *test) reruns(workload string) bool {
 		return false
 	}
 	run, err := results.Load(f.dir)
+	k.require(err)
 	switch g := k.flags; {
-	case err != nil:
-		k.Fatalf("assay: %s", advice(err))
 	case g.world != "" || g.nemesis != "" || g.claims != "" || g.duration != 0:
 		k.Fatal("assay: -assay.rerun keeps the stored world, faults, claims and duration: omit their flags")
 	case results.Broken(run) == nil:
@@ -84,21 +84,16 @@ func (k *test) rerun(run *results.Run) {
 			k.Fail()
 		}
 	}
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 }
 
 // rerunRoot returns where a recurrence is saved: by default, beside the stored run.
 func (k *test) rerunRoot(run *results.Run) string {
-	if k.flags.out != "" {
-		return k.flags.out
-	}
-	return filepath.Dir(filepath.Clean(run.Path))
+	return cmp.Or(k.flags.out, filepath.Dir(filepath.Clean(run.Path)))
 }
 
 // rerunCommand turns the go test command of a run into the one that reruns a directory.
 func rerunCommand(replay []string, dir string) []string {
-	replay = slices.DeleteFunc(slices.Clone(replay), func(word string) bool { return word == "-v" }) // it is added again
+	replay = xslices.Without(replay, "-v") // it is added again
 	return results.GoTestCommand(&results.Run{Path: dir, Test: results.Test{Replay: replay}}, "rerun")
 }

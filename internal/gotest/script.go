@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"testing"
 	"time"
@@ -66,9 +65,7 @@ func Script(t *testing.T, s *subject.Subject, body func(*script.Session), opts .
 		t.Skipf("this script of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
 	for _, world := range worlds {
-		if err := k.prepareScript(world, workload); err != nil {
-			t.Fatalf("assay: %s", advice(err))
-		}
+		k.require(k.prepareScript(world, workload))
 		k.runSeeds()
 	}
 }
@@ -199,9 +196,7 @@ func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
 		if !errors.Is(r.Err, experiment.ErrUnprepared) || r.failure != nil || violated {
 			return r
 		}
-		if r.Dir != nil {
-			_ = os.RemoveAll(r.Dir.Path()) // a directory that remains is harmless
-		}
+		r.Discard()
 	}
 	return r
 }

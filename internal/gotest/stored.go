@@ -40,9 +40,7 @@ func (k *test) made(run *results.Run, command, workload string) bool {
 func (k *test) storedSpec(run *results.Run) experiment.Spec {
 	k.Helper()
 	spec, err := experiment.FromRecord(run.Test, []*subject.Subject{k.subject})
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
+	k.require(err)
 	spec.Programs = results.Programs{} // Any edit of a test changes the clients. The histories are compared instead.
 	return spec
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -152,8 +153,7 @@ func suspendedPromises(l *ledger.Ledger) (lines []string) {
 	}
 	all = checkers.SortClaims(all)
 	for _, fault := range slices.Sorted(maps.Keys(promised)) {
-		isPromised := func(c checkers.Claim) bool { return slices.Contains(promised[fault], c) }
-		suspended := slices.DeleteFunc(slices.Clone(all), isPromised)
+		suspended := xslices.Without(all, promised[fault]...)
 		if len(suspended) > 0 {
 			lines = append(lines, fmt.Sprintf("Not tested under %s: %s, which the setting does not promise under that fault.",
 				fault, checkers.ListClaims(suspended)))
