@@ -56,7 +56,7 @@ func TestEveryFlagCounts(t *testing.T) {
 			return // the reference store has one; see TestReleaseIsStored
 		}
 		if f.Name == "large-values" {
-			return // the reference store declares no limit; see TestLargeValuesAndModes in harness
+			return // the reference store declares no limit; see TestLargeValuesAndModes in internal/dev/suites/runner
 		}
 		if f.Name == "preempt" {
 			return // see TestPreemptionIsDeterministicAndStored in harness/program

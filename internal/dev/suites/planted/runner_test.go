@@ -1,16 +1,19 @@
 package planted
 
-const history = "harness/history"
+const (
+	history = "harness/history"
+	runner  = "internal/dev/suites/runner"
+)
 
 // truthful is the test that holds a history against what its clients noted themselves.
-var truthful = guard{pkg: "harness", test: "TestHistoryIsWhatClientsSaw"}
+var truthful = guard{pkg: runner, test: "TestHistoryIsWhatClientsSaw"}
 
 var inRunner = []bug{
 	{"a write that timed out is recorded as failed", truthful.saying("the outcome is not what the client knew"),
 		in("harness/invoke.go", "case IsDefinite(err), f.ReadOnly():", "case IsDefinite(err), f.ReadOnly(), errors.Is(err, context.DeadlineExceeded):")},
-	{"a process goes on after an unknown outcome", guard{pkg: "harness", test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
+	{"a process goes on after an unknown outcome", guard{pkg: runner, test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
 		in("harness/invoke.go", "cs.renew(s)", "")},
-	{"a connection is used again after a read without an answer", guard{pkg: "harness", test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
+	{"a connection is used again after a read without an answer", guard{pkg: runner, test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
 		in("harness/reopen.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
 	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
 		in("harness/invoke.go", "s.op.Return = c.At - cs.start", "s.op.Return = c.At")},
@@ -20,9 +23,9 @@ var inRunner = []bug{
 		in("harness/load.go", "for l.clients.inFlight > 0 && l.now() < end {", "for l.clients.inFlight > 1 && l.now() < end {")},
 	{"what comes back with an interruption is dropped", truthful.saying("a completion is missing, of a run that ended with context canceled"),
 		in("harness/invoke.go", "\tcs.noteStall(due)\n", "\tif err != nil {\n\t\treturn nil, err\n\t}\n\tcs.noteStall(due)\n")},
-	{"a fault's proof that says nothing counts", guard{pkg: "harness", test: "TestFaultThatDidNotBite"}.at("nothing said"),
+	{"a fault's proof that says nothing counts", guard{pkg: runner, test: "TestFaultThatDidNotBite"}.at("nothing said"),
 		in("harness/env.go", `if err == nil && evidence == "" {`, "if false {")},
-	{"replicas that agree are not given the time to get a hint", guard{pkg: "harness", test: "TestSettle", says: "the write was not waited for"},
+	{"replicas that agree are not given the time to get a hint", guard{pkg: runner, test: "TestSettle", says: "the write was not waited for"},
 		in("harness/settle.go", "firstOutdated(se.rec.History(), replicas); unsettled < 0", "-1; unsettled < 0")},
 }
 

@@ -1,4 +1,4 @@
-package harness_test
+package runner
 
 import (
 	"bytes"
@@ -365,14 +365,14 @@ func TestMistakesOfTheTestsOwnCode(t *testing.T) {
 			panic("oh")
 		}), `the generator of workload "mix" panicked: oh`},
 		{"client panics", invoke(func(*history.Op) error { panic("oh") }),
-			"Client.Invoke panicked: oh\n\tgithub.com/assay-chaos/assay/harness_test."},
+			"Client.Invoke panicked: oh\n\tgithub.com/assay-chaos/assay/internal/dev/suites/runner."},
 		{"client ends its goroutine", invoke(func(*history.Op) error { runtime.Goexit(); return nil }),
 			"Client.Invoke ended its goroutine (runtime.Goexit, which t.FailNow and require call): return an error instead"},
 		{"client changes the call", invoke(func(op *history.Op) error { op.Call++; return nil }),
 			"the client changed fields of the operation other than Out"},
 		{"open panics", func(s *memSystem, _ *harness.Test) {
 			s.open = func(int) (harness.Client, error) { panic("oh") }
-		}, "System.Open panicked: oh\n\tgithub.com/assay-chaos/assay/harness_test."},
+		}, "System.Open panicked: oh\n\tgithub.com/assay-chaos/assay/internal/dev/suites/runner."},
 		{"open never can", func(s *memSystem, _ *harness.Test) {
 			s.open = func(int) (harness.Client, error) { return nil, errors.ErrUnsupported }
 		}, "open a client to node 0: unsupported operation"},

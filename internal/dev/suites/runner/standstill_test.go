@@ -1,4 +1,4 @@
-package harness_test
+package runner
 
 import (
 	"context"
@@ -75,11 +75,11 @@ func (s real) Inspect(ctx context.Context, w harness.World, node int, keys []str
 // names the call.
 func TestWhatStopsTheWorld(t *testing.T) {
 	for in, says := range map[string][]string{
-		"Open":    {`System.Open does not return`, `harness_test\.real\.Open\(`},
-		"Invoke":  {`Client.Invoke for a write on key "\w+" at node \d does not return`, `harness_test\.realClient\.Invoke\(`},
-		"Inspect": {`System.Inspect does not return`, `harness_test\.real\.Inspect\(`},
-		"Heal":    {`Fault.Heal does not return`, `harness_test\.\(\*fault\)\.Heal\(`},
-		"Receive": {`a call to a node .* does not return`, `harness_test\.realNode\.Receive\(`},
+		"Open":    {`System.Open does not return`, `runner\.real\.Open\(`},
+		"Invoke":  {`Client.Invoke for a write on key "\w+" at node \d does not return`, `runner\.realClient\.Invoke\(`},
+		"Inspect": {`System.Inspect does not return`, `runner\.real\.Inspect\(`},
+		"Heal":    {`Fault.Heal does not return`, `runner\.\(\*fault\)\.Heal\(`},
+		"Receive": {`a call to a node .* does not return`, `runner\.realNode\.Receive\(`},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := real{in: in, channel: make(chan struct{})}
