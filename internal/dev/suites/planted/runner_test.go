@@ -10,23 +10,23 @@ var truthful = guard{pkg: runner, test: "TestHistoryIsWhatClientsSaw"}
 
 var inRunner = []bug{
 	{"a write that timed out is recorded as failed", truthful.saying("the outcome is not what the client knew"),
-		in("harness/invoke.go", "case IsDefinite(err), f.ReadOnly():", "case IsDefinite(err), f.ReadOnly(), errors.Is(err, context.DeadlineExceeded):")},
+		in("harness/run_client_invoke.go", "case IsDefinite(err), f.ReadOnly():", "case IsDefinite(err), f.ReadOnly(), errors.Is(err, context.DeadlineExceeded):")},
 	{"a process goes on after an unknown outcome", guard{pkg: runner, test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
-		in("harness/invoke.go", "cs.renew(s)", "")},
+		in("harness/run_client_invoke.go", "cs.renew(s)", "")},
 	{"a connection is used again after a read without an answer", guard{pkg: runner, test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
 		in("harness/reopen.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
 	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
-		in("harness/invoke.go", "s.op.Return = c.At - cs.start", "s.op.Return = c.At")},
+		in("harness/run_client_invoke.go", "s.op.Return = c.At - cs.start", "s.op.Return = c.At")},
 	{"a call is stamped with the return before it", truthful.saying("the call is not stamped when it was made"),
-		in("harness/invoke.go", "Call: now, Return: history.Never,", "Call: s.op.Return, Return: history.Never,")},
+		in("harness/run_client_invoke.go", "Call: now, Return: history.Never,", "Call: s.op.Return, Return: history.Never,")},
 	{"operations in flight at the end are not waited for", truthful.saying("a completion is missing, of a run that ended with <nil>"),
-		in("harness/load.go", "for l.clients.inFlight > 0 && l.now() < end {", "for l.clients.inFlight > 1 && l.now() < end {")},
+		in("harness/run_load.go", "for l.clients.inFlight > 0 && l.now() < end {", "for l.clients.inFlight > 1 && l.now() < end {")},
 	{"what comes back with an interruption is dropped", truthful.saying("a completion is missing, of a run that ended with context canceled"),
-		in("harness/invoke.go", "\tcs.noteStall(due)\n", "\tif err != nil {\n\t\treturn nil, err\n\t}\n\tcs.noteStall(due)\n")},
+		in("harness/run_client_invoke.go", "\tcs.noteStall(due)\n", "\tif err != nil {\n\t\treturn nil, err\n\t}\n\tcs.noteStall(due)\n")},
 	{"a fault's proof that says nothing counts", guard{pkg: runner, test: "TestFaultThatDidNotBite"}.at("nothing said"),
-		in("harness/env.go", `if err == nil && evidence == "" {`, "if false {")},
+		in("harness/run_env.go", `if err == nil && evidence == "" {`, "if false {")},
 	{"replicas that agree are not given the time to get a hint", guard{pkg: runner, test: "TestSettle", says: "the write was not waited for"},
-		in("harness/settle.go", "firstOutdated(se.rec.History(), replicas); unsettled < 0", "-1; unsettled < 0")},
+		in("harness/run_end_settle.go", "firstOutdated(se.rec.History(), replicas); unsettled < 0", "-1; unsettled < 0")},
 }
 
 var inHistory = []bug{
