@@ -2,6 +2,7 @@ package harness
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -250,4 +251,106 @@ func (t *Test) planned(script *ScriptRecord) []PlannedPhase {
 	return slices.DeleteFunc([]PlannedPhase{
 		{history.PhaseBefore, t.Before}, {history.PhaseFaults, t.During}, {history.PhaseRecovery, t.Recovery},
 	}, func(p PlannedPhase) bool { return p.For <= 0 })
+}
+
+// Rejoin is the time from the restart of a node until it was ready. The node counts as faulty
+// during that time.
+type Rejoin struct {
+	Node int `json:"node"`
+	// Fault is the ID of the fault whose healing restarted the node.
+	Fault int `json:"fault"`
+	// From and To are nanoseconds on the history's clock. To is [history.Never] if the node did
+	// not become ready. If another fault stopped the node first, To is when that was noticed.
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// Until is when the run stopped waiting for a node that did not start after a [BootFault], and
+	// otherwise 0.
+	Until int64 `json:"until,omitempty"`
+	// Error says why the node did not become ready. It is empty if it did.
+	Error string `json:"error,omitempty"`
+}
+
+// QuietWait is one wait of a quiet check; see [QuietChecks].
+type QuietWait struct {
+	// From and To are nanoseconds on the history's clock.
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// Loaded is true for a wait until the members serve, and false for a wait without load until the replicas agree.
+	Loaded bool `json:"loaded,omitempty"`
+	// Missed reports that the wait reached its bound and ended the run.
+	Missed bool `json:"missed,omitempty"`
+}
+
+// MissedWait returns the wait of a quiet check that ended the run, or nil. It may be called on nil.
+func (a *Account) MissedWait() *QuietWait {
+	if a == nil || len(a.QuietWaits) == 0 || !a.QuietWaits[len(a.QuietWaits)-1].Missed {
+		return nil
+	}
+	return &a.QuietWaits[len(a.QuietWaits)-1]
+}
+
+// A Wait is one of the bounded waits at the end of a run; see [Account.CutShort].
+type Wait string
+
+// The waits, in the order in which they occur.
+const (
+	WaitRecovery Wait = "recovery" // for every node to serve, up to Test.RecoverWithin
+	WaitReplicas Wait = "replicas" // for the replicas to converge, up to Test.Settle
+	WaitReads    Wait = "reads"    // for the final reads to show every write, up to Test.Settle
+)
+
+// Leadership is what a run observed of the system's leader.
+type Leadership struct {
+	// Changes counts the Checks that found a different leader. It is a lower bound.
+	Changes int `json:"changes"`
+	// Checks is how often a leader was found after the first time. If it is 0, Changes was not measured.
+	Checks int `json:"checks"`
+	// Polled reports that the nodes were asked throughout the load. In a simulated world that would change the run,
+	// so they are asked only when a fault is aimed at the leader.
+	Polled bool `json:"polled,omitempty"`
+	// Targeted counts the faults that were aimed at the leader and took effect.
+	Targeted int `json:"targeted"`
+	// Failover is the median time from such a fault until another node led and had served a write, or 0 if that was
+	// never measured. It includes the delay of polling.
+	Failover time.Duration `json:"failover_ns,omitempty"`
+	// GaveUp reports that a fault lasted for all of [Test.FailoverWithin], and no other node became the leader.
+	GaveUp bool `json:"gave_up,omitempty"`
+}
+
+// NodeVersion is what a [Versioned] system reported about a node.
+type NodeVersion struct {
+	Node int `json:"node"`
+	// Start is the answer before the load. It is empty for a node that joined later or did not answer.
+	Start string `json:"start,omitempty"`
+	// End is the answer at the end of the run, if there was one and it differs from Start.
+	End string `json:"end,omitempty"`
+}
+
+// A Fence is a condition under which a correct node may stop itself; see [Crash.Fenced].
+type Fence string
+
+const (
+	// FenceClock means that the node's clock is skewed, or that the skew of a peer leaves it without a healthy majority.
+	FenceClock Fence = "clock"
+	// FenceIsolation means that the node cannot exchange messages with a majority of the members.
+	FenceIsolation Fence = "isolation"
+)
+
+// DeadAnswer counts the answers that were attributed to a killed or paused node. They show that requests for
+// that node go to a different one, so the run has not tested it.
+type DeadAnswer struct {
+	Node        int `json:"node"`
+	Operations  int `json:"operations,omitempty"`
+	Inspections int `json:"inspections,omitempty"`
+}
+
+// String describes the problem and its remedy.
+func (d DeadAnswer) String() string {
+	if d.Operations == 0 {
+		return fmt.Sprintf("the replica of node %d was read while the node had no process: "+
+			"inspect must read only the node that it is given", d.Node)
+	}
+	return fmt.Sprintf("node %d answered %s while it was not running: connect each client to the node that it is "+
+		"opened for, or declare failover (in driver.exec.supports, or with harness.FailoverSystem)",
+		d.Node, textfmt.Plural(d.Operations, "operation"))
 }

@@ -82,48 +82,6 @@ type Snapshot struct {
 // history.
 const PhaseSettle = "settle"
 
-// Result is what a run observed.
-type Result struct {
-	History *history.History
-	// Replicas are the final states, indexed by node and key. It is nil if they were not read, and a
-	// row is nil if that node could not be read.
-	Replicas [][]Replica
-	// Members are the final members in ascending order, or nil if the membership never changed.
-	Members []int
-	// Settled is how long the replicas took to converge after the clients stopped. It is negative if
-	// they did not converge within Test.Settle.
-	Settled time.Duration
-	// ReadBack and ReadBackSettled are like Replicas and Settled, measured after clients read the
-	// divergent keys. ReadBack is nil if Test.ReadBack is 0 or no key diverged.
-	ReadBack        [][]Replica
-	ReadBackSettled time.Duration
-	// Samples are the divergence of the replicas over time; see Options.Sample. Samples are always
-	// taken after the clients have stopped.
-	Samples []Sample
-	// Account is the run manifest.
-	Account *Account
-	// FinalReads are the client reads of every written key at the end of the run, indexed by row and
-	// key. Each member that serves clients has one row, nil if it never responded. Keys that lack an
-	// acknowledged write are reread, because a weak store may contact a different replica each time;
-	// further rows hold the differing responses. Unread keys are Elsewhere. FinalReads is nil if the
-	// workload cannot read its keys.
-	//
-	// Values are the elements of a set or list, the balances of a bank, or the offsets and records
-	// of a log. Structures without a read operation are probed: Values are the drained elements, the
-	// generated identifiers, or a 1 for each granted permit, with a history.Other for each probe
-	// whose outcome is unknown.
-	FinalReads [][]Replica
-	// Start is the world's time at the history's time 0.
-	Start int64
-	// Stopped reports that Options.Observe, Options.Review, Test.Cutoff or an abort ended the load.
-	Stopped bool
-
-	// Warnings is the same as Account.Warnings.
-	//
-	// Deprecated: Use Account.Warnings.
-	Warnings []string
-}
-
 // Run runs one test in a world. A world can be used for only one run.
 //
 // Run waits until the nodes are ready, sets the system up if it is a [Preparer], connects the

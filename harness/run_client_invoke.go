@@ -2,8 +2,11 @@ package harness
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
@@ -137,4 +140,143 @@ func outcome(f history.F, err error) history.Outcome {
 		return history.Fail
 	}
 	return history.Info
+}
+
+// openCall is the JSON of a worker's open operation.
+type openCall struct{ input, output string }
+
+// checkOpen validates an open operation from the generator.
+func (l *load) checkOpen(op gen.Op) error {
+	if request, _ := op.Input.(gen.Request); request.Kind == "" || !json.Valid([]byte(request.JSON)) {
+		return l.generatorError("offered an open operation without a kind or an input: create it with its model's Op")
+	}
+	if l.test.Workload.Model == "" {
+		return l.generatorError("offered an open operation, but Workload.Model names no model")
+	}
+	return nil
+}
+
+// recordOpen records the input of a worker's operation.
+func (cs *clients) recordOpen(s *slot, request gen.Request) {
+	s.open = openCall{input: request.JSON}
+	s.op.Arg, s.op.Arg2 = cs.rec.Text(request.JSON), cs.rec.Text(request.Kind)
+}
+
+// doOpen is the part of [clients.do] that performs an open operation.
+func (cs *clients) doOpen(ctx context.Context, s *slot, op *history.Op) error {
+	var output string
+	err := guard("Client.InvokeOpen", func() (err error) {
+		output, err = InvokeOpen(ctx, s.client, cs.keys()[op.Key], s.open.input)
+		return err
+	})
+	switch {
+	case errors.Is(err, ErrNotOpen):
+		return clientBug{err}
+	case errors.Is(err, ErrGarbled): // checkers would ignore a failed operation
+		return clientBug{fmt.Errorf("%v: return an output that the model rejects instead", err)}
+	case err != nil:
+		return err
+	case !json.Valid([]byte(output)):
+		return clientBug{fmt.Errorf("the output is not valid JSON: %q", output)}
+	}
+	s.open.output, op.Out = output, cs.rec.Text(output)
+	return nil
+}
+
+// transact performs a worker's transaction, and records the results of its reads.
+func (cs *clients) transact(ctx context.Context, s *slot, op *history.Op) error {
+	keys, asked := cs.keys(), s.txn
+	mops := make([]Mop, len(asked))
+	for i, m := range asked {
+		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}
+	}
+	err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) })
+	for _, m := range mops {
+		if m.Server != nil {
+			op.ServedBy(*m.Server)
+		}
+	}
+	switch {
+	case errors.Is(err, ErrGarbled): // checkers would ignore a failed transaction
+		return clientBug{fmt.Errorf("%v: in a transaction, set the value of that read to history.Garbage and continue", err)}
+	case err != nil:
+		return err
+	}
+	done := slices.Clone(asked)
+	for i, m := range mops {
+		switch was := asked[i]; {
+		case m.F != was.F || m.Key != keys[was.Key] || m.F != history.Read && m.Value != was.Value:
+			return clientBug{fmt.Errorf("the client changed more of the transaction than the results of its reads: "+
+				"the %v of %q became %+v", was.F, keys[was.Key], m)}
+		case m.F == history.Read:
+			done[i].Value = m.Value
+		case m.F == history.ReadAll && len(m.List) > 0:
+			done[i].List = m.List
+		}
+	}
+	s.txn, op.Out = done, cs.rec.Txn(done)
+	return nil
+}
+
+// transcriptKey is the context key of a transcriber.
+type transcriptKey struct{}
+
+// transcriber collects the statements of one operation.
+type transcriber struct {
+	mu   sync.Mutex
+	sent *Transcript // nil until the first statement, and after take
+	done bool
+}
+
+func (t *transcriber) add(s Statement) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.done:
+	case t.sent == nil:
+		t.sent = &Transcript{Statements: []Statement{s}}
+	case len(t.sent.Statements) < maxStatements:
+		t.sent.Statements = append(t.sent.Statements, s)
+	default:
+		t.sent.Omitted++
+	}
+}
+
+// take ends the collection. It returns nil if nothing was sent.
+func (t *transcriber) take() *Transcript {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	sent := t.sent
+	t.sent, t.done = nil, true
+	return sent
+}
+
+// beginTranscript lets the runner find the statements of the operation that a worker starts.
+func (cn *connector) beginTranscript(ctx context.Context, s *slot) {
+	if c, ok := ctx.(*opContext); ok && cn.opts.Transcript != nil {
+		s.transcriber.Store(&c.transcriber)
+	}
+}
+
+// endTranscript reports the statements of a slot's latest operation, unless it has done so before.
+func (cn *connector) endTranscript(s *slot) {
+	if t := s.transcriber.Load(); t != nil {
+		cn.passTranscript(t, s.id, s.sent.Key, int(s.sent.Node))
+	}
+}
+
+// transcribeRead returns the context for a final read, and a function to call after the read.
+func (cn *connector) transcribeRead(ctx context.Context, key int32, node int) (context.Context, func()) {
+	if cn.opts.Transcript == nil || cn.world.Cooperative() {
+		return ctx, func() {}
+	}
+	t := new(transcriber)
+	return context.WithValue(ctx, transcriptKey{}, t), func() { cn.passTranscript(t, -1, key, node) }
+}
+
+func (cn *connector) passTranscript(t *transcriber, op int, key int32, node int) {
+	if sent := t.take(); sent != nil {
+		sent.Op, sent.Key, sent.Node = op, key, node
+		cn.opts.Transcript(*sent)
+	}
 }

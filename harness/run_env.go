@@ -154,3 +154,27 @@ func (e *env) proof(evidence string, err error) history.Proof {
 	}
 	return history.Proof{OK: err == nil, At: e.now(), Evidence: e.secrets.Text(evidence)}
 }
+
+// reached reports whether a time of a [Cutoff] has come.
+func (e *env) reached(cutoff time.Duration) bool { return cutoff > 0 && e.now() >= int64(cutoff) }
+
+// errorText returns the text of an error for the history and the run manifest. Secrets are removed
+// before the text is shortened, so that no part of one remains.
+func (e *env) errorText(err error) string { return errorText(e.secrets.Error(err)) }
+
+// errorText returns the text of err, truncated to bound the size of the history.
+func errorText(err error) string {
+	const limit = 300
+	s := err.Error()
+	if len(s) > limit {
+		s = s[:limit] + " …"
+	}
+	return s
+}
+
+// scheduleForks passes the test's forks to the world. The history's clock must have started.
+func (e *env) scheduleForks() {
+	for _, f := range e.test.Forks {
+		e.world.(Forker).Fork(e.start+int64(f.At), f.Seed)
+	}
+}

@@ -2,22 +2,108 @@ package harness
 
 import (
 	"cmp"
+	"context"
+	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// A Fence is a condition under which a correct node may stop itself; see [Crash.Fenced].
-type Fence string
+// crashLog adds to the world's crashes the excuses that only the run knows. It is safe for concurrent use.
+type crashLog struct {
+	*env
+	roster *roster
+	fences fenceLog
 
-const (
-	// FenceClock means that the node's clock is skewed, or that the skew of a peer leaves it without a healthy majority.
-	FenceClock Fence = "clock"
-	// FenceIsolation means that the node cannot exchange messages with a majority of the members.
-	FenceIsolation Fence = "isolation"
-)
+	mu      sync.Mutex
+	excused []Crash // by a total outage
+}
+
+// all returns the world's crashes, with [Crash.Outage], [Crash.Reconfigured] and [Crash.Fenced] set.
+func (cl *crashLog) all(ctx context.Context) ([]Crash, error) {
+	all, err := cl.world.Crashes(ctx)
+	all = slices.Clone(all)
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	for i, c := range all {
+		all[i].Outage = slices.ContainsFunc(cl.excused, func(e Crash) bool { return e.Node == c.Node && e.At == c.At })
+	}
+	for i, c := range all {
+		all[i].Reconfigured = !c.Excused() && !panicked(c) && !bySignal(c) && cl.roster.changing(c.Node, c.At-cl.start)
+	}
+	for i, c := range all {
+		if !c.Excused() && orderly(c) {
+			all[i].Fenced = cl.fences.of(c.Node, c.At-cl.start, cl.test.ForbiddenFences)
+		}
+	}
+	return all, err
+}
+
+// excuseExits marks the exits of the processes that were started during the outage and before the
+// actions replaced them. A panic is still a crash.
+func (cl *crashLog) excuseExits(ctx context.Context, since int64, until map[int]int64) {
+	crashes, _ := cl.world.Crashes(ctx) // the run manifest reports the error
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	for _, c := range crashes {
+		end, watched := until[c.Node]
+		if at := c.At - cl.start; watched && since <= at && at <= end && !c.Excused() && !panicked(c) {
+			cl.excused = append(cl.excused, c)
+		}
+	}
+}
+
+// crashedForGood reports whether a node has crashed since the given time, and will not be restarted.
+func (cl *crashLog) crashedForGood(ctx context.Context, node int, since int64) bool {
+	crashes, _ := cl.all(ctx) // the run manifest reports the error
+	return slices.ContainsFunc(crashes, func(c Crash) bool {
+		final := c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured && c.Fenced == ""
+		return final && c.Node == node && c.At-cl.start >= since
+	})
+}
+
+// lostForGood returns the members that have crashed and are down. Once all faults are healed, nothing restarts
+// them, so a brief run does not wait for them.
+func (cl *crashLog) lostForGood(ctx context.Context) (nodes []int) {
+	if !cl.test.Brief {
+		return nil
+	}
+	crashes, _ := cl.all(ctx) // the run manifest reports the error
+	for _, c := range crashes {
+		if s, err := cl.world.Status(ctx, c.Node); err == nil && !s.Up && (c.Damaged || !c.Excused()) {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	return nodes
+}
+
+// uncaught matches a recovered runtime error of Go, and a panic or an exception in other languages. These end a process
+// with an ordinary exit status.
+var uncaught = regexp.MustCompile(
+	`runtime error: |panicked at |Traceback \(most recent call last\)|Exception in thread "|Unhandled exception|\nNode\.js v\d`)
+
+// orderly reports whether a process chose to exit.
+func orderly(c Crash) bool {
+	return !panicked(c) && !bySignal(c) && !Unintended([]byte(c.Log)) && !uncaught.MatchString(c.Log)
+}
+
+func panicked(c Crash) bool {
+	at, line := LastWords(c.Log)
+	return c.Panicked || (at >= 0 && !strings.HasPrefix(line, "SIG"))
+}
+
+// bySignal reports whether a signal, such as SIGSEGV or SIGABRT, ended the process. SIGINT and SIGTERM do not count,
+// because a procedure may stop a node with them.
+func bySignal(c Crash) bool {
+	const sigint, sigterm = 2, 15
+	_, line := LastWords(c.Log)
+	fatal := c.Signal != 0 && c.Signal != sigint && c.Signal != sigterm
+	return fatal || strings.HasPrefix(line, "SIG")
+}
 
 const (
 	// skewGrace is how long a clock fault counts after its end, which is another jump. Isolation has no grace period,
@@ -128,4 +214,93 @@ func peersOver(links []Link, node int) (peers []int) {
 		}
 	}
 	return peers
+}
+
+// This file restarts the nodes that have stopped themselves, as a supervisor would; see [Crash.Fenced].
+
+// fencedNodes returns the members that have stopped themselves, are still down, and are not held down by a fault.
+func (in *injector) fencedNodes(ctx context.Context) (nodes []int) {
+	crashes, _ := in.crashes.all(ctx) // the run manifest reports the error
+	waiting := map[int]bool{}
+	for _, c := range crashes {
+		waiting[c.Node] = c.Fenced != "" && in.crashes.fences.started(c.Node, in.now()) != history.Never
+	}
+	for _, n := range in.roster.members() {
+		if !waiting[n] {
+			continue
+		}
+		if s, err := in.status(ctx, n); err == nil && !s.Up {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+// revive starts the fenced nodes, and returns them. One that another fault still affects may stop again.
+func (in *injector) revive(ctx context.Context) []int {
+	nodes := in.fencedNodes(ctx)
+	for _, n := range nodes {
+		end := in.crashes.fences.begin(history.Fault{Nodes: []int{n}, Start: in.now()}, Kills, in.roster.members())
+		if err := in.step(ctx, func(ctx context.Context) error { return in.world.Start(ctx, n) }); err != nil {
+			in.warn("node %d stopped itself under a fault, and could not be restarted: %s", n, in.errorText(err))
+		}
+		end(in.now())
+	}
+	in.epochs.advance(nodes)
+	return nodes
+}
+
+// reviveAfter ends the fences of an episode that was just undone, and revives the nodes.
+func (in *injector) reviveAfter(ctx context.Context, e *episode) {
+	now := in.now()
+	e.endFence(now)
+	var fences []Fence
+	for _, n := range in.roster.members() {
+		if fence := in.crashes.fences.of(n, now, in.test.ForbiddenFences); fence != "" {
+			fences = append(fences, fence)
+		}
+	}
+	if slices.Contains(fences, FenceClock) {
+		in.grace.Store(&gracePeriod{e.faultID(), now + skewGrace})
+	}
+	if fences != nil { // otherwise asking a container engine would only delay the run
+		e.revived = in.revive(ctx)
+	}
+}
+
+// gracePeriod is the [skewGrace] of a fault.
+type gracePeriod struct {
+	fault int
+	end   int64
+}
+
+// reviveLate revives the nodes that stopped in the latest grace period, if that ends by the given time.
+func (in *injector) reviveLate(ctx context.Context, by int64) {
+	g := in.grace.Load()
+	if g == nil || g.end >= by || !in.grace.CompareAndSwap(g, nil) {
+		return
+	}
+	if in.world.Cooperative() && in.fencedNodes(ctx) == nil {
+		return // a task would change the schedule
+	}
+	in.spawn(in.faultCtx, func(ctx context.Context) {
+		nodes := in.revive(context.WithoutCancel(ctx))
+		in.ready.awaitRejoin(ctx, nodes, g.fault, in.now(), in.now(), in.outage.lastEnded)
+	})
+}
+
+// verifyEffect is verify for a fault in force. The clock of a node that has stopped itself cannot be read, so the exit
+// is the evidence.
+func (in *injector) verifyEffect(ctx context.Context, e *episode, prove verification) (string, error) {
+	evidence, err := in.verify(ctx, e, prove)
+	if err == nil || !e.Traits.Any(SkewsClock|SkewsTimers) {
+		return evidence, err
+	}
+	crashes, _ := in.crashes.all(ctx) // the run manifest reports the error
+	for _, c := range crashes {
+		if c.Fenced == FenceClock && slices.Contains(e.injected.Nodes(), c.Node) && c.At-in.start >= e.started {
+			return fmt.Sprintf("n%d stopped itself while its clock was skewed", c.Node), nil
+		}
+	}
+	return evidence, err
 }

@@ -25,9 +25,6 @@ const (
 	holdPoll = 20 * time.Millisecond
 )
 
-// Extensible reports whether the episode may last longer than For; see [Test.FailoverWithin].
-func (e Episode) Extensible() bool { return e.UntilFailover || e.FailoverFactor > 0 }
-
 // extends reports whether this run may extend the episode.
 func (l *leaders) extends(e *episode) bool {
 	return l.polled && l.test.FailoverWithin > 0 && e.Extensible()

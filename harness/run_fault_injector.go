@@ -347,3 +347,52 @@ func (in *injector) proveJoined(ctx, running context.Context, nodes []int) (evid
 	}
 	return evidence, nil
 }
+
+// awaitTrigger arms the fault of an episode, and returns the episode that results.
+func (in *injector) awaitTrigger(ctx context.Context, armed *episode, t Triggered, origin int64) Episode {
+	e := armed.Episode
+	if cutoff := in.test.Cutoff.Faults; cutoff > 0 { // a shorter window would change what happens before it
+		var cancel context.CancelFunc
+		ctx, cancel = in.world.Timeout(ctx, cutoff-time.Duration(in.now()))
+		defer cancel()
+	}
+	window, margin := armed.length, in.opts.LeaseMargin
+	if e.Step != nil {
+		window += armed.window
+		margin += in.longestStep(armed)
+	}
+	e.Fault, e.For = t.Await(ctx, in.world, window, margin)
+	e.At = time.Duration(in.now() - origin)
+	armed.triggered.Store(&e)
+	return e
+}
+
+// hitsFiles are the traits of the faults that have [DiskHits]. Two such faults are never active on one
+// node at once, so all hits of a node belong to the fault that has just ended.
+const hitsFiles = SlowsDisk | FailsDisk | IgnoresSyncs | Corrupts | Zeroes | Truncates | RollsBack
+
+// takeDiskHits returns where a healed fault has acted, or nil. It takes no simulated time.
+func (in *injector) takeDiskHits(ctx context.Context, f Fault, traits Traits) (*DiskHits, error) {
+	w, ok := in.world.(DiskHitter)
+	if !ok || !traits.Any(hitsFiles) {
+		return nil, nil
+	}
+	var all DiskHits
+	for _, node := range f.Nodes() {
+		of, err := w.TakeDiskHits(ctx, node)
+		if errors.Is(err, errors.ErrUnsupported) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		for _, hit := range of.Hits {
+			hit.Node, hit.File = node, in.secrets.Text(hit.File)
+			all.Hits = append(all.Hits, hit)
+		}
+		all.More += of.More
+	}
+	if all.Hits == nil {
+		return nil, nil
+	}
+	return &all, nil
+}

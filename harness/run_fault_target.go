@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,66 +8,6 @@ import (
 	"sync"
 	"time"
 )
-
-// Led is a System with a leader or primary that faults can target.
-type Led interface {
-	System
-	// Leader returns the leader according to the given node, or a negative number if that node knows
-	// of none. It must not contact other nodes.
-	//
-	// A node that returns an error has no vote, which suits one that knows only that it does not lead.
-	// A node that knows the leader by an identifier of the system returns [LeaderIDs] as the error.
-	Leader(ctx context.Context, w World, node int) (int, error)
-}
-
-// CheckLed returns an error if s does not implement [Led].
-func CheckLed(s System) error {
-	if _, ok := s.(Led); !ok {
-		return fmt.Errorf("%q does not report its leader: use a different target, such as a node, "+
-			"a role or one of the subject file's states, or add the key leader to the subject file; "+
-			"in Go, implement harness.Led", s.Name())
-	}
-	return nil
-}
-
-// Aim makes an [Episode] target the node that is the leader, or is in some other state, when the
-// episode begins.
-type Aim struct {
-	// ID is shared by episodes that target the same node: the leader when the first of them began.
-	ID string
-	// Faults[i] is injected if node i is selected. It is nil if node i cannot be.
-	Faults []Fault
-	// State, if not empty, selects a running node in that state instead of the leader; see [StatesOf].
-	State string
-	// Choice decides among several nodes in the State.
-	Choice uint32
-	// Optional skips the episode as idle if no node is selected within 10 s, or at once if it is an action for a state
-	// that the system defines.
-	Optional bool
-}
-
-// Target returns the word for the selected node: "leader", or the state.
-func (a *Aim) Target() string { return cmp.Or(a.State, leaderState) }
-
-// Check returns an error if the system cannot report the node that the aim selects.
-func (a *Aim) Check(s System) error {
-	switch {
-	case a.State == "", a.State == Follower && !slices.Contains(StatesOf(s), Follower):
-		return CheckLed(s)
-	case !slices.Contains(StatesOf(s), a.State):
-		return fmt.Errorf("%q has no state %q: add it to the key states of the subject file; in Go, "+
-			"implement harness.StateSystem", s.Name(), a.State)
-	}
-	return nil
-}
-
-// Candidates returns the faults from which the episode selects one.
-func (e Episode) Candidates() []Fault {
-	if e.Aim == nil {
-		return []Fault{e.Fault}
-	}
-	return slices.DeleteFunc(slices.Clone(e.Aim.Faults), func(f Fault) bool { return f == nil })
-}
 
 const (
 	leaderAsk      = 500 * time.Millisecond // timeout of one poll; doubles while most nodes exceed it
@@ -166,8 +105,6 @@ func (t *targeter) search(ctx context.Context, a *Aim, nodes []int, patience tim
 	}
 }
 
-func (a *Aim) covers(node int) bool { return node < len(a.Faults) && a.Faults[node] != nil }
-
 // find looks once for the node that an aim selects.
 func (l *leaders) find(ctx context.Context, a *Aim, nodes []int, limit time.Duration) (int, error) {
 	if a.State == "" {
@@ -189,4 +126,86 @@ func because(err, cause error) error {
 		return err
 	}
 	return fmt.Errorf("%w: %w", err, cause)
+}
+
+// placement is the fault that an episode begins with. Planned faults do not conflict with each other, but a
+// replacement may, and then one of the two waits.
+type placement struct {
+	fault    Fault // nil: the episode was skipped
+	replaced bool
+}
+
+// place records the fault of an episode, unless that has to wait for another episode.
+func (t *targeter) place(e *episode, p placement) bool {
+	t.placing.Lock()
+	defer t.placing.Unlock()
+	for _, other := range t.episodes.all() {
+		q := other.placement.Load()
+		if q == nil || other.done.Load() {
+			continue
+		}
+		unplanned := (p.replaced || q.replaced) && p.fault != nil && q.fault != nil
+		if unplanned && apart(p.fault, q.fault) {
+			return false
+		}
+	}
+	e.placement.Store(&p)
+	return true
+}
+
+// placePoll is how often an episode looks for a free node.
+const placePoll = 50 * time.Millisecond
+
+// awaitPlace waits until the fault of an episode, or a replacement on live nodes, can begin. It
+// reports false if the run ends first.
+func (t *targeter) awaitPlace(ctx context.Context, e *episode, f Fault) bool {
+	for {
+		candidates, replaced := t.replacements(ctx, e.Retarget, f)
+		if !replaced {
+			candidates = []Fault{f}
+		} else if len(candidates) == 0 {
+			return t.place(e, placement{replaced: true})
+		}
+		for _, c := range candidates {
+			if t.place(e, placement{c, replaced}) {
+				return true
+			}
+		}
+		if t.world.Sleep(ctx, placePoll) != nil {
+			return false
+		}
+	}
+}
+
+// replacements is [Retargeter.Avoid] for the present state of the nodes.
+func (t *targeter) replacements(ctx context.Context, with Retargeter, f Fault) ([]Fault, bool) {
+	if with == nil {
+		return nil, false
+	}
+	all := t.stoppedForGood(ctx)
+	stopped := slices.DeleteFunc(slices.Clone(all), func(n int) bool { return !slices.Contains(f.Nodes(), n) })
+	if len(stopped) == 0 {
+		return nil, false
+	}
+	role := RoleOf(t.roster.roles, stopped[0]).Name
+	return with.Avoid(f, stopped, slices.DeleteFunc(slices.Clone(t.roster.members()), func(n int) bool {
+		return slices.Contains(all, n) || RoleOf(t.roster.roles, n).Name != role
+	}))
+}
+
+// stoppedForGood returns the nodes that are down because they rejected their damaged files.
+func (t *targeter) stoppedForGood(ctx context.Context) (nodes []int) {
+	if !t.episodes.have(OnFiles) {
+		return nil // asking a container engine would only delay the fault
+	}
+	crashes, _ := t.world.Crashes(ctx) // the run manifest reports the error
+	for _, c := range crashes {
+		if !c.Damaged || slices.Contains(nodes, c.Node) {
+			continue
+		}
+		if s, err := t.status(ctx, c.Node); err == nil && !s.Up {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	return nodes
 }

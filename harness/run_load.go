@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/gen"
@@ -353,3 +354,23 @@ func (l *load) awaitInFlight(ctx context.Context) error {
 
 // drainGrace is how long after its time limit an operation may still complete.
 const drainGrace = 250 * time.Millisecond
+
+// checkTxn validates a transaction from the generator.
+func (l *load) checkTxn(input any) error {
+	txn, _ := input.(history.Txn)
+	if len(txn) == 0 {
+		return l.generatorError("offered a transaction without micro-operations: set Op.Input to a history.Txn")
+	}
+	for _, m := range txn {
+		switch keys := len(l.test.Workload.Keys); {
+		case !slices.Contains([]history.F{history.Read, history.Write, history.ReadAll, history.Append}, m.F):
+			return l.generatorError("offered a transaction with a %v: use read, write, read-all or append", m.F)
+		case m.Key < 0 || int(m.Key) >= keys:
+			return l.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
+		case m.F.ReadOnly() != (m.Value == history.Nil):
+			return l.generatorError("offered a transaction with a %v of %v: reads, and only reads, "+
+				"must have the value history.Nil", m.F, m.Value)
+		}
+	}
+	return nil
+}

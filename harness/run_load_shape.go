@@ -1,12 +1,106 @@
 package harness
 
 import (
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
 )
+
+// The timing of bursts; see [Test.Burst].
+const (
+	BurstLength = 200 * time.Millisecond
+	// burstLead is how long a burst precedes its fault, so that the fault meets operations in flight.
+	burstLead = 50 * time.Millisecond
+	// burstPoll is the interval at which the load checks whether a fault's task has started a burst.
+	burstPoll = int64(10 * time.Millisecond)
+)
+
+// bursts is the state of Test.Burst.
+type bursts struct {
+	factor float64
+	until  atomic.Int64 // the end of the latest burst
+}
+
+func (b *bursts) enabled() bool { return b.factor > 1 }
+
+// begin starts a burst, or extends the current one.
+func (b *bursts) begin(now int64) { b.until.Store(now + int64(BurstLength)) }
+
+// at returns the factor of the rate at a time, or 0 outside a burst.
+func (b *bursts) at(now int64) float64 {
+	if b.enabled() && now < b.until.Load() {
+		return b.factor
+	}
+	return 0
+}
+
+// largeAttempts bounds the attempts per large write, which is repeated if it failed or none has succeeded.
+const largeAttempts = 3
+
+// largeWrites counts the writes of Test.Large by outcome.
+type largeWrites struct{ invoked, failed, ok int }
+
+// streamOptions is the random stream of [OpOptions], which differs from those of the generators.
+const streamOptions = 1 << 40
+
+// drawOptions returns the options of the operation that is being invoked.
+func (l *load) drawOptions(f history.F, now int64) (o OpOptions) {
+	t := &l.test
+	if t.Large.Count == 0 && len(t.Modes) == 0 {
+		return o
+	}
+	rand := l.genContext(now).Rand(streamOptions)
+	o.Modes = make(map[string]string, len(t.Modes))
+	for _, name := range slices.Sorted(maps.Keys(t.Modes)) {
+		if values := t.Modes[name]; len(values) > 0 {
+			o.Modes[name] = values[rand.IntN(len(values))]
+		}
+	}
+	if f == history.Write {
+		o.Size = l.drawSize(now, &rand)
+	}
+	return o
+}
+
+// drawSize returns the size of the next write if a large one is due, and otherwise 0.
+func (l *load) drawSize(now int64, rand *gen.Rand) int {
+	t, n := &l.test, l.large.invoked-l.large.failed
+	if n >= t.Large.Count || l.large.invoked >= largeAttempts*t.Large.Count {
+		return 0
+	}
+	due, size := time.Duration(0), t.Large.Limit
+	if n > 0 {
+		due, size = t.Before+t.During*time.Duration(n)/time.Duration(t.Large.Count), size-rand.IntN(size/2+1)
+	}
+	if now < int64(due) {
+		return 0
+	}
+	l.large.invoked++
+	return size
+}
+
+func (l *largeWrites) completed(s *slot) {
+	switch {
+	case s.options.Size == 0:
+	case s.op.Outcome == history.OK:
+		l.ok++
+	case s.op.Outcome == history.Fail, l.ok == 0:
+		l.failed++
+	}
+}
+
+// checkLargeWrites warns if the size limit was not tested.
+func (l *load) checkLargeWrites() {
+	if l.test.Large.Count > 0 && l.large.ok == 0 {
+		l.warn("no large value was acknowledged (%d sent): check that the system accepts %d bytes within --op-timeout",
+			l.large.invoked, l.test.Large.Limit)
+	}
+}
 
 const (
 	// mostReadBack is how many of the latest written keys [ReadBack] reads.

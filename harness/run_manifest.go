@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // manifest builds the [Account] from what the other parts have recorded.
@@ -133,4 +135,55 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 		p.Lost, p.Idle, p.Hits = dataLossOf(f), e.idle.Load(), e.hits
 	}
 	return p
+}
+
+// redactAccount removes the secrets from the texts that the system or the world put in a manifest.
+func (m *manifest) redactAccount(a *Account) {
+	texts := []*string{&a.Unwatched, &a.ClientWarning}
+	for i := range a.Crashes {
+		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log)
+	}
+	for i := range a.Losses {
+		texts = append(texts, &a.Losses[i].What)
+	}
+	for i := range a.Warnings {
+		texts = append(texts, &a.Warnings[i])
+	}
+	for _, text := range texts {
+		*text = m.secrets.Text(*text)
+	}
+}
+
+// scanAssertions returns [Account.Assertions].
+func (m *manifest) scanAssertions(ctx context.Context) *AssertionScan {
+	s := assertionsOf(ctx, m.world)
+	if s == nil {
+		return nil
+	}
+	clean := func(text string) string { return textfmt.Clip(m.secrets.Text(text), maxAssertionText) }
+	s.Unread = clean(s.Unread)
+	for i := range s.All {
+		a := &s.All[i]
+		a.Message, a.File = clean(a.Message), clean(a.File)
+		for _, e := range []*Evaluation{a.Passed, a.Failed} {
+			if e != nil {
+				e.At, e.Details = e.At-m.start, clean(e.Details)
+			}
+		}
+	}
+	return s
+}
+
+// sites returns [Account.Sites].
+func (m *manifest) sites() []Site {
+	w, ok := m.world.(SiteCounter)
+	if !ok {
+		return nil
+	}
+	all := w.Sites()
+	for i := range all {
+		s := &all[i]
+		s.Name, s.First, s.Last = m.secrets.Text(s.Name), s.First-m.start, s.Last-m.start
+	}
+	return all
 }

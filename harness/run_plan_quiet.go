@@ -12,40 +12,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// QuietChecks suspend the plan whenever all faults are healed and all members are up, so that later writes and faults
-// cannot hide a livelock. A check has three waits, each of which ends as soon as its condition is met:
-//
-//  1. The load stops until the replicas agree, for the longer of Test.Settle and Test.RecoverWithin.
-//  2. The load resumes until every member has served an operation and one write has succeeded, for Test.RecoverWithin.
-//  3. The load stops again until the replicas agree on those writes.
-//
-// There is no check before an episode that is Eager or that begins as the previous one ends. A run whose
-// faults are steps has only the checks of the condition [Agreed].
-type QuietChecks struct {
-	// MustConverge and MustServe make a missed bound end the run. Otherwise the run continues, and omits
-	// that kind of wait from then on.
-	MustConverge, MustServe bool
-}
-
-// QuietWait is one wait of a quiet check; see [QuietChecks].
-type QuietWait struct {
-	// From and To are nanoseconds on the history's clock.
-	From int64 `json:"from"`
-	To   int64 `json:"to"`
-	// Loaded is true for a wait until the members serve, and false for a wait without load until the replicas agree.
-	Loaded bool `json:"loaded,omitempty"`
-	// Missed reports that the wait reached its bound and ended the run.
-	Missed bool `json:"missed,omitempty"`
-}
-
-// MissedWait returns the wait of a quiet check that ended the run, or nil. It may be called on nil.
-func (a *Account) MissedWait() *QuietWait {
-	if a == nil || len(a.QuietWaits) == 0 || !a.QuietWaits[len(a.QuietWaits)-1].Missed {
-		return nil
-	}
-	return &a.QuietWaits[len(a.QuietWaits)-1]
-}
-
 // quietPoll is the first interval at which a quiet check polls. Later intervals grow.
 const quietPoll = 10 * time.Millisecond
 

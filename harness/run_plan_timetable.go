@@ -246,3 +246,12 @@ func newPlanDelay() *planDelay {
 func (d *planDelay) at(now int64) time.Duration {
 	return time.Duration(d.late.Load() + max(0, now-d.heldSince.Load()))
 }
+
+// burstBeforeFault starts a burst, and returns when the fault is due.
+func (t *timetable) burstBeforeFault(ctx context.Context) error {
+	if !t.bursts.enabled() {
+		return nil
+	}
+	t.bursts.begin(t.now())
+	return t.world.Sleep(ctx, burstLead)
+}

@@ -2,20 +2,18 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"regexp"
+	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
-
-// StopOn selects the violations that abort a simulated run. Looking for them changes nothing before that.
-type StopOn struct {
-	// Crash is a crash that no fault excuses, Log a line that matches [LogPatterns.Never], Invariant a
-	// conflict of facts, and Assertion a failed assertion that must always hold.
-	Crash, Log, Invariant, Assertion bool
-}
 
 // stopping decides whether a run ends early, and records why. The goroutine of Run owns it.
 type stopping struct {
@@ -159,4 +157,218 @@ func (st *stopping) noteAbort(err error) {
 	if err != nil && st.aborted == nil {
 		st.aborted = &Abort{Phase: st.progress.phase, At: st.now()}
 	}
+}
+
+// giveUp reports whether to stop a run that has a violation, and has waited for a restarted node for the
+// whole time for recovery. The run then has no recovery phase, so a node that is only slow breaks no claim.
+func (st *stopping) giveUp(now int64) bool {
+	patience := max(st.test.RecoverWithin, crashPatience)
+	if st.opts.Violated == nil || now-max(st.delay.heldSince.Load(), st.lookedWhileHeld) < int64(patience) {
+		return false
+	}
+	st.lookedWhileHeld = now
+	nodes := st.ready.awaited()
+	if len(nodes) == 0 || !st.opts.Violated(st.rec.SoFar()) {
+		return false
+	}
+	st.warn("the run was stopped, because a claim was already broken and the restarted node %d was not ready within %s",
+		nodes[0], textfmt.Span(patience))
+	return true
+}
+
+// A diagnosis needs fewestRejections requests, and ends no run before rejectionPatience.
+const (
+	fewestRejections  = 20
+	rejectionPatience = 5 * time.Second
+)
+
+// rejections recognizes a cluster that has rejected the workload since before the first fault. Either it has accepted
+// no change at all, or it reports nine in ten requests as invalid. A slow start, followers and contention differ from
+// both, because the same request succeeds at another time or node. The goroutine of Run owns it.
+type rejections struct {
+	*env
+	episodes *episodeList
+
+	served           int
+	changed          bool // a change was served
+	refused, invalid rejected
+	wasServed        map[requestKind]bool // false: it was invalid
+	lastInvalid      bool
+	cleared          bool // no diagnosis is possible any more
+}
+
+type requestKind struct {
+	f   history.F
+	key int32
+}
+
+// rejected counts one kind of rejection. The example is the latest before the first fault.
+type rejected struct {
+	count   int
+	example string
+}
+
+func (r *rejections) faulted() bool { return slices.ContainsFunc(r.episodes.all(), (*episode).begun) }
+
+// note counts a completed operation.
+func (r *rejections) note(op *history.Op, err error) {
+	if r.cleared {
+		return
+	}
+	invalid := errors.As(err, new(replylog.InvalidRequest))
+	if op.Served() || (invalid && op.F != history.CAS) { // any status may stand for a failed comparison
+		kind := requestKind{op.F, op.Key}
+		served, known := r.wasServed[kind]
+		r.cleared = known && served != op.Served()
+		r.wasServed[kind] = op.Served()
+		r.lastInvalid = invalid
+		if invalid {
+			r.add(&r.invalid, op, err)
+		}
+	}
+	switch {
+	case op.Served():
+		r.served++
+		r.changed = r.changed || !op.F.ReadOnly()
+		r.cleared = r.cleared || (r.changed && r.served > r.invalid.count+fewestRejections)
+	case !op.F.ReadOnly() && op.Return-op.Call < int64(r.test.OpTimeout/2): // a timeout is no rejection
+		r.add(&r.refused, op, err)
+	}
+}
+
+func (r *rejections) add(to *rejected, op *history.Op, err error) {
+	to.count++
+	if !r.faulted() {
+		to.example = fmt.Sprintf("%v of %s at node %d: %s", op.F, r.keys()[op.Key], op.Node, r.errorText(err))
+	}
+}
+
+// diagnosis describes the rejections, or returns "". It is certain unless a fault may have prolonged a slow start.
+func (r *rejections) diagnosis() (text string, certain bool) {
+	switch {
+	case r.cleared || r.test.Script != nil:
+	case r.invalid.example != "" && r.invalid.count >= max(fewestRejections, 9*r.served):
+		return fmt.Sprintf("the cluster rejected %d of %d requests as invalid, such as this one without any fault: %s",
+			r.invalid.count, r.invalid.count+r.served, r.invalid.example), r.lastInvalid
+	case r.refused.example != "" && r.refused.count >= fewestRejections && !r.changed:
+		return fmt.Sprintf("the cluster accepted no change and rejected %d, such as this one without any fault: %s",
+			r.refused.count, r.refused.example), !r.faulted()
+	}
+	return "", false
+}
+
+// overdue reports whether a slow start no longer excuses rejections. A run can hold only if the cluster serves before
+// the recovery phase. A simulated run always continues, so that its seed keeps its history.
+func (r *rejections) overdue(phase string) bool {
+	if r.cleared || r.world.Cooperative() {
+		return false
+	}
+	elapsed := time.Duration(r.now())
+	tooLate := phase == history.PhaseRecovery && r.test.Before+r.test.During > 0
+	return (tooLate && elapsed >= rejectionPatience) || elapsed >= max(r.startLimit(), DefaultRecoverWithin)
+}
+
+// ErrStandstill means that a simulated run was abandoned because it blocked. The runner calls the
+// nodes directly and runs the clients as coroutines, so one that blocks outside the simulation
+// stops the whole world, including its clock. The world is then still in use, and must not be
+// closed.
+var ErrStandstill = errors.New("the simulated world is stalled")
+
+// lookEvery is the real time between two checks for a stalled simulation.
+const lookEvery = 30 * time.Second
+
+// watched returns the result of f, or [ErrStandstill] if a client or node blocks f. It reports a stall when two
+// consecutive checks find the same goroutine blocked and no call has begun in between. A slow machine does not cause
+// that, because its goroutines stay runnable.
+func (cs *clients) watched(f func() (*Result, error)) (*Result, error) {
+	var result *Result
+	var err error
+	var ended bool
+	runner, done := make(chan string, 1), make(chan struct{})
+	go func() {
+		defer close(done)
+		runner <- goroutine()
+		result, err = f()
+		ended = true
+	}()
+	for id, last := <-runner, ""; ; {
+		select {
+		case <-done:
+			if !ended {
+				runtime.Goexit() // propagate f's Goexit, as from t.FailNow
+			}
+			return result, err
+		case <-time.After(lookEvery):
+		}
+		steps := cs.steps.Load()
+		who, stack := waiting(id)
+		look := fmt.Sprint(steps, " ", who)
+		if who != "" && look == last {
+			return nil, cs.standstill(who, stack, who == id)
+		}
+		last = look
+	}
+}
+
+// goroutine returns the number of the running goroutine.
+func goroutine() string {
+	var buf [64]byte
+	return strings.Fields(string(buf[:runtime.Stack(buf[:], false)]))[1]
+}
+
+// waits matches the stack of a goroutine that is blocked outside the simulation.
+var waits = regexp.MustCompile(`^goroutine (\d+)[^\[]*\[(chan |select|IO wait|sleep|sync\.|semacquire)`)
+
+// waiting returns the ID and stack of the runner, or of one of its coroutines, if it is blocked outside the simulation.
+// Otherwise both are empty.
+func waiting(runner string) (id, stack string) {
+	buf := make([]byte, 64<<20)
+	for stack := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
+		if m := waits.FindStringSubmatch(stack); m != nil && (m[1] == runner || strings.Contains(stack, " in goroutine "+runner+"\n")) {
+			return m[1], stack
+		}
+	}
+	return "", ""
+}
+
+// standstill returns an error that names the blocked call: a method of a client, the system or a fault, or a call on
+// the runner's own goroutine.
+func (cs *clients) standstill(client, stack string, runner bool) error {
+	stack, _, _ = strings.Cut(stack, "\ngithub.com/assay-chaos/assay/harness.")
+	call, during := called(stack), ""
+	if runner {
+		call = "a call to a node or to the workload's generator"
+	}
+	if runner && cs.test.Script != nil {
+		call = "the script, or " + call + ","
+	}
+	if call == "Client.Invoke" { // the runner is blocked too, so the slots are safe to read
+		for i := range cs.slots {
+			if s := &cs.slots[i]; s.inFlight && s.goroutine == client {
+				during = fmt.Sprintf(" for a %v on key %q at node %d",
+					s.sent.F, cs.keys()[s.sent.Key], s.node)
+			}
+		}
+	}
+	return fmt.Errorf("%w: %s%s does not return, because it is blocked on something outside the simulation, "+
+		"such as a channel or a socket; a simulated client or fault may block only in calls to its World, "+
+		"and a node must never block\n%s", ErrStandstill, call, during, stack)
+}
+
+// outermost matches the method that the last frame of a stack is in.
+var outermost = regexp.MustCompile(`\.(\w+)\([^\n(]*\n\t[^\n]*$`)
+
+// called returns the name of the interface method in the outermost frame of a stack.
+func called(stack string) string {
+	m := outermost.FindStringSubmatch(stack)
+	if m == nil {
+		return "a call"
+	}
+	switch m[1] {
+	case "Open", "Inspect":
+		return "System." + m[1]
+	case "Invoke", "InvokeAll", "Close":
+		return "Client." + m[1]
+	}
+	return "Fault." + m[1]
 }

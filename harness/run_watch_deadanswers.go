@@ -2,40 +2,12 @@ package harness
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
-
-// A FailoverSystem is a [System] whose clients may use other nodes than the one that they were opened for.
-// A client that calls [history.Op.ServedBy] does not need it, unless a workload emulates its operations.
-// Neither does a client that sends each key to the one node that owns it.
-type FailoverSystem interface {
-	ClientsFailOver() bool
-}
-
-// DeadAnswer counts the answers that were attributed to a killed or paused node. They show that requests for
-// that node go to a different one, so the run has not tested it.
-type DeadAnswer struct {
-	Node        int `json:"node"`
-	Operations  int `json:"operations,omitempty"`
-	Inspections int `json:"inspections,omitempty"`
-}
-
-// String describes the problem and its remedy.
-func (d DeadAnswer) String() string {
-	if d.Operations == 0 {
-		return fmt.Sprintf("the replica of node %d was read while the node had no process: "+
-			"inspect must read only the node that it is given", d.Node)
-	}
-	return fmt.Sprintf("node %d answered %s while it was not running: connect each client to the node that it is "+
-		"opened for, or declare failover (in driver.exec.supports, or with harness.FailoverSystem)",
-		d.Node, textfmt.Plural(d.Operations, "operation"))
-}
 
 // period is an interval on the history's clock.
 type period struct{ from, to int64 }

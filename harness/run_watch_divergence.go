@@ -10,15 +10,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Sample is the divergence of the replicas at one time. A write in progress counts as a difference.
-type Sample struct {
-	At     int64 `json:"at"`     // nanoseconds of the history's time
-	Differ int   `json:"differ"` // keys for which two replicas hold different values
-	Unread int   `json:"unread"` // nodes that could not be read
-	// Uncompared means that no key was read from two replicas, so Differ is not a measurement.
-	Uncompared bool `json:"uncompared,omitempty"`
-}
-
 // These constants apply to samples in real time.
 const (
 	// sampleTimeout is how long a sample waits for the first node.

@@ -3,28 +3,14 @@ package harness
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
-)
 
-// Leadership is what a run observed of the system's leader.
-type Leadership struct {
-	// Changes counts the Checks that found a different leader. It is a lower bound.
-	Changes int `json:"changes"`
-	// Checks is how often a leader was found after the first time. If it is 0, Changes was not measured.
-	Checks int `json:"checks"`
-	// Polled reports that the nodes were asked throughout the load. In a simulated world that would change the run,
-	// so they are asked only when a fault is aimed at the leader.
-	Polled bool `json:"polled,omitempty"`
-	// Targeted counts the faults that were aimed at the leader and took effect.
-	Targeted int `json:"targeted"`
-	// Failover is the median time from such a fault until another node led and had served a write, or 0 if that was
-	// never measured. It includes the delay of polling.
-	Failover time.Duration `json:"failover_ns,omitempty"`
-	// GaveUp reports that a fault lasted for all of [Test.FailoverWithin], and no other node became the leader.
-	GaveUp bool `json:"gave_up,omitempty"`
-}
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
 
 // leaderState is the state with which a [StateSystem] may report its leader instead of implementing [Led].
 const leaderState = "leader"
@@ -146,4 +132,157 @@ func (l *leaders) leaderAmong(ctx context.Context, nodes []int, limit time.Durat
 		return 0, because(errors.New("no single node was the leader"), err)
 	}
 	return found[0], nil
+}
+
+// stateAsk bounds one query of a node's state, which may have to run a command.
+const stateAsk = 3 * time.Second
+
+// inState returns those of the nodes that run and are in a state, and the errors of the others.
+func (l *leaders) inState(ctx context.Context, state string, nodes []int, limit time.Duration) (found []int, err error) {
+	w, system := l.world, l.world.System()
+	var ask func(ctx context.Context, node int) (bool, error)
+	if slices.Contains(declaredStates(system), state) {
+		ask = func(ctx context.Context, node int) (bool, error) {
+			return system.(StateSystem).InState(ctx, w, node, state)
+		}
+	} else {
+		members := l.roster.members()
+		leader, err := pollLeader(ctx, w, system.(Led), members[len(members)-1]+1, members, limit)
+		if err != nil {
+			return nil, err
+		}
+		ask = func(_ context.Context, node int) (bool, error) { return node != leader, nil }
+	}
+	ctx, cancel := w.Timeout(ctx, max(stateAsk, limit))
+	defer cancel()
+	matches := make([]bool, len(nodes))
+	err = w.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+		if s, err := w.Status(ctx, nodes[i]); err != nil || !s.Up || s.Paused {
+			return err
+		}
+		return guard("InState", func() error {
+			is, err := ask(ctx, nodes[i])
+			matches[i] = is && err == nil
+			return err
+		})
+	})
+	for i, n := range nodes {
+		if matches[i] {
+			found = append(found, n)
+		}
+	}
+	return found, err
+}
+
+// leaderAnswer is the result of [Led.Leader] at one node.
+type leaderAnswer struct {
+	leader int
+	ids    *LeaderIDs // if not nil, it replaces leader
+	err    error      // why the node has no vote
+}
+
+// newLeaderAnswer separates an answer by identifiers from a failure. [Led.Leader] returns both as errors.
+func newLeaderAnswer(leader int, err error) leaderAnswer {
+	if ids, ok := errors.AsType[LeaderIDs](err); ok {
+		return leaderAnswer{ids: &ids}
+	}
+	return leaderAnswer{leader: leader, err: err}
+}
+
+func (a leaderAnswer) knowsLeader() bool {
+	if a.ids != nil {
+		return a.ids.Leader != ""
+	}
+	return a.err == nil && a.leader >= 0
+}
+
+// vote reports whether the answer counts, and whether it names a node that gave the answer theirs.
+func (a leaderAnswer) vote(node int, theirs leaderAnswer) (counts, names bool) {
+	if a.ids != nil {
+		return true, a.knowsLeader() && theirs.ids != nil && a.ids.Leader == theirs.ids.Own
+	}
+	return a.err == nil, a.err == nil && a.leader == node
+}
+
+func (a leaderAnswer) String() string {
+	switch {
+	case a.err != nil:
+		return textfmt.Clip(strings.Join(strings.Fields(a.err.Error()), " "), 300)
+	case a.ids != nil:
+		return textfmt.Clip(a.ids.Error(), 300)
+	case a.leader < 0:
+		return "no leader"
+	}
+	return fmt.Sprintf("leader n%d", a.leader)
+}
+
+// pollLeader asks the running members among the first size nodes for their leader. The leader must name itself, and a
+// majority of the votes must agree, because a deposed leader may still name itself. An error lists the answers.
+func pollLeader(ctx context.Context, w World, system Led, size int, members []int, limit time.Duration) (int, error) {
+	ctx, cancel := w.Timeout(ctx, limit)
+	defer cancel()
+	answers := slices.Repeat([]leaderAnswer{{err: errors.New("not asked")}}, size)
+	err := w.All(ctx, size, func(ctx context.Context, n int) error {
+		if slices.Contains(members, n) {
+			answers[n] = askLeader(ctx, w, system, n)
+		}
+		return nil
+	})
+	elected, votes := countVotes(answers)
+	if len(elected) == 1 {
+		return elected[0], nil
+	}
+	problem := errors.New("the nodes agreed on none")
+	if ctx.Err() != nil && 2*votes < len(members) {
+		problem = fmt.Errorf("%w within %s", errFewAnswers, textfmt.Span(limit))
+	}
+	var each []string
+	for n, a := range answers {
+		if slices.Contains(members, n) {
+			each = append(each, fmt.Sprintf("n%d: %s", n, a))
+		}
+	}
+	return 0, because(fmt.Errorf("%w [%s]", problem, strings.Join(each, "; ")), err)
+}
+
+func askLeader(ctx context.Context, w World, system Led, node int) (a leaderAnswer) {
+	switch s, err := w.Status(ctx, node); {
+	case err != nil:
+		a.err = err
+	case !s.Up:
+		a.err = errors.New("down")
+	case s.Paused:
+		a.err = errors.New("paused")
+	default:
+		var leader int
+		err = guard("Leader", func() (err error) {
+			leader, err = system.Leader(ctx, w, node)
+			return err
+		})
+		a = newLeaderAnswer(leader, err)
+	}
+	return a
+}
+
+// countVotes returns the nodes that name themselves and have a majority, and the number of votes. Several
+// nodes qualify only if they report the same identifier.
+func countVotes(answers []leaderAnswer) (elected []int, votes int) {
+	support := make([]int, len(answers))
+	for n, candidate := range answers {
+		counts, stands := candidate.vote(n, candidate)
+		if counts {
+			votes++
+		}
+		for _, a := range answers {
+			if _, names := a.vote(n, candidate); names && stands {
+				support[n]++
+			}
+		}
+	}
+	for n := range answers {
+		if 2*support[n] > votes {
+			elected = append(elected, n)
+		}
+	}
+	return elected, votes
 }

@@ -13,39 +13,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// The default time bounds. They suit real systems, whose elections take many seconds and whose
-// starts take minutes. A run stops waiting as soon as the condition is met.
-const (
-	// DefaultRecoverWithin is the bound of the claim "recovers". See [Test.RecoverWithin].
-	DefaultRecoverWithin = time.Minute
-	// DefaultStartTimeout is how long a node may take to become ready. See [Test.StartTimeout].
-	DefaultStartTimeout = 5 * time.Minute
-)
-
-// A ReadyChecker is a [World] that can check whether a node is ready to serve requests.
-type ReadyChecker interface {
-	// Ready checks once, and returns at the latest when ctx is done. The error wraps
-	// [errors.ErrUnsupported] if the system has no readiness check.
-	Ready(ctx context.Context, node int) error
-}
-
-// Rejoin is the time from the restart of a node until it was ready. The node counts as faulty
-// during that time.
-type Rejoin struct {
-	Node int `json:"node"`
-	// Fault is the ID of the fault whose healing restarted the node.
-	Fault int `json:"fault"`
-	// From and To are nanoseconds on the history's clock. To is [history.Never] if the node did
-	// not become ready. If another fault stopped the node first, To is when that was noticed.
-	From int64 `json:"from"`
-	To   int64 `json:"to"`
-	// Until is when the run stopped waiting for a node that did not start after a [BootFault], and
-	// otherwise 0.
-	Until int64 `json:"until,omitempty"`
-	// Error says why the node did not become ready. It is empty if it did.
-	Error string `json:"error,omitempty"`
-}
-
 const (
 	readyPoll = 50 * time.Millisecond
 	// firstReadyAttempt bounds the first readiness check. Each check that times out doubles the
@@ -240,4 +207,30 @@ func (y *readiness) timeoutWarnings() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// This file shortens the wait for a restarted node in a run that has already failed; see [Options.Violated].
+
+// crashPatience is how long a node may take to become ready once another has crashed for good. It may
+// be waiting for a quorum that will never return.
+const crashPatience = 15 * time.Second
+
+// checkPeers returns an error if the wait for a node should end because of another node's crash. If
+// damaged files excuse that crash, the run may still hold, so the node gets the time for recovery.
+func (y *readiness) checkPeers(ctx context.Context, waited time.Duration) error {
+	if y.opts.Violated == nil || waited < crashPatience {
+		return nil
+	}
+	crashes, _ := y.crashes.all(ctx) // the run manifest reports the error
+	for _, c := range crashes {
+		final := !c.Excused() || c.Damaged && waited >= y.test.RecoverWithin
+		if !final || !slices.Contains(y.roster.members(), c.Node) {
+			continue
+		}
+		if s, err := y.status(ctx, c.Node); err == nil && !s.Up {
+			return fmt.Errorf("was not ready within %s, and node %d has crashed for good",
+				textfmt.Span(waited.Round(time.Second)), c.Node)
+		}
+	}
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -71,20 +70,4 @@ func firstWords(text string, limit int) string {
 		words = append(words, word)
 	}
 	return strings.Join(words, " ")
-}
-
-// A Procedure is a Fault whose steps may take as long as the start of a node, such as an operator's
-// action. Procedures of one kind run one at a time.
-type Procedure interface {
-	Fault
-	// MayRestart returns the nodes that Apply may stop and start, beside those of Nodes.
-	MayRestart() []int
-}
-
-// Reach returns the nodes on which a fault may act, ascending.
-func Reach(f Fault) []int {
-	if p, ok := f.(Procedure); ok {
-		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Nodes(), p.MayRestart()))))
-	}
-	return f.Nodes()
 }

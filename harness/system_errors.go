@@ -77,3 +77,29 @@ func refusal(f history.F, err error) history.Value {
 	}
 	return history.Nil
 }
+
+type notLeader struct {
+	error
+	leader int
+}
+
+func (n notLeader) Unwrap() error { return n.error }
+
+// NotLeader marks err as the answer of a node that does not lead. leader is the node that the answer names, or -1.
+// The run then opens a client for the leader, and searches for that node if necessary.
+//
+// It repeats the operation there only if that is a read, or if err is also [Definite]. Many stores give the same answer
+// when they lose the leadership during a write, which may still commit. Any other change therefore has an unknown
+// outcome, and only later changes go to the leader. NotLeader(nil, leader) is nil.
+func NotLeader(err error, leader int) error {
+	if err == nil {
+		return nil
+	}
+	return notLeader{err, leader}
+}
+
+// IsNotLeader reports whether err was marked by [NotLeader], and which node it names.
+func IsNotLeader(err error) (leader int, ok bool) {
+	n, ok := errors.AsType[notLeader](err)
+	return n.leader, ok
+}

@@ -36,13 +36,6 @@ type Membership struct {
 	Changing bool
 }
 
-// A Reconfiguration is a Fault that changes the membership. Clients leave the removed nodes once it
-// is applied, and use the added nodes once it is verified as complete.
-type Reconfiguration interface {
-	Fault
-	Change() Change
-}
-
 // CheckReconfigurable returns the result of World.Supports for [CanReconfigure].
 func CheckReconfigurable(s System) error {
 	described, optional := s.(interface{ FixedMembers() bool })

@@ -88,3 +88,23 @@ type StateSystem interface {
 	// InState reports whether a running node is in a state. It must not contact other nodes.
 	InState(ctx context.Context, w World, node int, state string) (bool, error)
 }
+
+// Follower is the state of every running node of a [Led] system but its leader. A [StateSystem] that
+// lists a state of this name defines it itself.
+const Follower = "follower"
+
+// StatesOf returns the states that faults can target in a system, apart from the leader of a [Led] one.
+func StatesOf(s System) []string {
+	states := declaredStates(s)
+	if _, led := s.(Led); led && !slices.Contains(states, Follower) {
+		return append(slices.Clone(states), Follower)
+	}
+	return states
+}
+
+func declaredStates(s System) []string {
+	if states, ok := s.(StateSystem); ok {
+		return states.States()
+	}
+	return nil
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -106,59 +105,4 @@ func Within(ctx context.Context, client any, f func(Tx) error) error {
 		return fmt.Errorf("%v (rollback: %v)", err, failed) // not wrapped: either may be definite
 	}
 	return Definite(err)
-}
-
-// checkTxn validates a transaction from the generator.
-func (l *load) checkTxn(input any) error {
-	txn, _ := input.(history.Txn)
-	if len(txn) == 0 {
-		return l.generatorError("offered a transaction without micro-operations: set Op.Input to a history.Txn")
-	}
-	for _, m := range txn {
-		switch keys := len(l.test.Workload.Keys); {
-		case !slices.Contains([]history.F{history.Read, history.Write, history.ReadAll, history.Append}, m.F):
-			return l.generatorError("offered a transaction with a %v: use read, write, read-all or append", m.F)
-		case m.Key < 0 || int(m.Key) >= keys:
-			return l.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
-		case m.F.ReadOnly() != (m.Value == history.Nil):
-			return l.generatorError("offered a transaction with a %v of %v: reads, and only reads, "+
-				"must have the value history.Nil", m.F, m.Value)
-		}
-	}
-	return nil
-}
-
-// transact performs a worker's transaction, and records the results of its reads.
-func (cs *clients) transact(ctx context.Context, s *slot, op *history.Op) error {
-	keys, asked := cs.keys(), s.txn
-	mops := make([]Mop, len(asked))
-	for i, m := range asked {
-		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}
-	}
-	err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) })
-	for _, m := range mops {
-		if m.Server != nil {
-			op.ServedBy(*m.Server)
-		}
-	}
-	switch {
-	case errors.Is(err, ErrGarbled): // checkers would ignore a failed transaction
-		return clientBug{fmt.Errorf("%v: in a transaction, set the value of that read to history.Garbage and continue", err)}
-	case err != nil:
-		return err
-	}
-	done := slices.Clone(asked)
-	for i, m := range mops {
-		switch was := asked[i]; {
-		case m.F != was.F || m.Key != keys[was.Key] || m.F != history.Read && m.Value != was.Value:
-			return clientBug{fmt.Errorf("the client changed more of the transaction than the results of its reads: "+
-				"the %v of %q became %+v", was.F, keys[was.Key], m)}
-		case m.F == history.Read:
-			done[i].Value = m.Value
-		case m.F == history.ReadAll && len(m.List) > 0:
-			done[i].List = m.List
-		}
-	}
-	s.txn, op.Out = done, cs.rec.Txn(done)
-	return nil
 }

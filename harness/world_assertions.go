@@ -108,26 +108,6 @@ func assertionsOf(ctx context.Context, w World) *AssertionScan {
 // maxAssertionText is how many characters of a message or of details the run manifest keeps.
 const maxAssertionText = 4000
 
-// scanAssertions returns [Account.Assertions].
-func (m *manifest) scanAssertions(ctx context.Context) *AssertionScan {
-	s := assertionsOf(ctx, m.world)
-	if s == nil {
-		return nil
-	}
-	clean := func(text string) string { return textfmt.Clip(m.secrets.Text(text), maxAssertionText) }
-	s.Unread = clean(s.Unread)
-	for i := range s.All {
-		a := &s.All[i]
-		a.Message, a.File = clean(a.Message), clean(a.File)
-		for _, e := range []*Evaluation{a.Passed, a.Failed} {
-			if e != nil {
-				e.At, e.Details = e.At-m.start, clean(e.Details)
-			}
-		}
-	}
-	return s
-}
-
 // attributeAssertions sets [Assertion.DiskError].
 func (a *Account) attributeAssertions(faults []history.Fault) {
 	if a.Assertions == nil {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"fmt"
 	"path"
 	"regexp"
@@ -153,4 +154,104 @@ func (f Files) Match(name string) bool {
 		}
 	}
 	return f == ""
+}
+
+// PowerLoss selects which unsynced data a power loss drops.
+type PowerLoss string
+
+// The kinds of loss. All except LoseAny need [CanChooseLoss].
+const (
+	// LoseAny chooses at random: each file keeps a prefix of its writes and possibly part of the
+	// next one, and the disk keeps a prefix of its directory changes.
+	LoseAny PowerLoss = ""
+	// LoseUnsynced drops all unsynced writes and directory changes.
+	LoseUnsynced PowerLoss = "unsynced"
+	// LoseSuffix keeps a random proper prefix of each file's writes. No write is torn, and directory
+	// changes are kept.
+	LoseSuffix PowerLoss = "prefix"
+	// LoseTorn tears the last write of each file that can be torn: the beginning of that write and
+	// all earlier writes are kept. Other files and directory changes are kept.
+	LoseTorn PowerLoss = "torn"
+	// LosePadded is LoseSuffix on a file system that makes a file's length durable before its data:
+	// zeros take the place of the lost appends.
+	LosePadded PowerLoss = "padded"
+	// LoseNames undoes all unsynced creations, renames and removals. File contents are kept.
+	LoseNames PowerLoss = "names"
+	// LoseReordered undoes a random subset of the creations, renames and removals that POSIX does not
+	// make durable: only a sync of its own directory saves a name. A change that builds on an undone
+	// one is undone too. File contents are kept.
+	LoseReordered PowerLoss = "reorder"
+)
+
+// ReorderedIn returns [LoseReordered] restricted to the changes of names that match a pattern, and
+// to those that build on them.
+func ReorderedIn(files Files) PowerLoss {
+	if files == "" {
+		return LoseReordered
+	}
+	return LoseReordered + ":" + PowerLoss(files)
+}
+
+// Reorders reports whether l is [LoseReordered] or a result of [ReorderedIn], and returns its pattern.
+func (l PowerLoss) Reorders() (files Files, ok bool) {
+	kind, pattern, _ := strings.Cut(string(l), ":")
+	return Files(pattern), PowerLoss(kind) == LoseReordered
+}
+
+// Validate returns an error if l is neither one of the constants nor a valid result of [ReorderedIn].
+func (l PowerLoss) Validate() error {
+	if files, ok := l.Reorders(); ok {
+		return files.Validate()
+	}
+	switch l {
+	case LoseAny, LoseUnsynced, LoseSuffix, LoseTorn, LosePadded, LoseNames:
+		return nil
+	}
+	return fmt.Errorf("%q is not a kind of data that a power loss can drop", string(l))
+}
+
+// An Alteration is an external change to a node's files. See [World.AlterDisk].
+type Alteration struct {
+	Op    AlterOp
+	Files Files
+	// Bytes is the most that [Truncate] removes, and Seed selects the file.
+	Bytes int64
+	Seed  uint64
+}
+
+// AlterOp is a kind of [Alteration].
+type AlterOp string
+
+// The alterations.
+const (
+	// TakeSnapshot copies the current contents of the files, and changes nothing.
+	TakeSnapshot AlterOp = "snapshot"
+	// Rollback restores the latest snapshot, once. Files created since then are removed.
+	Rollback AlterOp = "rollback"
+	// Truncate removes the end of one file, chosen at random and weighted by its amount of data.
+	// Trailing zeros are removed but not counted, because logs are often preallocated.
+	Truncate AlterOp = "truncate"
+)
+
+// Damage is what an [Alteration] changed, found by comparing the files before and after.
+type Damage struct {
+	Files []string // sorted
+	Bytes uint64   // removed or changed
+	// Hits has the changed range of each regular file among Files.
+	Hits []DiskHit `json:",omitempty"`
+}
+
+// AddDamage records damage to stored data: the number of places, and the total bytes.
+func (f *Felt) AddDamage(places int, bytes uint64) {
+	f.Damaged += uint64(places)
+	f.DamagedBytes += bytes
+}
+
+// Betrayed reports whether the node may have lost data that it had synced: its files were damaged,
+// or its disk both ignored syncs and lost writes.
+func (f Felt) Betrayed() bool { return f.Damaged > 0 || f.IgnoredSyncs > 0 && f.Lost+f.LostNames > 0 }
+
+// A DiskSyncer is a [World] that can make everything that its nodes have written durable.
+type DiskSyncer interface {
+	SyncDisks(ctx context.Context) error
 }

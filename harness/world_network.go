@@ -1,13 +1,23 @@
 package harness
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
+
+// Addressable is a [World] whose nodes have network addresses. The docker, local and program worlds
+// are addressable; the sim world is not.
+type Addressable interface {
+	// Addr returns the host:port at which clients reach a node's first port. The
+	// address does not change when the node restarts, unless it is an adopted container.
+	Addr(node int) string
+}
 
 // LinkEffect is what an impaired link does to a message.
 type LinkEffect string
@@ -117,21 +127,80 @@ type Carried struct {
 	Transit time.Duration
 }
 
-// An Impairing is a Fault that impairs links and does not act on nodes.
-type Impairing interface {
-	Fault
-	Impaired() []Link
+// A ZoneWorld is a [World] that supports [Test.Zones].
+type ZoneWorld interface {
+	WideArea() WideArea
 }
 
-// StrikesClients reports whether a fault cuts or impairs links of the [Clients]. The harness's own
-// requests to nodes also use those links.
-func StrikesClients(f Fault) bool {
-	switch f := f.(type) {
-	case Partitioning:
-		partition := f.Partition()
-		return partition != nil && slices.ContainsFunc(partition.Links, Link.OfClients)
-	case Impairing:
-		return slices.ContainsFunc(f.Impaired(), Link.OfClients)
+// A WideArea is the network between zones. Its delays are not faults: they have no lease, faults add to them,
+// and probes bypass them.
+type WideArea interface {
+	// SetDelays delays every later message on the given links, until the world is closed. It is called at most once.
+	SetDelays(ctx context.Context, delays map[Link]time.Duration) error
+	// LongestDelay returns the longest of those delays, or 0.
+	LongestDelay() time.Duration
+	// Transits returns the measurements of the delayed links.
+	Transits(ctx context.Context) (map[Link]Transit, error)
+}
+
+// Transit is how long the system's own messages took on a link between zones. A simulated world times the whole
+// link, including faults. A real world times only the part that delays packets between zones.
+type Transit struct {
+	Messages uint64        `json:"messages"`
+	Shortest time.Duration `json:"shortest_ns"`
+	Total    time.Duration `json:"total_ns"`
+	// Bypassed counts the further messages that arrived without being delayed or timed.
+	Bypassed uint64 `json:"bypassed,omitempty"`
+}
+
+// Add merges other measurements into t.
+func (t *Transit) Add(other Transit) {
+	if other.Messages > 0 && (t.Messages == 0 || other.Shortest < t.Shortest) {
+		t.Shortest = other.Shortest
 	}
-	return false
+	t.Messages += other.Messages
+	t.Total += other.Total
+	t.Bypassed += other.Bypassed
+}
+
+// ZoneRecord is the zones of a run, and the evidence for their delays.
+type ZoneRecord struct {
+	Zones Zones `json:"zones"`
+	// Links has every link between two zones.
+	Links []ZoneLink `json:"links,omitempty"`
+	// Unmeasured is why the measurements could not be read, or "".
+	Unmeasured string `json:"unmeasured,omitempty"`
+}
+
+// ZoneLink is a link between two zones, with its planned delay and its measurements.
+type ZoneLink struct {
+	Link  Link          `json:"link"`
+	Delay time.Duration `json:"delay_ns"`
+	Transit
+}
+
+// Verify returns an error unless some messages passed between the zones, and all of them were delayed. It
+// returns nil for a nil record.
+func (r *ZoneRecord) Verify() error {
+	if r == nil || len(r.Links) == 0 {
+		return nil
+	}
+	if r.Unmeasured != "" {
+		return errors.New(r.Unmeasured)
+	}
+	var messages uint64
+	for _, l := range r.Links {
+		switch {
+		case l.Bypassed > 0:
+			return fmt.Errorf("%s on %s bypassed it", textfmt.Plural(int(l.Bypassed), "message"), l.Link)
+		case l.Messages > 0 && l.Shortest < l.Delay:
+			return fmt.Errorf("a message on %s took %v, less than %v", l.Link, l.Shortest, l.Delay)
+		}
+		messages += l.Messages
+	}
+	if messages == 0 {
+		return errors.New("no message passed from one zone to another: " +
+			"if clients contact the replicas themselves, place them with clients=ZONE")
+	}
+	return nil
 }

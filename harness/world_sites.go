@@ -171,17 +171,3 @@ func isUnreached(f Fault) bool {
 	u, ok := f.(interface{ Unreached() bool })
 	return ok && u.Unreached()
 }
-
-// sites returns [Account.Sites].
-func (m *manifest) sites() []Site {
-	w, ok := m.world.(SiteCounter)
-	if !ok {
-		return nil
-	}
-	all := w.Sites()
-	for i := range all {
-		s := &all[i]
-		s.Name, s.First, s.Last = m.secrets.Text(s.Name), s.First-m.start, s.Last-m.start
-	}
-	return all
-}

@@ -14,7 +14,7 @@ var inRunner = []bug{
 	{"a process goes on after an unknown outcome", guard{pkg: runner, test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
 		in("harness/run_client_invoke.go", "cs.renew(s)", "")},
 	{"a connection is used again after a read without an answer", guard{pkg: runner, test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
-		in("harness/reopen.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
+		in("harness/run_client_connect.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
 	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
 		in("harness/run_client_invoke.go", "s.op.Return = c.At - cs.start", "s.op.Return = c.At")},
 	{"a call is stamped with the return before it", truthful.saying("the call is not stamped when it was made"),
