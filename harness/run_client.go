@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/stack"
 )
 
 // clients performs operations in slots, records them, and reports them to the observers. Its caller chooses the
@@ -133,7 +134,7 @@ func (b clientBug) Unwrap() error { return b.err }
 func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
 	s := &cs.slots[worker]
 	if s.goroutine == "" {
-		s.goroutine = goroutine()
+		s.goroutine = stack.Goroutine()
 	}
 	cs.steps.Add(1)
 	cs.conns.beginTranscript(ctx, s)

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/stack"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -287,7 +287,7 @@ func (cs *clients) watched(f func() (*Result, error)) (*Result, error) {
 	runner, done := make(chan string, 1), make(chan struct{})
 	go func() {
 		defer close(done)
-		runner <- goroutine()
+		runner <- stack.Goroutine()
 		result, err = f()
 		ended = true
 	}()
@@ -301,41 +301,20 @@ func (cs *clients) watched(f func() (*Result, error)) (*Result, error) {
 		case <-time.After(lookEvery):
 		}
 		steps := cs.steps.Load()
-		who, stack := waiting(id)
+		who, trace := stack.Blocked(id)
 		look := fmt.Sprint(steps, " ", who)
 		if who != "" && look == last {
-			return nil, cs.standstill(who, stack, who == id)
+			return nil, cs.standstill(who, trace, who == id)
 		}
 		last = look
 	}
 }
 
-// goroutine returns the number of the running goroutine.
-func goroutine() string {
-	var buf [64]byte
-	return strings.Fields(string(buf[:runtime.Stack(buf[:], false)]))[1]
-}
-
-// waits matches the stack of a goroutine that is blocked outside the simulation.
-var waits = regexp.MustCompile(`^goroutine (\d+)[^\[]*\[(chan |select|IO wait|sleep|sync\.|semacquire)`)
-
-// waiting returns the ID and stack of the runner, or of one of its coroutines, if it is blocked outside the simulation.
-// Otherwise both are empty.
-func waiting(runner string) (id, stack string) {
-	buf := make([]byte, 64<<20)
-	for stack := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
-		if m := waits.FindStringSubmatch(stack); m != nil && (m[1] == runner || strings.Contains(stack, " in goroutine "+runner+"\n")) {
-			return m[1], stack
-		}
-	}
-	return "", ""
-}
-
 // standstill returns an error that names the blocked call: a method of a client, the system or a fault, or a call on
 // the runner's own goroutine.
-func (cs *clients) standstill(client, stack string, runner bool) error {
-	stack, _, _ = strings.Cut(stack, "\ngithub.com/assay-chaos/assay/harness.")
-	call, during := called(stack), ""
+func (cs *clients) standstill(client, trace string, runner bool) error {
+	trace, _, _ = strings.Cut(trace, "\ngithub.com/assay-chaos/assay/harness.")
+	call, during := interfaceMethod(trace), ""
 	if runner {
 		call = "a call to a node or to the workload's generator"
 	}
@@ -352,23 +331,19 @@ func (cs *clients) standstill(client, stack string, runner bool) error {
 	}
 	return fmt.Errorf("%w: %s%s does not return, because it is blocked on something outside the simulation, "+
 		"such as a channel or a socket; a simulated client or fault may block only in calls to its World, "+
-		"and a node must never block\n%s", ErrStandstill, call, during, stack)
+		"and a node must never block\n%s", ErrStandstill, call, during, trace)
 }
 
-// outermost matches the method that the last frame of a stack is in.
-var outermost = regexp.MustCompile(`\.(\w+)\([^\n(]*\n\t[^\n]*$`)
-
-// called returns the name of the interface method in the outermost frame of a stack.
-func called(stack string) string {
-	m := outermost.FindStringSubmatch(stack)
-	if m == nil {
+// interfaceMethod returns the name of the interface method in the outermost frame of a stack trace.
+func interfaceMethod(trace string) string {
+	method := stack.Outermost(trace)
+	switch method {
+	case "":
 		return "a call"
-	}
-	switch m[1] {
 	case "Open", "Inspect":
-		return "System." + m[1]
+		return "System." + method
 	case "Invoke", "InvokeAll", "Close":
-		return "Client." + m[1]
+		return "Client." + method
 	}
-	return "Fault." + m[1]
+	return "Fault." + method
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/internal/vote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -115,7 +116,7 @@ type informed struct{ Led }
 
 func (s informed) Leader(ctx context.Context, w World, node int) (int, error) {
 	leader, err := s.Led.Leader(ctx, w, node)
-	if a := newLeaderAnswer(leader, err); a.err == nil && !a.knowsLeader() {
+	if a := newLeaderAnswer(leader, err); a.Err == nil && !a.KnowsLeader() {
 		err = errors.New("no leader known")
 	}
 	return leader, err
@@ -174,46 +175,12 @@ func (l *leaders) inState(ctx context.Context, state string, nodes []int, limit 
 	return found, err
 }
 
-// leaderAnswer is the result of [Led.Leader] at one node.
-type leaderAnswer struct {
-	leader int
-	ids    *LeaderIDs // if not nil, it replaces leader
-	err    error      // why the node has no vote
-}
-
 // newLeaderAnswer separates an answer by identifiers from a failure. [Led.Leader] returns both as errors.
-func newLeaderAnswer(leader int, err error) leaderAnswer {
+func newLeaderAnswer(leader int, err error) vote.Answer {
 	if ids, ok := errors.AsType[LeaderIDs](err); ok {
-		return leaderAnswer{ids: &ids}
+		return vote.Answer{IDs: new(vote.IDs(ids))}
 	}
-	return leaderAnswer{leader: leader, err: err}
-}
-
-func (a leaderAnswer) knowsLeader() bool {
-	if a.ids != nil {
-		return a.ids.Leader != ""
-	}
-	return a.err == nil && a.leader >= 0
-}
-
-// vote reports whether the answer counts, and whether it names a node that gave the answer theirs.
-func (a leaderAnswer) vote(node int, theirs leaderAnswer) (counts, names bool) {
-	if a.ids != nil {
-		return true, a.knowsLeader() && theirs.ids != nil && a.ids.Leader == theirs.ids.Own
-	}
-	return a.err == nil, a.err == nil && a.leader == node
-}
-
-func (a leaderAnswer) String() string {
-	switch {
-	case a.err != nil:
-		return textfmt.Clip(strings.Join(strings.Fields(a.err.Error()), " "), 300)
-	case a.ids != nil:
-		return textfmt.Clip(a.ids.Error(), 300)
-	case a.leader < 0:
-		return "no leader"
-	}
-	return fmt.Sprintf("leader n%d", a.leader)
+	return vote.Answer{Leader: leader, Err: err}
 }
 
 // pollLeader asks the running members among the first size nodes for their leader. The leader must name itself, and a
@@ -221,14 +188,14 @@ func (a leaderAnswer) String() string {
 func pollLeader(ctx context.Context, w World, system Led, size int, members []int, limit time.Duration) (int, error) {
 	ctx, cancel := w.Timeout(ctx, limit)
 	defer cancel()
-	answers := slices.Repeat([]leaderAnswer{{err: errors.New("not asked")}}, size)
+	answers := slices.Repeat([]vote.Answer{{Err: errors.New("not asked")}}, size)
 	err := w.All(ctx, size, func(ctx context.Context, n int) error {
 		if slices.Contains(members, n) {
 			answers[n] = askLeader(ctx, w, system, n)
 		}
 		return nil
 	})
-	elected, votes := countVotes(answers)
+	elected, votes := vote.Count(answers)
 	if len(elected) == 1 {
 		return elected[0], nil
 	}
@@ -245,14 +212,14 @@ func pollLeader(ctx context.Context, w World, system Led, size int, members []in
 	return 0, because(fmt.Errorf("%w [%s]", problem, strings.Join(each, "; ")), err)
 }
 
-func askLeader(ctx context.Context, w World, system Led, node int) (a leaderAnswer) {
+func askLeader(ctx context.Context, w World, system Led, node int) (a vote.Answer) {
 	switch s, err := w.Status(ctx, node); {
 	case err != nil:
-		a.err = err
+		a.Err = err
 	case !s.Up:
-		a.err = errors.New("down")
+		a.Err = errors.New("down")
 	case s.Paused:
-		a.err = errors.New("paused")
+		a.Err = errors.New("paused")
 	default:
 		var leader int
 		err = guard("Leader", func() (err error) {
@@ -262,27 +229,4 @@ func askLeader(ctx context.Context, w World, system Led, node int) (a leaderAnsw
 		a = newLeaderAnswer(leader, err)
 	}
 	return a
-}
-
-// countVotes returns the nodes that name themselves and have a majority, and the number of votes. Several
-// nodes qualify only if they report the same identifier.
-func countVotes(answers []leaderAnswer) (elected []int, votes int) {
-	support := make([]int, len(answers))
-	for n, candidate := range answers {
-		counts, stands := candidate.vote(n, candidate)
-		if counts {
-			votes++
-		}
-		for _, a := range answers {
-			if _, names := a.vote(n, candidate); names && stands {
-				support[n]++
-			}
-		}
-	}
-	for n := range answers {
-		if 2*support[n] > votes {
-			elected = append(elected, n)
-		}
-	}
-	return elected, votes
 }

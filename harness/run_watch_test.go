@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/vote"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -208,28 +209,6 @@ func FuzzLogWatch(f *testing.F) {
 	})
 }
 
-func TestCountVotes(t *testing.T) {
-	byID := func(own, leader string) leaderAnswer { return newLeaderAnswer(-1, LeaderIDs{own, leader}) }
-	abstains := leaderAnswer{err: errors.New("does not lead")}
-	for name, tc := range map[string]struct {
-		answers []leaderAnswer
-		want    []int
-	}{
-		"only the leader knows": {[]leaderAnswer{abstains, {leader: 1}, abstains}, []int{1}},
-		"two claim to lead":     {[]leaderAnswer{{leader: 0}, {leader: 1}, abstains}, nil},
-		"most know of none":     {[]leaderAnswer{{leader: 0}, {leader: -1}, {leader: -1}}, nil},
-		"deposed leader":        {[]leaderAnswer{byID("a", "a"), byID("b", "c"), byID("c", "c")}, []int{2}},
-		"election":              {[]leaderAnswer{byID("a", "a"), byID("b", "0"), byID("c", "")}, nil},
-		"the leader is down":    {[]leaderAnswer{abstains, byID("b", "a"), byID("c", "a")}, nil},
-		"the leader resigned":   {[]leaderAnswer{byID("a", ""), byID("b", "a"), byID("c", "a")}, nil},
-		"empty identifiers":     {[]leaderAnswer{byID("", "")}, nil},
-		"equal identifiers":     {[]leaderAnswer{byID("a", "a"), byID("a", "a")}, []int{0, 1}},
-	} {
-		elected, _ := countVotes(tc.answers)
-		assert.Equal(t, tc.want, elected, name)
-	}
-}
-
 // ledByIDs is a system with a fixed answer for each node.
 type ledByIDs struct {
 	System
@@ -242,11 +221,11 @@ func (s ledByIDs) Leader(_ context.Context, _ World, node int) (int, error) {
 
 func TestUninformedNodesDoNotOutvoteANewLeader(t *testing.T) {
 	system := informed{ledByIDs{answers: []LeaderIDs{{"a", ""}, {"b", "b"}, {"c", ""}}}}
-	var answers []leaderAnswer
+	var answers []vote.Answer
 	for node := range 3 {
 		answers = append(answers, newLeaderAnswer(system.Leader(t.Context(), nil, node)))
 	}
-	elected, _ := countVotes(answers)
+	elected, _ := vote.Count(answers)
 	assert.Equal(t, []int{1}, elected)
 }
 

@@ -3,6 +3,8 @@ package harness
 import (
 	"context"
 	"fmt"
+
+	"github.com/assay-chaos/assay/harness/internal/vote"
 )
 
 // Led is a System with a leader or primary that faults can target.
@@ -34,7 +36,7 @@ type LeaderIDs struct {
 	Leader string `json:"leader"` // empty if the node knows of none
 }
 
-func (ids LeaderIDs) Error() string { return fmt.Sprintf("own ID %q, leader %q", ids.Own, ids.Leader) }
+func (ids LeaderIDs) Error() string { return vote.IDs(ids).String() }
 
 // KnowsNoLeader reports whether a node of a [Led] system says that it has no leader.
 func KnowsNoLeader(ctx context.Context, w World, node int) bool {
@@ -51,17 +53,17 @@ func namesNoLeader(ctx context.Context, w World, node int) (none, certain bool) 
 	}
 
 	answer := askLeader(ctx, w, led, node)
-	if answer.ids == nil || !answer.knowsLeader() {
-		return answer.err == nil && !answer.knowsLeader(), true
+	if answer.IDs == nil || !answer.KnowsLeader() {
+		return answer.Err == nil && !answer.KnowsLeader(), true
 	}
 
 	certain = true
 	for other := range w.Nodes() + w.Spares() {
 		theirs := askLeader(ctx, w, led, other)
-		if _, names := answer.vote(other, theirs); names {
+		if answer.Names(other, theirs) {
 			return false, true
 		}
-		certain = certain && (theirs.ids != nil || other >= w.Nodes())
+		certain = certain && (theirs.IDs != nil || other >= w.Nodes())
 	}
 	return true, certain
 }

@@ -1,4 +1,4 @@
-// Package stack formats the stack trace of a panic.
+// Package stack reads stack traces: that of a panic, and those of goroutines that block a simulation.
 package stack
 
 import (
