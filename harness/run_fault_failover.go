@@ -57,6 +57,7 @@ func (in *injector) holdVerified(ctx context.Context, e *episode) {
 		change = in.leaders.target(found.leader, e.appliedAt, disables)
 		defer in.leaders.release(change)
 	}
+
 	if in.sleepUntil(ctx, e.end) != nil {
 		return
 	}
@@ -64,13 +65,12 @@ func (in *injector) holdVerified(ctx context.Context, e *episode) {
 	if e.UntilFailover && !awaited {
 		return
 	}
-	for in.now() < until && !(awaited && in.leaders.complete(change, in.now())) {
-		if in.world.Sleep(ctx, holdPoll) != nil {
-			return
-		}
-		e.extended.Store(in.now() - e.end)
-	}
-	if awaited && e.longest > 0 {
+
+	extend := func() { e.extended.Store(in.now() - e.end) }
+	err := in.waitFor(ctx, polling{every: holdPoll, afterPause: extend}, func() bool {
+		return in.now() >= until || (awaited && in.leaders.complete(change, in.now()))
+	})
+	if err == nil && awaited && e.longest > 0 {
 		in.leaders.endWait(change)
 	}
 }

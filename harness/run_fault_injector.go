@@ -93,12 +93,7 @@ func (in *injector) stop(ctx context.Context, aborted bool) {
 	err := in.world.Await(context.WithoutCancel(ctx), func(ctx context.Context) error {
 		ctx, cancel := in.world.Timeout(ctx, patience)
 		defer cancel()
-		for !in.over() {
-			if err := in.world.Sleep(ctx, time.Duration(overPoll)); err != nil {
-				return err
-			}
-		}
-		return nil
+		return in.waitFor(ctx, polling{}, in.over)
 	})
 	if err != nil && !discarded {
 		in.warn("some faults could not be healed (%v): they are healed when their leases expire", err)

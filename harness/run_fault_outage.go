@@ -70,16 +70,11 @@ func (o *outage) watch(ctx context.Context, begin int64) {
 
 // await polls until a condition on the outage holds. It reports false if ctx is done first.
 func (o *outage) await(ctx context.Context, condition func() bool) bool {
-	for {
-		var met bool
+	err := o.waitFor(ctx, polling{}, func() (met bool) {
 		o.locked(func() { met = condition() })
-		if met {
-			return true
-		}
-		if o.world.Sleep(ctx, time.Duration(overPoll)) != nil {
-			return false
-		}
-	}
+		return met
+	})
+	return err == nil
 }
 
 // admit delays a fault until no outage is open. It reports false if the run ends first.
@@ -235,7 +230,7 @@ func (o *outage) watchRestarted(ctx context.Context, nodes []int, abort func()) 
 	})
 	return func() map[int]int64 {
 		stopping.Store(true)
-		if !o.await(ctx, func() bool { return stopped.Load() }) {
+		if !o.await(ctx, stopped.Load) {
 			return nil
 		}
 		for _, n := range nodes {

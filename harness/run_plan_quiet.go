@@ -87,9 +87,14 @@ func (q *quiet) check(ctx context.Context) {
 	if !q.membersUp(ctx) {
 		return
 	}
+
 	from := q.now()
 	q.delay.heldSince.Store(from)
-	_ = q.awaitAgreement(ctx) && q.awaitService(ctx) && q.awaitAgreement(ctx)
+	if q.awaitAgreement(ctx) && q.awaitService(ctx) {
+		// The wait for service has made writes, on which the replicas must also agree.
+		q.awaitAgreement(ctx)
+	}
+
 	q.delay.heldSince.Store(history.Never)
 	q.delay.late.Add(q.now() - from)
 	q.paused.Store(q.missed.Load())
@@ -113,20 +118,15 @@ func (q *quiet) membersUp(ctx context.Context) bool {
 // poll polls until met reports true or the time end has come. It reports whether the wait was cut short
 // instead, because the run is ending or a member is down.
 func (q *quiet) poll(ctx context.Context, end int64, met func() bool) (cutShort bool) {
-	began := q.now()
-	for pause := quietPoll; !met(); pause = min(pause*5/4, time.Second) {
-		if ctx.Err() != nil || q.lost() != nil || !q.membersUp(ctx) {
+	err := q.waitFor(ctx, polling{every: quietPoll, slowest: time.Second}, func() bool {
+		began := q.now()
+		if met() {
 			return true
 		}
-		if q.test.Zones.timeOfPoll(began, q.now()) >= end {
-			break
-		}
-		if q.world.Sleep(ctx, pause) != nil {
-			return true
-		}
-		began = q.now()
-	}
-	return false
+		cutShort = ctx.Err() != nil || q.lost() != nil || !q.membersUp(ctx)
+		return cutShort || q.test.Zones.timeOfPoll(began, q.now()) >= end
+	})
+	return cutShort || err != nil
 }
 
 // endWait records a wait, and ends the run if it is Missed.

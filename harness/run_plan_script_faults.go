@@ -29,24 +29,21 @@ func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
 	armed, disarm := context.WithCancel(ctx)
 	defer disarm()
 	in.world.Go(ctx, func(task context.Context) {
-		for !h.release.Load() && armed.Err() == nil {
-			if in.world.Sleep(task, holdPoll) != nil {
-				return
-			}
+		over := func() bool { return h.release.Load() || armed.Err() != nil }
+		if in.waitFor(task, polling{every: holdPoll}, over) == nil {
+			disarm()
 		}
-		disarm()
 	})
 	if !in.begin(armed, h.episode, origin) {
 		return
 	}
 	disarm()
+
 	in.apply(ctx, h.episode)
 	h.inForce.Store(h.verified)
-	for h.verified && !h.release.Load() && in.now() < h.end {
-		if in.world.Sleep(ctx, time.Duration(overPoll)) != nil {
-			break
-		}
-	}
+	// The fault is healed even if the run ends during this wait.
+	_ = in.waitFor(ctx, polling{}, func() bool { return !h.verified || h.release.Load() || in.now() >= h.end })
+
 	lasted := max(1, in.now()-h.started)
 	h.lasted.Store(lasted)
 	expired := time.Duration(lasted) >= UntilHealed && !h.release.Load()
@@ -55,6 +52,7 @@ func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
 	} else {
 		in.verifyInForce(ctx, h.episode)
 	}
+
 	h.healing.Store(true)
 	in.heal(ctx, h.episode)
 	in.rejoin(ctx, h.episode)

@@ -98,20 +98,23 @@ func (s *stepper) inject(task, phase context.Context, e *episode) {
 	for _, earlier := range s.before(e) {
 		s.thinned(task, history.Never, func() bool { return earlier.ended.Load() && (!e.Waits || earlier.done.Load()) })
 	}
+
 	late := s.now() - s.origin - int64(e.At)
 	e.late.Store(&late)
 	e.window = s.reaction()
 	s.bursts.begin(s.now())
 	s.faults.spawn(phase, func(ctx context.Context) { s.execute(ctx, e, s.origin+late) })
+
 	_, triggered := e.Fault.(Triggered)
 	procedure, _ := e.Fault.(Procedure)
 	// A procedure that stops and starts nodes would undo the faults of later steps.
 	overlaps := slices.Contains(e.Step.Begun, Underway) && procedure != nil && procedure.MayRestart() == nil
-	for !e.inPlace.Load() && !e.ended.Load() && s.pause(task) {
-		if (triggered || overlaps) && e.placement.Load() != nil {
-			break
-		}
-	}
+	armed := false
+	noteArmed := func() { armed = (triggered || overlaps) && e.placement.Load() != nil }
+	_ = s.waitFor(task, polling{afterPause: noteArmed}, func() bool {
+		return armed || e.inPlace.Load() || e.ended.Load()
+	})
+
 	s.latest = e
 	s.leader = cmp.Or(e.election.Load(), s.leader)
 }
@@ -125,6 +128,7 @@ func (s *stepper) execute(ctx context.Context, e *episode, origin int64) {
 	if !s.faults.begin(armed, e, origin) {
 		return
 	}
+
 	e.longest = s.longestStep(e)
 	e.due.Store(e.started + int64(e.longest))
 	s.faults.apply(ctx, e)
@@ -133,12 +137,13 @@ func (s *stepper) execute(ctx context.Context, e *episode, origin int64) {
 	if found := e.election.Load(); found != nil && e.verified && e.Step.OnLeader {
 		s.leaders.target(found.leader, e.appliedAt, false)
 	}
-	for s.now() < e.due.Load() && (!e.mayHeal.Load() || s.now() < e.end) {
-		if !s.pause(ctx) {
-			break
-		}
-	}
+
+	// The fault is healed even if the run ends during this wait.
+	_ = s.waitFor(ctx, polling{}, func() bool {
+		return s.now() >= e.due.Load() || (e.mayHeal.Load() && s.now() >= e.end)
+	})
 	e.extended.Store(max(0, s.now()-e.end))
+
 	s.faults.verifyInForce(ctx, e)
 	s.faults.heal(ctx, e)
 	s.faults.rejoin(ctx, e)
@@ -151,12 +156,14 @@ func (s *stepper) awaitDiskCall(ctx context.Context, e *episode) {
 	if !e.verified || !e.Traits.Any(FailsDisk|HangsDisk) {
 		return
 	}
-	for !e.mayHeal.Load() && s.now() < e.due.Load() {
-		_, err := s.faults.verify(ctx, e, Fault.ProveInForce)
-		if err == nil || s.world.Sleep(ctx, interval) != nil {
-			return
+
+	_ = s.waitFor(ctx, polling{every: interval}, func() bool {
+		if e.mayHeal.Load() || s.now() >= e.due.Load() {
+			return true
 		}
-	}
+		_, err := s.faults.verify(ctx, e, Fault.ProveInForce)
+		return err == nil
+	})
 }
 
 // longestStep bounds how long a fault of a step is in force, and so its lease.
@@ -167,15 +174,7 @@ func (e *env) longestStep(of *episode) time.Duration {
 // heal returns when the fault of an episode has been undone. Its verification continues.
 func (s *stepper) heal(ctx context.Context, e *episode) {
 	e.release()
-	for !e.undone.Load() && !e.ended.Load() {
-		if !s.pause(ctx) {
-			return
-		}
-	}
-}
-
-func (s *stepper) pause(ctx context.Context) bool {
-	return s.world.Sleep(ctx, time.Duration(overPoll)) == nil
+	_ = s.waitFor(ctx, polling{}, func() bool { return e.undone.Load() || e.ended.Load() })
 }
 
 // inForce returns the faults with one of some traits that have not been released.
@@ -229,16 +228,16 @@ func (s *stepper) poll(ctx context.Context, met func() bool) bool {
 	return ok
 }
 
-// thinned waits for a condition until a time. A long wait slows the load down; see [recovery.pace].
-func (s *stepper) thinned(ctx context.Context, end int64, met func() bool) bool {
+// thinned reports whether a condition was met by the time end. A long wait slows the load down; see [recovery.pace].
+func (s *stepper) thinned(ctx context.Context, end int64, met func() bool) (ok bool) {
 	s.delay.heldSince.Store(s.now() + int64(2*s.test.OpTimeout))
 	defer s.delay.heldSince.Store(history.Never)
-	for !met() {
-		if s.now() >= end || !s.pause(ctx) {
-			return false
-		}
-	}
-	return true
+
+	_ = s.waitFor(ctx, polling{}, func() bool {
+		ok = met()
+		return ok || s.now() >= end
+	})
+	return ok
 }
 
 // expect records the first wait that was in vain, and returns met.
@@ -289,6 +288,7 @@ func (s *stepper) await(ctx context.Context, c Condition) {
 	}
 }
 
+// awaitService waits for the condition [Serves], and reports whether it was met.
 func (s *stepper) awaitService(ctx context.Context) bool {
 	rejoining := func(e *episode) bool { return e.mayHeal.Load() && !e.done.Load() }
 	if !s.anyFaultActive() { // A node may need its peers to become ready. Test.StartTimeout bounds this wait.
@@ -308,9 +308,10 @@ func (s *stepper) awaitWrites(ctx context.Context, writes int) bool {
 	}
 
 	began := s.now()
-	for !reached(writes) && s.now() < began+int64(usualWrites) && s.pause(ctx) {
-		s.bursts.begin(s.now())
-	}
+	extendBurst := func() { s.bursts.begin(s.now()) }
+	_ = s.waitFor(ctx, polling{afterPause: extendBurst}, func() bool {
+		return reached(writes) || s.now() >= began+int64(usualWrites)
+	})
 
 	longest := slowWrites
 	if s.patient {

@@ -80,10 +80,8 @@ func (t *timetable) awaitTurn(ctx context.Context, at int64, before []*episode) 
 		return err
 	}
 	for _, e := range before {
-		for !e.ended.Load() {
-			if err := t.world.Sleep(ctx, time.Duration(overPoll)); err != nil {
-				return err
-			}
+		if err := t.waitFor(ctx, polling{}, e.ended.Load); err != nil {
+			return err
 		}
 	}
 	return t.burstBeforeFault(ctx)
@@ -128,10 +126,7 @@ func (t *timetable) dispatch(ctx context.Context, launch func(e *episode, late i
 		if !e.Eager {
 			pending = t.holdAt(ctx, e.At, pending)
 		}
-		if ctx.Err() != nil || t.ready.timedOut.Load() || t.quiet.missed.Load() {
-			return
-		}
-		if t.overdue() {
+		if ctx.Err() != nil || t.ready.timedOut.Load() || t.quiet.missed.Load() || t.overdue() {
 			return
 		}
 		launch(e, t.delay.late.Load())
@@ -163,23 +158,23 @@ func (t *timetable) holdAt(ctx context.Context, at time.Duration, pending []*epi
 	due := t.timeOf(at)
 	t.delay.heldSince.Store(due)
 	defer t.delay.heldSince.Store(history.Never)
+
 	until := due
+	postpone := func() { until = max(until, t.now()) }
 	for _, e := range pending {
 		gap := at - e.plannedEnd()
 		if gap < 0 {
 			rest = append(rest, e)
 			continue
 		}
-		for !e.done.Load() {
-			if t.world.Sleep(ctx, time.Duration(overPoll)) != nil {
-				return nil
-			}
-			until = max(until, t.now())
+		if t.waitFor(ctx, polling{afterPause: postpone}, e.done.Load) != nil {
+			return nil
 		}
 		if ready := e.readyAt.Load(); ready > 0 && !t.ready.timedOut.Load() {
 			until = max(until, ready+int64(gap/2))
 		}
 	}
+
 	t.delay.heldSince.Store(history.Never)
 	t.delay.late.Add(until - due)
 	_ = t.sleepUntil(ctx, until) // the caller checks ctx
@@ -190,16 +185,19 @@ func (t *timetable) holdAt(ctx context.Context, at time.Duration, pending []*epi
 // to end by then are being healed. It postpones the plan by their extensions, and returns the other episodes.
 func (t *timetable) awaitExtended(ctx context.Context, at time.Duration, episodes []*episode) (rest []*episode) {
 	late := &t.delay.late
+	// The plan is postponed until the end of the next pause, since the fault may last that long.
+	postpone := func() { late.Store(max(late.Load(), t.now()+int64(holdPoll)-t.origin-int64(at))) }
 	for _, e := range episodes {
 		if e.plannedEnd() > at {
 			rest = append(rest, e)
 			continue
 		}
-		for !e.released.Load() && !e.ended.Load() && t.world.Sleep(ctx, holdPoll) == nil {
-			late.Store(max(late.Load(), t.now()+int64(holdPoll)-t.origin-int64(at)))
-		}
+		_ = t.waitFor(ctx, polling{every: holdPoll, afterPause: postpone}, func() bool {
+			return e.released.Load() || e.ended.Load()
+		})
 		late.Store(max(late.Load(), *e.late.Load()+e.extended.Load()))
 	}
+
 	_ = t.sleepUntil(ctx, t.timeOf(at)) // the caller checks ctx
 	return rest
 }
