@@ -296,10 +296,9 @@ func (v *recovery) pace(now int64) time.Duration {
 	return min(pause, slowestPace)
 }
 
-// This file keeps a run from ending during an outage, which could be either a passing failure or a violation.
-
 // confirmService ends the recovery phase. It waits for the calls in flight, and continues the load until every open
-// outage has ended, or one has lasted for Test.RecoverWithin.
+// outage has ended, or one has lasted for Test.RecoverWithin. An outage that is open when the run ends
+// could be either a passing failure or a violation.
 func (r *run) confirmService(ctx context.Context) error {
 	v := r.recovery
 	v.end = r.now()

@@ -216,7 +216,8 @@ func peersOver(links []Link, node int) (peers []int) {
 	return peers
 }
 
-// This file restarts the nodes that have stopped themselves, as a supervisor would; see [Crash.Fenced].
+// The rest of this file restarts the nodes that have stopped themselves, as a supervisor would; see
+// [Crash.Fenced].
 
 // fencedNodes returns the members that have stopped themselves, are still down, and are not held down by a fault.
 func (in *injector) fencedNodes(ctx context.Context) (nodes []int) {

@@ -209,14 +209,13 @@ func (y *readiness) timeoutWarnings() (lines []string) {
 	return lines
 }
 
-// This file shortens the wait for a restarted node in a run that has already failed; see [Options.Violated].
-
 // crashPatience is how long a node may take to become ready once another has crashed for good. It may
 // be waiting for a quorum that will never return.
 const crashPatience = 15 * time.Second
 
 // checkPeers returns an error if the wait for a node should end because of another node's crash. If
 // damaged files excuse that crash, the run may still hold, so the node gets the time for recovery.
+// Only a run with [Options.Violated] shortens the wait.
 func (y *readiness) checkPeers(ctx context.Context, waited time.Duration) error {
 	if y.opts.Violated == nil || waited < crashPatience {
 		return nil
