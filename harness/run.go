@@ -164,7 +164,9 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		err = e
 	}
 	r.sampler.stop()
-	r.load.checkLargeWrites()
+	if !r.load.checkLargeWrites() && r.test.stepped() {
+		r.stepper.missed.CompareAndSwap(nil, new("no large value was acknowledged"))
+	}
 	if text, _ := r.stopping.rejections.diagnosis(); text != "" {
 		r.warn("%s", text)
 	}

@@ -94,12 +94,15 @@ func (l *largeWrites) completed(s *slot) {
 	}
 }
 
-// checkLargeWrites warns if the size limit was not tested.
-func (l *load) checkLargeWrites() {
-	if l.test.Large.Count > 0 && l.large.ok == 0 {
-		l.warn("no large value was acknowledged (%d sent): check that the system accepts %d bytes within --op-timeout",
-			l.large.invoked, l.test.Large.Limit)
+// checkLargeWrites warns, and returns false, if the size limit was to be tested but was not.
+func (l *load) checkLargeWrites() bool {
+	if l.test.Large.Count == 0 || l.large.ok > 0 {
+		return true
 	}
+
+	l.warn("no large value was acknowledged (%d sent): check that the system accepts %d bytes within --op-timeout",
+		l.large.invoked, l.test.Large.Limit)
+	return false
 }
 
 const (

@@ -48,6 +48,9 @@ const (
 	briefKillTraits = killTraits | harness.Brief
 )
 
+// graceOption is the time between SIGTERM and SIGKILL.
+var graceOption = Duration("grace=TIME", time.Millisecond, 10*time.Second)
+
 // plainKills are the variants that can interrupt a first start.
 var plainKills = append([]string{""}, sizes...)
 
@@ -61,7 +64,7 @@ var killKind = Kind{
 	Variants:  slices.Concat(sizes, []string{killStop}, restartVariants, moments, []string{rare}),
 	OnlyNamed: slices.Concat([]string{killStop}, restartVariants, moments, []string{rare}),
 	Options: []Option{Target, quickDown.For(slices.Concat([]string{restartQuick}, moments, siteKills)...),
-		loopTimes.For(restartLoop), loopLife.For(restartLoop),
+		graceOption.For(killStop), loopTimes.For(restartLoop), loopLife.For(restartLoop),
 		filesOption.For(plainKills...), bootStep.For(plainKills...),
 		siteOption.For(siteKills...), lagOption.For(siteKills...), againOption.For(siteKills...)},
 	Needs: harness.CanKill,
@@ -83,7 +86,7 @@ var killKind = Kind{
 		}
 		var grace time.Duration
 		if d.Variant == killStop {
-			grace = stopGrace
+			grace = graceOption.Or(d, stopGrace)
 		}
 		if t := d.Targets(restarts...); t != nil {
 			return (&Kill{Targets: t, Grace: grace}).drawRestart(d).drawMoment(d)

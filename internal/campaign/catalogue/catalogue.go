@@ -13,7 +13,7 @@
 //	extra-nodes  The cluster has two nodes more than N, if the subject permits that.
 //	bare         The cluster has the smallest quorums that the rules of the promises cover, so no replica hides a loss.
 //	needs        As in a user's file. An aimed scenario that needs values gets the forms that the probes have found.
-//	options      Each option of the subject has its lowest or its highest value, or else its first or its last.
+//	options      The first round has runs with the extremes of the subject's options, and with each value that has no order.
 //	steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
 //	               inject A or B [or none] [as NAME]   begins the first possible fault; later turns prefer the next
 //	               briefly A or B [or none]            also heals it at once
@@ -72,7 +72,7 @@ type Entry struct {
 	Survivable bool
 	ExtraNodes bool
 	FullLength bool
-	Options    Extreme
+	Options    bool
 	Bare       bool
 
 	Weight   int
@@ -91,15 +91,16 @@ const (
 	Compaction Procedure = "compaction"
 	Recovery   Procedure = "recovery"
 	Failover   Procedure = "failover" // includes the former leader's catch-up
+	Action     Procedure = "action"
 )
 
-// Extreme is an end of the values that a subject declares for an option.
-type Extreme string
-
-const (
-	Lowest  Extreme = "lowest"
-	Highest Extreme = "highest"
-)
+// WithArticle returns a phrase such as "a compaction".
+func (p Procedure) WithArticle() string {
+	if p == Action {
+		return "an action"
+	}
+	return "a " + string(p)
+}
 
 // A Shape restricts a scenario to subjects of some size. The zero value allows all.
 type Shape string

@@ -88,7 +88,7 @@ func (e *Entry) builtinFields() map[string]field {
 		"sites":       {&e.Sites, "a pattern of sites"},
 		"during":      {&e.During, "a procedure"},
 		"formerly":    {&e.Formerly, "one word"},
-		"options":     {&e.Options, "lowest or highest"},
+		"options":     {&e.Options, "true or false"},
 		"bare":        {&e.Bare, "true or false"},
 		"early":       {&e.Early, "true or false"},
 		"extra-nodes": {&e.ExtraNodes, "true or false"},

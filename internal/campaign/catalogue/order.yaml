@@ -64,12 +64,13 @@ first:
   - unusual-values
   - large-values
   - hot-deletes
-  - lowest-options
-  - highest-options
+  - extreme-options
+  - crash-within-action
   - interrupted-actions
   - changing-members
   - interrupted-changes
   - crash-after-changes
+  - unsynced-action
 
 # The scenarios that only later rounds have time for.
 later:

@@ -26,8 +26,14 @@ func (r *Request) Aim(l *ledger.Ledger, round int, can Abilities) (runs []Run) {
 		if round == 0 && err != nil {
 			a.enterUnfit(l, e)
 		}
-		if e.Sites == "" {
+		if e.Sites == "" && !e.Options {
 			runs = append(runs, fitted...)
+		}
+		if e.Options {
+			for _, with := range optionsOf(r.Spec, false).extremes() {
+				fitted, _ = a.fit(e, a.seed(i), with) // The error is the same as above.
+				runs = append(runs, fitted...)
+			}
 		}
 		for walk := 1; walk < e.Walks; walk++ {
 			fitted, _ = a.fit(e, a.seed(i)+uint64(walk*seedsPerWalk), "") // Another walk may fit.

@@ -29,7 +29,7 @@ func (a *fitter) forEachAction(steps []catalogue.Step) (all []catalogue.Step) {
 		for _, action := range actions {
 			for _, inner := range step.PerAction {
 				if inner.Faults != nil && inner.Faults[0].Kind == harness.ActionKind {
-					inner.Faults = []nemesis.Spec{{Kind: harness.ActionKind, Variant: action.Name}}
+					inner.Faults = []nemesis.Spec{namedAction(action, inner.Faults[0])}
 				}
 				all = append(all, inner)
 			}
@@ -38,13 +38,22 @@ func (a *fitter) forEachAction(steps []catalogue.Step) (all []catalogue.Step) {
 	return all
 }
 
-// expectDeclared enters each action, membership change and graceful stop of a run. It is an omission of its own until
+// namedAction returns an action with the target of a step, unless the subject has given it one.
+func namedAction(action harness.Action, step nemesis.Spec) nemesis.Spec {
+	step.Variant = action.Name
+	if action.Target != "" {
+		step.Options = ""
+	}
+	return step
+}
+
+// expectDeclared enters each action and membership change of a run. It is an omission of its own until
 // some run has decided a claim under it.
 func (r *Request) expectDeclared(l *ledger.Ledger, run *Run) {
 	faults, _ := run.Spec.FaultList() // The run is valid.
 	for _, f := range faults {
-		if f.Kind == harness.ActionKind || f.Reconfigures() || f.Variant == "stop" {
-			l.Plan(ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)), ledger.Plan{Obstacle: "no run could complete it"})
+		if f.Kind == harness.ActionKind || f.Reconfigures() {
+			l.Plan(ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)), ledger.Plan{Obstacle: "it failed in every run, or no node was in the state of its target"})
 		}
 	}
 }

@@ -56,7 +56,8 @@ func (r *Request) fitter(turn int, can Abilities) fitter {
 }
 
 // fit returns the run of a scenario with all possible faults, and runs with fewer for the promises that those suspend.
-// step is the site that they are aimed at, or "". The error says why there is no run.
+// step is the site that they are aimed at, the value of --with if the entry has Options, or "".
+// The error says why there is no run.
 func (a *fitter) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run, err error) {
 	if e.Bare {
 		if a, err = a.withLeastRedundancy(); err != nil {
@@ -66,7 +67,7 @@ func (a *fitter) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run, 
 	if err := a.checkSubject(e); err != nil {
 		return nil, err
 	}
-	loaded, err := a.load(e, seed)
+	loaded, err := a.load(e, seed, step)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +104,7 @@ func (a *fitter) checkSubject(e *catalogue.Entry) error {
 		return errors.New("the setting does not declare that it survives a faulty node")
 	case e.Frozen && !a.space.mayFreeze(e):
 		return errors.New("progresses is neither promised nor requested")
-	case e.Options != "" && (a.Spec.With != "" || optionsOf(a.Spec, false).values == nil):
+	case e.Options && (a.Spec.With != "" || optionsOf(a.Spec, false).values == nil):
 		return errors.New("it has no option to set")
 	case e.Named:
 		return nil

@@ -82,7 +82,7 @@ func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
 
 // needsDeclarations reports whether an entry needs what the reference store lacks. The suite defaults has such stores.
 func needsDeclarations(e *catalogue.Entry) bool {
-	return e.Bare || e.Options != "" || strings.Contains(e.Name, "action") || e.Name == "large-values"
+	return e.Bare || e.Options || strings.Contains(e.Name, "action") || e.Name == "large-values"
 }
 
 func TestAimedRunsKeepTheUsersChoices(t *testing.T) {

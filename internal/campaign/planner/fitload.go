@@ -17,7 +17,7 @@ import (
 )
 
 // load returns a run without faults, with the values of a scenario that the user and the subject permit.
-func (a *fitter) load(e *catalogue.Entry, seed uint64) (Run, error) {
+func (a *fitter) load(e *catalogue.Entry, seed uint64, step string) (Run, error) {
 	run := Run{Spec: withFaults(a.Spec, nil), Entry: e, Flags: a.flags}
 	s := &run.Spec
 	s.Seed = seed
@@ -27,8 +27,12 @@ func (a *fitter) load(e *catalogue.Entry, seed uint64) (Run, error) {
 		a.resetLoad(&run)
 	}
 
-	// The size limits the other values, so it comes first.
 	values := a.values(e)
+	if e.Options && step != "" {
+		values[catalogue.OptionsFlag] = []string{step}
+	}
+
+	// The size limits the other values, so it comes first.
 	flags := slices.Sorted(maps.Keys(values))
 	if i := slices.Index(flags, "nodes"); i > 0 {
 		flags[0], flags[i] = flags[i], flags[0]
@@ -91,9 +95,6 @@ func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 
 	for flag, own := range e.Load {
 		values[flag] = own
-	}
-	if e.Options != "" {
-		values[catalogue.OptionsFlag] = []string{optionsOf(a.Spec, false).extreme(e.Options)}
 	}
 	if e.Aimed() && e.AwaitsProbe() && e.Sites == "" {
 		values[catalogue.ValuesFlag] = []string{a.intactForms()}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/docker/go-units"
 
-	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -91,19 +91,32 @@ func (w *Space) DrawOptions(rng *rand.Rand) string {
 
 // LowestOptions returns the value of --with that has each option whose values have an order, at its lowest.
 func (w *Space) LowestOptions() string {
-	unordered := func(values optionlist.List) bool { return !isOrdered(values) }
-	return options{values: slices.DeleteFunc(slices.Clone(w.options.values), unordered)}.extreme(catalogue.Lowest)
+	return options{values: xslices.Filter(w.options.values, isOrdered)}.nth(0)
 }
 
-// extreme returns the value of --with that has each option at one end of its values.
-func (o options) extreme(end catalogue.Extreme) string {
+// extremes returns values of --with. The first has each limit at its lowest, and the second at its highest. There are
+// as many as the options without an order need to have each of their values.
+func (o options) extremes() (all []string) {
+	count := xslices.Max(o.values, func(values optionlist.List) int {
+		if isOrdered(values) {
+			return min(2, len(values))
+		}
+		return len(values)
+	})
+
+	for n := range count {
+		all = append(all, o.nth(n))
+	}
+	return all
+}
+
+func (o options) nth(n int) string {
 	var list optionlist.List
 	for _, values := range o.values {
-		if end == catalogue.Lowest {
-			list = append(list, values[0])
-		} else {
-			list = append(list, values[len(values)-1])
+		if isOrdered(values) {
+			values = optionlist.List{values[0], values[len(values)-1]}
 		}
+		list = append(list, values[n%len(values)])
 	}
 	return list.String()
 }

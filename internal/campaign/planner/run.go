@@ -170,6 +170,8 @@ func (r *Run) markAimed(run *ledger.Run) {
 		run.Untested = "the restarted node did not reach that step"
 	case r.Entry.During == catalogue.Failover && run.SitesUnreached:
 		run.Untested = "the former leader did not reach that step"
+	case r.Entry.During == catalogue.Action && run.SitesUnreached:
+		run.Untested = "no action reached that step on the leader"
 	case r.step != "" && run.SitesUnreached, missedFile:
 		run.Untested = "the server did not reach that step in time; " + compactOften
 	case run.Untested != "" && len(run.Verified) == 0 && len(run.Unverified) > 0:

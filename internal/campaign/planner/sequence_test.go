@@ -88,7 +88,7 @@ func TestLaterRoundsOfATestDrawOnlyWhatIsDeclared(t *testing.T) {
 	r := server(t)
 	for _, run := range r.Aim(new(ledger.Ledger), 0, Abilities{}) {
 		require.Equal(t, 3, run.Spec.Nodes)
-		require.Equal(t, run.Entry.Options != "", run.Spec.With != "")
+		require.Equal(t, run.Entry.Options, run.Spec.With != "")
 	}
 
 	options, sizes := map[string]bool{}, map[int]bool{}

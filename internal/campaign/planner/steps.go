@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -36,12 +37,14 @@ func (p *prober) probeSteps(only catalogue.Procedure) {
 		}
 		if runs, err := a.fit(e, a.seed(i), ""); err == nil {
 			probed[e.During] = true
-			p.probeProcedure(e.During, withFaults(runs[0].Spec, nil))
+			p.probeProcedure(e.During, runs[0].Spec)
 		}
 	}
 }
 
-func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
+// probeProcedure plans the probe of a procedure, which has the load of a run.
+func (p *prober) probeProcedure(of catalogue.Procedure, run experiment.Spec) {
+	s := withFaults(run, nil)
 	switch of {
 	case catalogue.Compaction:
 		a := p.fitter(0, Abilities{})
@@ -56,12 +59,16 @@ func (p *prober) probeProcedure(of catalogue.Procedure, s experiment.Spec) {
 	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
 	// If the setting leaves out a variant, the probe uses the first of the others.
 	s.Nemesis, _, _ = strings.Cut(setting.Felt(s.Nemesis), ",")
+	if of == catalogue.Action {
+		listed, _ := run.FaultList() // The run is valid.
+		s = withFaults(s, xslices.Filter(listed, func(f nemesis.Spec) bool { return f.Kind == harness.ActionKind }))
+	}
 	s.CountSites = !experiment.Simulated(s.World)
 
 	name := string(of)
-	entry := probeEntry(name+"-probe", "The run records the file operations of a "+name+".")
+	entry := probeEntry(name+"-probe", "The run records the file operations of "+of.WithArticle()+".")
 	learn := func(r *Result) {
-		feature := "crashes at each step of a " + name
+		feature := "crashes at each step of " + of.WithArticle()
 		if !p.has(feature, r) {
 			return
 		}
@@ -112,7 +119,7 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 		}
 	}
 	if further := len(steps) - mostSteps; further > 0 {
-		p.lacks("crashes at "+textfmt.Plural(further, "further step")+" of a "+string(of),
+		p.lacks("crashes at "+textfmt.Plural(further, "further step")+" of "+of.WithArticle(),
 			"only the crash points of a hunt try that many")
 		steps = steps[:mostSteps]
 	}

@@ -48,7 +48,7 @@ func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature strin
 
 // whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.
 func whyNotIntact(r *Result) string {
-	const obstacle = "the store did not return them intact in a run without faults"
+	obstacle := "the store changes or loses them even without faults (see run --nemesis none --values " + r.Spec.Values + ")"
 	if r.Err != nil || len(r.Findings) > 0 {
 		return obstacle
 	}

@@ -1,5 +1,5 @@
 # One cluster that grows old. Most of its keys are written once, and are read back at the end.
-# The steps sleep instead of counting writes, because a store may serve nothing under some of these faults.
+# Under a fault the steps sleep instead of counting writes, because a store may serve nothing then.
 
 - &aged-cluster
   name: aged-cluster
@@ -8,18 +8,18 @@
   worlds: [program, real-time]
   optional: true
   steps:
-    - sleep 2s
+    - await 1200-writes
     - inject partition:one:part=left or kill:part=left or pause:part=left
     - sleep 3s
     - heal
     - await serving
     - for each action: [briefly action or none, sleep 1.5s]
     - inject disk:full:all:files=* or none
-    - sleep 2s
+    - sleep 2.5s
     - heal
     - await serving
     - inject disk:eio:write:all:files=* or none
-    - sleep 2s
+    - sleep 2.5s
     - heal
     - await serving
     - for each action: [briefly action or none, sleep 1.5s]
@@ -30,7 +30,10 @@
     - inject kill:part=left or power:part=left or none
     - heal behind
     - await read-back
-  load: {rate: 100, keys: 1500, reads: 0.05, deletes: 0.05}
+    - heal
+    - await serving
+    - briefly kill:all or power:all or none
+  load: {rate: 60, burst: 6, keys: 4000, reads: 0.05, deletes: 0.05}
 
 - <<: *aged-cluster
   name: aged-without-redundancy

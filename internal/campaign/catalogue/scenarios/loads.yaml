@@ -60,13 +60,14 @@
   exposes: everything
   worlds: [program, real-time]
   optional: true
-  steps: &catch-up-and-restart
+  steps:
     - await 20-writes
     - inject partition:one:part=right or kill:part=right or none
     - await 230-writes
     - heal
     - await agreed
-    - briefly kill:all or power:all
+    - await 10-writes
+    - briefly power:all or kill:all
     - await read-back
   load: {rate: 80, keys: 20, reads: 0.2, deletes: 0.05, values: control}
   needs: [values]
@@ -84,15 +85,9 @@
   load: {rate: 20, keys: 200, reads: 0.1, large-values: 40}
   needs: [large-values]
 
-- &lowest-options
-  <<: *unusual-values
-  name: lowest-options
-  doc: Every option of the server has its lowest value.
-  options: lowest
+- <<: *unusual-values
+  name: extreme-options
+  doc: The limits of the server are at their lowest or their highest, and its other options take each of their values.
   load: {rate: 40, keys: 30, reads: 0.2, deletes: 0.15}
   needs: []
-
-- <<: *lowest-options
-  name: highest-options
-  doc: Every option of the server has its highest value.
-  options: highest
+  options: true

@@ -161,6 +161,8 @@
   steps:
     - await 40-writes
     - for each action:
+        - briefly action or none
+        - await 10-writes
         - inject action or none
         - await underway
         - briefly kill:all or power:all or none
@@ -172,6 +174,61 @@
         - heal
         - await read-back
   load: {rate: 40, keys: 60, reads: 0.2, deletes: 0.1}
+
+# As in compactions.yaml, the node that crashes has the only reachable copy of some writes.
+- name: crash-within-action
+  doc: A node crashes when an action has created, truncated, renamed or removed a file.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  sites: "*"
+  during: action
+  steps:
+    - for each action:
+        - await 10-writes
+        - briefly action:part=lead
+        - inject kill:part=right or power:part=right or none as behind
+        - await 20-writes
+        - inject kill:part=lead:site=* or power:part=lead:site=* as crash
+        - inject action:part=lead as action
+        - await underway
+        - sleep 300ms
+        - inject kill:part=left or power:part=left or none as ahead
+        - heal crash
+        - heal behind
+        - await read-back
+        - heal ahead
+        - heal action
+        - await serving
+        - briefly action:part=lead
+  load: {rate: 20, burst: 4, keys: 40, reads: 0.1}
+
+- name: unsynced-action
+  doc: A node loses power when an action has replaced a file.
+  exposes: everything
+  worlds: [program, real-time]
+  optional: true
+  sites: after-re* # rename or remove
+  during: action
+  steps:
+    - for each action:
+        - await 10-writes
+        - briefly action:part=lead
+        - inject kill:part=right or power:part=right or none as behind
+        - await 20-writes
+        - inject power:prefix:part=lead:site=* as crash
+        - inject action:part=lead as action
+        - await underway
+        - sleep 300ms
+        - inject kill:part=left or power:part=left or none as ahead
+        - heal crash
+        - heal behind
+        - await read-back
+        - heal ahead
+        - heal action
+        - await serving
+        - briefly action:part=lead
+  load: {rate: 20, burst: 4, keys: 40, reads: 0.1}
 
 - &changing-members
   name: changing-members
@@ -206,20 +263,22 @@
     - [power:all@9s-9.2s, kill:all@9s-9.2s]
 
 - name: graceful-stops
-  doc: The nodes are stopped gracefully, first in turn and then together. One of them then crashes after its restart.
+  doc: The nodes are stopped gracefully, first in turn and then together, and crash after their restart.
   exposes: everything
   worlds: [program, real-time]
   optional: true
   steps:
     - await 20-writes
-    - briefly kill:stop:part=lead
+    - briefly kill:stop:part=lead:grace=10s # as in Docker
     - await serving
-    - briefly kill:stop:part=left or none
+    - briefly kill:stop:part=left:grace=10s or none
     - await serving
-    - briefly kill:stop:part=right or none
+    - briefly kill:stop:part=right:grace=10s or none
     - await 20-writes
     - briefly power:part=lead or kill:part=lead
     - await agreed
-    - briefly kill:stop:all
+    - briefly kill:stop:all:grace=10s
+    - await serving
+    - briefly power:all or kill:all
     - await read-back
   load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}

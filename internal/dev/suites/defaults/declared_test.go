@@ -50,15 +50,30 @@ func TestEachActionIsPlannedAndExpected(t *testing.T) {
 	for _, action := range []string{"action:cleanup", "action:decommission", "action:join"} {
 		require.Equal(t, 5, strings.Count(runs["each-action"].Spec.Nemesis, action))
 		require.Regexp(t, action+"@[^,]*underway", runs["interrupted-actions"].Spec.Nemesis)
-		require.Regexp(t, action+".* no run could complete it", l.Omissions())
+		require.Regexp(t, action+".* it failed in every run", l.Omissions())
 	}
-	require.NotContains(t, runs, "lowest-options")
+	require.NotContains(t, runs, "extreme-options")
 }
 
 func TestOptionsTakeTheirExtremes(t *testing.T) {
+	r := planner.Request{Spec: specOf(t, inSync)}
+	r.Spec.Subject.Options[2].Values = []string{"few", "some", "many"}
+
+	var options []string
+	for _, run := range r.Aim(new(ledger.Ledger), 0, planner.Abilities{}) {
+		if run.Spec.With != "" {
+			options = append(options, run.Spec.With)
+		}
+	}
+	require.Equal(t, []string{
+		"checkpoint_every=20,backlog=0,max_batch=few",
+		"checkpoint_every=2000,backlog=1000,max_batch=some",
+		"checkpoint_every=20,backlog=0,max_batch=many",
+	}, options)
+}
+
+func TestLargeValuesAreBounded(t *testing.T) {
 	runs, _ := firstRound(specOf(t, inSync))
-	require.Equal(t, "checkpoint_every=20,backlog=0,max_batch=1", runs["lowest-options"].Spec.With)
-	require.Equal(t, "checkpoint_every=2000,backlog=1000,max_batch=256", runs["highest-options"].Spec.With)
 	require.Equal(t, 32, runs["large-values"].Spec.LargeValues, "4 MiB in all")
 }
 
