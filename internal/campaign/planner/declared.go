@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -16,12 +17,15 @@ import (
 
 // This file derives runs from what a subject declares: its actions, and the quorums that its promises cover.
 
-// forEachAction repeats the steps that are given for each action, with the name of that action.
-func (a *fitter) forEachAction(steps []catalogue.Step) (all []catalogue.Step) {
+// forEachAction returns the steps of a scenario. Those that are given for each action are repeated with its name.
+func (a *fitter) forEachAction(e *catalogue.Entry) (all []catalogue.Step) {
 	d, _ := a.Spec.Deployed() // The request is valid.
 	actions := nemesis.ClusterOf(d.System, a.Spec.Nodes).Routine()
+	if e.During == catalogue.Action { // The crash is armed on the lead, so the action has to run there.
+		actions = xslices.Filter(actions, func(x harness.Action) bool { return x.Target == "" || x.Target == "leader" })
+	}
 
-	for _, step := range steps {
+	for _, step := range e.Steps {
 		if step.PerAction == nil {
 			all = append(all, step)
 			continue

@@ -150,7 +150,8 @@ func (a *fitter) attack(loaded *Run, promise checkers.Claim) (run Run, promised 
 	if e.Bare {
 		run.unsupported = whyNotStarted
 	}
-	run.mayStall = needsEveryNode(loaded.Spec)
+	// A run with large values waits for nothing under a fault. What it can miss is a large write.
+	run.mayStall = needsEveryNode(loaded.Spec) && run.Spec.LargeValues == 0
 	run.Spec.Claims = a.claims(e, &m)
 	if !slices.ContainsFunc(run.Spec.Claims, e.Exposes) {
 		return run, nil, errors.New("its faults suspend the claims that it is aimed at")

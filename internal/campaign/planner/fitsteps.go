@@ -21,7 +21,7 @@ var errNoFirstFault = errors.New("its first fault is not available")
 // addSteps adds the steps of a scenario.
 func (c *chooser) addSteps() error {
 	e, calm := c.run.Entry, c.mix
-	steps := c.forEachAction(e.Steps)
+	steps := c.forEachAction(e)
 	if e.Walks > 0 {
 		steps = catalogue.Walk(c.run.Spec.Seed, nemesis.LimitOf(c.listed) != nemesis.Limit{})
 	}

@@ -9,7 +9,7 @@
   optional: true
   steps:
     - await 1200-writes
-    - inject partition:one:part=left or kill:part=left or pause:part=left
+    - inject partition:one:part=left or kill:part=left or pause:part=left or none
     - sleep 3s
     - heal
     - await serving
@@ -32,7 +32,7 @@
     - await read-back
     - heal
     - await serving
-    - briefly kill:all or power:all or none
+    - briefly kill:all or power:all
   load: {rate: 60, burst: 6, keys: 4000, reads: 0.05, deletes: 0.05}
 
 - <<: *aged-cluster

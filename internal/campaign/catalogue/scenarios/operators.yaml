@@ -278,7 +278,6 @@
     - briefly power:part=lead or kill:part=lead
     - await agreed
     - briefly kill:stop:all:grace=10s
-    - await serving
-    - briefly power:all or kill:all
+    - briefly power:all or kill:all # before a write can sync what the shutdown has left unsynced
     - await read-back
   load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}
