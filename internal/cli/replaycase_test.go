@@ -11,7 +11,7 @@ import (
 
 // The case stores both a variation that changes the quorums and the resulting quorums.
 func TestCommandsOpenARegressionCase(t *testing.T) {
-	file, err := filepath.Abs("../../store/sut/testdata/known/causal-siblings-stale-read.json")
+	file, err := filepath.Abs("../../internal/simstore/testdata/known/causal-siblings-stale-read.json")
 	require.NoError(t, err)
 	known, err := results.ReadTest(file)
 	require.NoError(t, err)

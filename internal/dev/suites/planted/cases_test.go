@@ -35,7 +35,7 @@ const (
 )
 
 // harmless gives the simulated store three edits, which the variable EDIT selects.
-var harmless = in("store/sut/simnode.go", `"fmt"`, `"fmt"; "os"`,
+var harmless = in("internal/simstore/simnode.go", `"fmt"`, `"fmt"; "os"`,
 	"func (n *node) begin() {", `func (n *node) begin() {
 		if os.Getenv("EDIT") == "greeting" { n.host.Send((n.host.ID()+1)%n.host.Nodes(), "hello") }`,
 	"req any) {", `req any) {

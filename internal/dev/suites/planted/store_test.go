@@ -38,6 +38,6 @@ const (
 	moveGo        = "store/replica/move.go"
 	placementGo   = "store/replica/placement.go"
 	repairGo      = "store/replica/repair.go"
-	simlogGo      = "store/sut/simlog.go"
-	simnodeGo     = "store/sut/simnode.go"
+	simlogGo      = "internal/simstore/simlog.go"
+	simnodeGo     = "internal/simstore/simnode.go"
 )

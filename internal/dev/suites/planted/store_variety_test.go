@@ -30,6 +30,6 @@ var diskErrors = []bug{
 		"r.refuse(to, &m)", "r.send(to, &m)")},
 	{"a record that cannot be read counts as never written", abd, in(localGo,
 		"\tif err != nil || !found {\n", "if err != nil && !errors.Is(err, ErrCorrupt) {\nreturn Record{}, 0, nil\n} else if err != nil || !found {\n")},
-	{"a failed sync is retried", breaks{claim: checkers.NoCrash, setting: "abd"}, in("store/sut/simfailure.go",
+	{"a failed sync is retried", breaks{claim: checkers.NoCrash, setting: "abd"}, in("internal/simstore/simfailure.go",
 		"\t\tn.rewriteAt = 0\n\t\tn.copyLog()", "n.rewriteAt = 0\nn.disk.Sync(bootToken)")},
 }

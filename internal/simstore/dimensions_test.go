@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"encoding/json"
@@ -15,9 +15,9 @@ import (
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -35,7 +35,7 @@ func holds(t *testing.T, args string) *trial.Outcome {
 	require.NoError(t, err)
 	var stored results.Test
 	require.NoError(t, json.Unmarshal(text, &stored))
-	again, err := experiment.FromRecord(stored, []*subject.Subject{sut.Subject()})
+	again, err := experiment.FromRecord(stored, []*subject.Subject{simstore.Subject()})
 	require.NoError(t, err)
 	require.Equal(t, out.Hash, execute(t, again).Hash)
 	return out
@@ -125,7 +125,7 @@ func TestUnevenQuorumsOverlap(t *testing.T) {
 }
 
 func TestConvergenceIsJudgedWhereItIsPromised(t *testing.T) {
-	for _, p := range sut.Profiles() {
+	for _, p := range simstore.Profiles() {
 		s := specOf(t, "--nemesis all --setting "+p.Name)
 		require.Equal(t, p.AntiEntropy > 0, slices.Contains(s.Claimed(), checkers.Converges), p.Name)
 	}
@@ -211,7 +211,7 @@ func TestDimensionOfEagerAntiEntropy(t *testing.T) {
 		s := specOf(t, "--op-timeout 200ms "+args)
 		d, err := s.Deployed()
 		require.NoError(t, err)
-		return d.System.(*sut.System).Profile().AntiEntropy
+		return d.System.(*simstore.System).Profile().AntiEntropy
 	}
 	require.Equal(t, period("")/20, period("--with eager-anti-entropy"))
 	holds(t, "--op-timeout 200ms --nemesis link,partition --with eager-anti-entropy")

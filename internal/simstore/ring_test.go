@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"context"
@@ -9,14 +9,14 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // onFive is a profile with three replicas of a key on five nodes.
-func onFive(t *testing.T, profile string) *sut.System {
-	p, err := sut.ProfileByName(profile)
+func onFive(t *testing.T, profile string) *simstore.System {
+	p, err := simstore.ProfileByName(profile)
 	require.NoError(t, err)
-	return sut.New(p.For(3))
+	return simstore.New(p.For(3))
 }
 
 // keys are many registers, so that every node is a replica of some and not of
@@ -91,7 +91,7 @@ func input(res *harness.Result) checkers.Input {
 
 // forgetful is a store whose node 1 has lost a key.
 type forgetful struct {
-	*sut.System
+	*simstore.System
 	key string
 }
 

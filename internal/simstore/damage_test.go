@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"testing"
@@ -9,13 +9,13 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // underDamage runs a setting in the simulator, and sees that nothing breaks which theory promises.
 func underDamage(t *testing.T, setting, faults string, seed uint64) *trial.Outcome {
 	t.Helper()
-	s := experiment.Default(sut.Subject(), experiment.Sim)
+	s := experiment.Default(simstore.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis, s.Rate, s.Seed = setting, faults, 200, seed
 	s.SetDuration(8 * time.Second)
 	d, err := s.Deployed()

@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // Hunts saved these cases when they found bugs in the store. A change to the simulator gives them other
@@ -18,7 +18,7 @@ func TestKnownFailuresAreFixed(t *testing.T) {
 	require.NotEmpty(t, cases)
 	for _, k := range cases {
 		t.Run(k.Name, func(t *testing.T) {
-			s, err := k.Spec(sut.Subject(), campaign.RepeatableBudget)
+			s, err := k.Spec(simstore.Subject(), campaign.RepeatableBudget)
 			require.NoError(t, err)
 			out := execute(t, s)
 			require.Equal(t, k.Test.System, out.Record().System)

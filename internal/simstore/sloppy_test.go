@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"testing"
@@ -6,17 +6,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // A sloppy quorum loses no acknowledged write, and its replicas come to agree;
 // but a completed write is missed by reads at the other side of a partition.
 func TestSloppyMajority(t *testing.T) {
-	p, err := sut.ProfileByName("sloppy-majority")
+	p, err := simstore.ProfileByName("sloppy-majority")
 	require.NoError(t, err)
 	stale := 0
 	for seed := range uint64(10) {
-		res := runSystem(t, sut.New(p), p.Nodes(), keys, "partition,kill,pause", seed)
+		res := runSystem(t, simstore.New(p), p.Nodes(), keys, "partition,kill,pause", seed)
 		got := checkers.CheckConverges(input(res), checkers.Budget{})
 		require.Equal(t, checkers.Held, got.Verdict, "seed %d: %s", seed, got.Reason)
 		got = checkers.NoLostWritesWith(checkers.DurabilityOptions{})(input(res), checkers.Budget{})

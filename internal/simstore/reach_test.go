@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"maps"
@@ -14,12 +14,12 @@ import (
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // specOf returns a short simulated run of what theory promises, with some flags of assay run.
 func specOf(t testing.TB, args string) experiment.Spec {
-	s := experiment.Default(sut.Subject(), experiment.Sim)
+	s := experiment.Default(simstore.Subject(), experiment.Sim)
 	s.Setting, s.Rate, s.Seed, s.Promised = "abd", 200, 1, true
 	s.SetDuration(8 * time.Second)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)

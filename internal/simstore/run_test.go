@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -28,7 +28,7 @@ var (
 )
 
 // fit gives a load that is as another one, for clients of a profile.
-func fit(p sut.Profile, load harness.Workload) harness.Workload {
+func fit(p simstore.Profile, load harness.Workload) harness.Workload {
 	if p.Causal() {
 		return workloads.Siblings(workloads.SiblingsOptions{RegisterOptions: workloads.RegisterOptions{Keys: len(load.Keys), Window: 2, OpsPerKey: 60, Rate: 150}})
 	}
@@ -39,9 +39,9 @@ func fit(p sut.Profile, load harness.Workload) harness.Workload {
 // key on every node.
 func run(t testing.TB, profile string, nodes int, load harness.Workload, faults string, seed uint64) *harness.Result {
 	t.Helper()
-	p, err := sut.ProfileByName(profile)
+	p, err := simstore.ProfileByName(profile)
 	require.NoError(t, err)
-	return runSystem(t, sut.New(p.For(nodes)), nodes, load, faults, seed)
+	return runSystem(t, simstore.New(p.For(nodes)), nodes, load, faults, seed)
 }
 
 // runSystem runs a test of a store of so many nodes.
@@ -171,10 +171,10 @@ func TestWeakProfilesAreBroken(t *testing.T) {
 func TestConvergence(t *testing.T) {
 	// Keys are left alone after some operations, so that reads cannot do it.
 	load := workloads.Register(workloads.RegisterOptions{Keys: 30, Window: 2, OpsPerKey: 60, Rate: 150})
-	for _, p := range sut.Profiles() {
+	for _, p := range simstore.Profiles() {
 		diverged := 0
 		for seed := range uint64(3) {
-			res := runSystem(t, sut.New(p), p.Nodes(), fit(p, load), "partition,kill,pause", seed)
+			res := runSystem(t, simstore.New(p), p.Nodes(), fit(p, load), "partition,kill,pause", seed)
 			if res.Settled < 0 {
 				diverged++
 			}
@@ -194,9 +194,9 @@ func TestRunsAreDeterministic(t *testing.T) {
 	testsize.Long(t)
 	seen := make(map[[32]byte]uint64)
 	for seed := range uint64(100) {
-		p := sut.Profiles()[seed%uint64(len(sut.Profiles()))]
-		first := runSystem(t, sut.New(p), p.Nodes(), fit(p, calm), everything, seed).History.Hash()
-		require.Equal(t, first, runSystem(t, sut.New(p), p.Nodes(), fit(p, calm), everything, seed).History.Hash(), "%s, seed %d", p.Name, seed)
+		p := simstore.Profiles()[seed%uint64(len(simstore.Profiles()))]
+		first := runSystem(t, simstore.New(p), p.Nodes(), fit(p, calm), everything, seed).History.Hash()
+		require.Equal(t, first, runSystem(t, simstore.New(p), p.Nodes(), fit(p, calm), everything, seed).History.Hash(), "%s, seed %d", p.Name, seed)
 		require.NotContains(t, seen, first, "seeds %d and %d gave one history", seed, seen[first])
 		seen[first] = seed
 	}
@@ -205,9 +205,9 @@ func TestRunsAreDeterministic(t *testing.T) {
 // BenchmarkSimABD is a run without faults, of clients that are always busy, with
 // its history recorded. Setting up and settling are not counted.
 func BenchmarkSimABD(b *testing.B) {
-	p, err := sut.ProfileByName("abd")
+	p, err := simstore.ProfileByName("abd")
 	require.NoError(b, err)
-	system := sut.New(p)
+	system := simstore.New(p)
 	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
 	require.NoError(b, err)
 	load := registers(5, 1)

@@ -1,4 +1,4 @@
-package sut_test
+package simstore_test
 
 import (
 	"testing"
