@@ -7,7 +7,7 @@
 // Pass the subject to assay.Test or assay.Main. Package subjectfile loads one from YAML instead.
 //
 // A store whose quorums are configurable adds [Setting.Quorums]. One whose promises depend on the run in other
-// ways uses [Setting.Deploy]; see store/sut.
+// ways uses [Setting.Deploy]; see internal/simstore.
 package subject
 
 import (

@@ -101,7 +101,6 @@ func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 		"--with smaller-r,smaller-w":                    "chosen already",
 		"--with smaller-r --setting write-one-read-all": "no longer promise linearizable",
 		"--with mixed-contexts":                         "no contexts",
-		"--with empty-values --world program":           "only to the sim world",
 		"--deletes 0.1 --workload set":                  "its own mix",
 		"--nemesis kill:syncing --setting abd-nofsync":  "never syncs",
 	} {
@@ -220,4 +219,16 @@ func TestDimensionOfEagerAntiEntropy(t *testing.T) {
 func TestReplicasHaveTheirTimeAfterAVerySlowSync(t *testing.T) {
 	out := execute(t, specOf(t, "--nemesis disk:slow:one:5s@1s-1.5s --duration 3s --settle 1s --claims converges"))
 	require.Equal(t, checkers.Held, out.Result(checkers.Converges).Verdict, out.Story())
+}
+
+// A seed has the same schedule as for a system that handles no disk errors.
+func TestSimulatedDisksFailOnlyByName(t *testing.T) {
+	s := specOf(t, "--nemesis disk")
+	for s.Seed = range 20 {
+		run, err := s.Resolve()
+		require.NoError(t, err)
+		for _, e := range run.Schedule() {
+			require.Contains(t, []string{"bitflip", "slow"}, harness.VariantOf(e.Fault))
+		}
+	}
 }

@@ -21,8 +21,8 @@ const outerKeyspace = "app/"
 // keyFiller stands before the name in a binary key. It ends with the key's last zero byte.
 const keyFiller = "\x00\xff\n %2F/../?\x00"
 
-// storedKey returns the store's key for one of the workload.
-func (p *Profile) storedKey(name string) string {
+// StoredKey returns the store's key for one of the workload.
+func (p *Profile) StoredKey(name string) string {
 	if !p.keyspaces && !p.binaryKeys {
 		return name
 	}
@@ -45,7 +45,7 @@ func (p *Profile) storedKey(name string) string {
 	return prefix + strings.Repeat("\xfe", max(0, size-len(prefix)-len(keyFiller)-len(name))) + keyFiller + name
 }
 
-// workloadKey is the inverse of storedKey. It returns the store's own keys unchanged.
+// workloadKey is the inverse of StoredKey. It returns the store's own keys unchanged.
 func (p *Profile) workloadKey(key string) string {
 	name, space := key, -1
 	for i := 0; p.keyspaces && i < len(keyspaces) && space < 0; i++ {

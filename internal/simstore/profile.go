@@ -7,44 +7,31 @@ import (
 	"github.com/assay-chaos/assay/store/replica"
 )
 
-// Profile is a setting of the reference store that people use, with what they
-// claim for it. The fields can be changed, and are checked by Validate.
+// Profile is a setting of the reference store. The Profile of store/sut has the same fields, and
+// documents them.
 type Profile struct {
-	Name    string
-	N, R, W int
-	// Protocol is how replicas come to hold one value; with CASPaxos neither
-	// Stamps nor WriteBack mean anything.
-	Protocol replica.Protocol
-	Stamps   replica.Stamps
-	// WriteBack: a read stores what it is about to answer at W replicas.
-	WriteBack bool
-	// ReadRepair is what a read does for stale replicas after its answer.
-	ReadRepair replica.ReadRepair
-	// Sloppy: other nodes stand in for replicas that do not answer. It means
-	// something on more than N nodes; Spare is how many more it should have.
-	Sloppy bool
-	Spare  int
-	// AntiEntropy is how often a node compares its records with a peer; 0:
-	// never.
-	AntiEntropy time.Duration
-	// Scrub is how many of its records a node reads in a second to find damaged
-	// ones; 0: none.
-	Scrub int
-	// Gossip is how often the nodes tell each other who is alive and who belongs
-	// to the cluster; 0: never, and the members do not change.
-	Gossip time.Duration
-	// Collect is the time between two collections of tombstones; 0: they are kept.
-	Collect time.Duration
-	// Fsync: nothing is acknowledged before it is durable. Otherwise the
-	// operating system writes back when it likes.
-	Fsync bool
-	// Claim is what people say of it, which may be wrong.
-	Claim string
-	// Timeout is how long a node works on a request. It should be shorter
-	// than the clients', so that they hear what is known of the outcome.
-	// Retry is when a node sends a message again that was not answered.
+	Name           string
+	N, R, W        int
+	Protocol       replica.Protocol
+	Stamps         replica.Stamps
+	WriteBack      bool
+	ReadRepair     replica.ReadRepair
+	Sloppy         bool
+	Spare          int
+	AntiEntropy    time.Duration
+	Scrub          int
+	Gossip         time.Duration
+	Collect        time.Duration
+	Fsync          bool
+	Claim          string
 	Timeout, Retry time.Duration
 
+	Private
+}
+
+// Private is the part of a profile that users cannot set. It is exported only so that store/sut can
+// carry it.
+type Private struct {
 	read, write quorum // how R and W follow from N
 
 	// See variations.go. With weakDefaults the nodes have R = W = 1, so that every promise rests on
@@ -88,29 +75,41 @@ const antiEntropy = 200 * time.Millisecond
 const scrub = 1000
 
 var profiles = []Profile{
-	{Name: "read-repair-only", read: one, write: one, Stamps: replica.WallClock, ReadRepair: replica.ReadRepairAsync, Fsync: true,
+	{Name: "read-repair-only", Private: Private{read: one, write: one},
+		Stamps: replica.WallClock, ReadRepair: replica.ReadRepairAsync, Fsync: true,
 		Claim: "eventually consistent: reads repair"},
-	{Name: "one-one", read: one, write: one, Stamps: replica.WallClock, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "one-one", Private: Private{read: one, write: one},
+		Stamps: replica.WallClock, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "fast, and eventually consistent"},
-	{Name: "read-one-write-all", read: one, write: all, Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "read-one-write-all", Private: Private{read: one, write: all},
+		Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "fast reads, strong consistency"},
-	{Name: "write-one-read-all", read: all, write: one, Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "write-one-read-all", Private: Private{read: all, write: one},
+		Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "fast writes, strong reads"},
-	{Name: "majority-lww", read: majority, write: majority, Stamps: replica.WallClock, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "majority-lww", Private: Private{read: majority, write: majority},
+		Stamps: replica.WallClock, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "R+W>N, therefore strongly consistent"},
-	{Name: "majority-lww-writeback", read: majority, write: majority, Stamps: replica.WallClock, WriteBack: true, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "majority-lww-writeback", Private: Private{read: majority, write: majority},
+		Stamps: replica.WallClock, WriteBack: true, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "linearizable: quorums overlap and reads repair"},
-	{Name: "sloppy-majority", read: majority, write: majority, Stamps: replica.WallClock, Sloppy: true, Spare: 2, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "sloppy-majority", Private: Private{read: majority, write: majority},
+		Stamps: replica.WallClock, Sloppy: true, Spare: 2, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "always writeable, and still R+W>N"},
-	{Name: "causal-siblings", read: majority, write: majority, Stamps: replica.Causal, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "causal-siblings", Private: Private{read: majority, write: majority},
+		Stamps: replica.Causal, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "no acknowledged write is lost: concurrent ones stay as siblings"},
-	{Name: "majority-query-tag", read: majority, write: majority, Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "majority-query-tag", Private: Private{read: majority, write: majority},
+		Stamps: replica.Logical, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "linearizable: no clocks, and quorums overlap"},
-	{Name: "abd", read: majority, write: majority, Stamps: replica.Logical, WriteBack: true, AntiEntropy: antiEntropy, Fsync: true,
+	{Name: "abd", Private: Private{read: majority, write: majority},
+		Stamps: replica.Logical, WriteBack: true, AntiEntropy: antiEntropy, Fsync: true,
 		Claim: "a linearizable register under crash, pause, any partition, any clock"},
-	{Name: "abd-nofsync", read: majority, write: majority, Stamps: replica.Logical, WriteBack: true, AntiEntropy: antiEntropy,
+	{Name: "abd-nofsync", Private: Private{read: majority, write: majority},
+		Stamps: replica.Logical, WriteBack: true, AntiEntropy: antiEntropy,
 		Claim: "replication makes fsync unnecessary"},
-	{Name: "caspaxos", read: majority, write: majority, Protocol: replica.CASPaxos, Stamps: replica.Logical, Fsync: true,
+	{Name: "caspaxos", Private: Private{read: majority, write: majority},
+		Protocol: replica.CASPaxos, Stamps: replica.Logical, Fsync: true,
 		Claim: "a linearizable register with compare-and-set under crash, pause, any partition, any clock"},
 }
 

@@ -7,18 +7,15 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
-// This file has the clients of a store with causal stamps. docs/reference/workloads.md states their contract.
+// This file has the simulated client of a store with causal stamps. docs/reference/workloads.md states its contract.
 
-var (
-	_ harness.Lister = (*simSiblings)(nil)
-	_ harness.Lister = (*httpSiblings)(nil)
-)
+var _ harness.Lister = (*simSiblings)(nil)
 
-var errOneValue = harness.Definite(errors.New("a key with causal stamps can have several values: use read-all, write, add and delete"))
+// ErrOneValue is the error of an operation that expects a key to have a single value.
+var ErrOneValue = harness.Definite(errors.New("a key with causal stamps can have several values: use read-all, write, add and delete"))
 
 // simSiblings is a client of one simulated node.
 type simSiblings struct {
@@ -31,20 +28,20 @@ type simSiblings struct {
 
 // Invoke performs a Write, Add or Delete.
 func (c *simSiblings) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q := replica.Request{Key: c.storedKey(key), Op: replica.Put}
-	q.R, q.W = c.quorums(op)
+	q := replica.Request{Key: c.StoredKey(key), Op: replica.Put}
+	q.R, q.W = c.Quorums(op)
 	switch op.F {
 	case history.Add:
-		q.Value = c.encode(key, op.Arg)
+		q.Value = c.Encode(key, op.Arg)
 	case history.Write:
-		q.Value, q.Context = c.encode(key, op.Arg), c.context(key, op)
+		q.Value, q.Context = c.Encode(key, op.Arg), c.context(key, op)
 	case history.Delete:
 		q.Op = replica.Delete
 		if q.Context = c.context(key, op); q.Context == nil {
 			q.Context = replica.Context{} // it has seen nothing
 		}
 	default:
-		return errOneValue
+		return ErrOneValue
 	}
 	p, err := c.ask(ctx, q)
 	switch {
@@ -59,8 +56,8 @@ func (c *simSiblings) Invoke(ctx context.Context, key string, op *history.Op) er
 
 // InvokeAll reads all values of a key.
 func (c *simSiblings) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
-	q := replica.Request{Op: replica.Get, Key: c.storedKey(key)}
-	q.R, q.W = c.quorums(op)
+	q := replica.Request{Op: replica.Get, Key: c.StoredKey(key)}
+	q.R, q.W = c.Quorums(op)
 	p, err := c.ask(ctx, q)
 	if err != nil {
 		return nil, err
@@ -70,57 +67,7 @@ func (c *simSiblings) InvokeAll(ctx context.Context, key string, op *history.Op)
 	}
 	c.remember(key, q, p)
 	c.seen[key] = p.Siblings.Context
-	return c.decodeAll(key, valuesOf(p.Siblings))
-}
-
-// httpSiblings is a client of one real node.
-type httpSiblings struct {
-	httpClient
-	seen map[string]string
-}
-
-// Invoke performs a Write, Add or Delete over HTTP.
-func (c *httpSiblings) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
-	stored, quorums := c.storedKey(key), c.quorumOptions(op)
-	withContext := append(c.quorumOptions(op), client.Context(c.seen[key]))
-	switch op.F {
-	case history.Add:
-		_, err = c.node.Put(ctx, stored, c.encode(key, op.Arg), quorums...)
-	case history.Write:
-		_, err = c.node.Put(ctx, stored, c.encode(key, op.Arg), withContext...)
-	case history.Delete:
-		if c.seen[key] == "" { // it has seen nothing, and takes nothing out
-			return nil
-		}
-		_, err = c.node.Delete(ctx, stored, withContext...)
-	default:
-		return errOneValue
-	}
-	if err = known(err); err != nil && !harness.IsDefinite(err) {
-		clear(c.seen)
-	}
-	return err
-}
-
-// InvokeAll reads all values of a key over HTTP.
-func (c *httpSiblings) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
-	r, err := c.node.Get(ctx, c.storedKey(key), c.quorumOptions(op)...)
-	if err != nil {
-		return nil, known(err)
-	}
-	if c.seen == nil {
-		c.seen = make(map[string]string)
-	}
-	c.seen[key] = r.Context
-	return c.decodeAll(key, r.Siblings)
-}
-
-// known marks what is certain of an operation that failed.
-func known(err error) error {
-	if client.Definite(err) {
-		return harness.Definite(err)
-	}
-	return err
+	return c.DecodeAll(key, valuesOf(p.Siblings))
 }
 
 func valuesOf(s *replica.Siblings) [][]byte {

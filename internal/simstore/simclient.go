@@ -16,36 +16,48 @@ import (
 type simClient struct {
 	world *sim.World
 	node  int
-	coding
+	Coding
 }
 
-func openSim(w *sim.World, node int, p *Profile, shared *sharedState) (harness.Client, error) {
+// Open connects a client to a node.
+func (s *System) Open(_ context.Context, world harness.World, node int) (harness.Client, error) {
+	w, ok := world.(*sim.World)
+	if !ok {
+		return nil, unknownWorld(world)
+	}
 	if most := w.Nodes() + w.Spares() - 1; node < 0 || node > most {
 		return nil, fmt.Errorf("node %d: the nodes are 0 to %d", node, most)
 	}
-	c := simClient{world: w, node: node, coding: coding{p, shared.empty}}
-	if p.Causal() {
-		return &simSiblings{simClient: c, shared: shared, seen: map[string]replica.Context{}, put: map[string]replica.Context{}}, nil
+
+	shared := s.sharedIn(w)
+	c := simClient{world: w, node: node, Coding: Coding{&s.profile, shared.empty}}
+	if !s.profile.Causal() {
+		return &c, nil
 	}
-	return &c, nil
+	return &simSiblings{
+		simClient: c,
+		shared:    shared,
+		seen:      map[string]replica.Context{},
+		put:       map[string]replica.Context{},
+	}, nil
 }
 
 // Invoke asks the node.
 func (c *simClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := c.request(key, op)
+	q, err := c.Request(key, op)
 	if err != nil {
 		return err
 	}
 	p, err := c.ask(ctx, q)
 	switch {
 	case mismatched(p):
-		return c.mismatch(key, p.Found, p.Value)
+		return c.Mismatch(key, p.Found, p.Value)
 	case err != nil || op.F != history.Read:
 		return err
 	}
 	op.Out = history.Nil
 	if p.Found {
-		op.Out, err = c.decode(key, p.Value)
+		op.Out, err = c.Decode(key, p.Value)
 	}
 	return err
 }
@@ -53,20 +65,27 @@ func (c *simClient) Invoke(ctx context.Context, key string, op *history.Op) erro
 // ask sends a request. What the connection and the node know of the outcome is in
 // the error: see [sim.World.Call] and [replica.Error].
 func (c *simClient) ask(ctx context.Context, q replica.Request) (replica.Reply, error) {
-	answer, err := c.world.Call(ctx, c.node, q)
-	if err != nil {
-		return replica.Reply{}, err
+	p, err := call[replica.Reply](ctx, c.world, c.node, q)
+	if p.Err == nil {
+		return p, err
 	}
-	p, ok := answer.(replica.Reply)
-	switch {
-	case !ok:
-		return p, fmt.Errorf("node %d answered with a %T", c.node, answer)
-	case p.Err == nil:
-		return p, nil
-	case p.Err.Definite:
+	if p.Err.Definite {
 		return p, harness.Definite(p.Err)
 	}
 	return p, p.Err
+}
+
+// call sends a request to a node, whose answer must be a T. With an error it returns the zero T.
+func call[T any](ctx context.Context, w *sim.World, node int, request any) (typed T, err error) {
+	answer, err := w.Call(ctx, node, request)
+	if err != nil {
+		return typed, err
+	}
+	typed, ok := answer.(T)
+	if !ok {
+		return typed, fmt.Errorf("node %d answered with a %T", node, answer)
+	}
+	return typed, nil
 }
 
 // mismatched says that a CAS was refused because the key was not as expected.
@@ -99,28 +118,30 @@ func (c *simClient) CAS(ctx context.Context, key, old, value string) (bool, erro
 
 // Now implements workloads.Clock.
 func (c *simClient) Now(ctx context.Context) (time.Time, error) {
-	answer, err := c.world.Call(ctx, c.node, clockQuestion{})
+	wall, err := call[int64](ctx, c.world, c.node, clockQuestion{})
 	if err != nil {
 		return time.Time{}, err
-	}
-	wall, ok := answer.(int64)
-	if !ok {
-		return time.Time{}, fmt.Errorf("node %d answered with a %T", c.node, answer)
 	}
 	return time.Unix(0, wall), nil
 }
 
 func (c *simClient) Close() error { return nil }
 
-// inspectSim reads a node's storage behind its back.
-func inspectSim(w *sim.World, id int, keys []string, c coding) ([]harness.Replica, error) {
+// Inspect reads a node's storage directly, for the keys that the node is a replica of.
+func (s *System) Inspect(_ context.Context, world harness.World, id int, keys []string) ([]harness.Replica, error) {
+	w, ok := world.(*sim.World)
+	if !ok {
+		return nil, unknownWorld(world)
+	}
 	n, ok := w.Node(id).(*node)
 	if !ok {
 		return nil, fmt.Errorf("node %d: %w", id, errDown)
 	}
+
+	c := Coding{&s.profile, s.sharedIn(w).empty}
 	out := make([]harness.Replica, len(keys))
 	for i, name := range keys {
-		key := c.storedKey(name)
+		key := c.StoredKey(name)
 		if !n.core.Placement().Holds(replica.NodeID(id), key) {
 			out[i].Elsewhere = true
 			continue
@@ -141,7 +162,7 @@ func inspectSim(w *sim.World, id int, keys []string, c coding) ([]harness.Replic
 }
 
 // show returns a record in the terms of the harness.
-func (c coding) show(key string, rec replica.Record) (*harness.Replica, error) {
+func (c Coding) show(key string, rec replica.Record) (*harness.Replica, error) {
 	r := &harness.Replica{Stamp: versionText(rec.Stamp, rec.Siblings)}
 	if rec.Absent() {
 		return r, nil
@@ -150,7 +171,7 @@ func (c coding) show(key string, rec replica.Record) (*harness.Replica, error) {
 	if rec.Siblings != nil {
 		siblings = valuesOf(rec.Siblings)
 	}
-	return r, c.held(r, key, rec.Value, siblings)
+	return r, c.Held(r, key, rec.Value, siblings)
 }
 
 var errDown = errors.New("the process is down, so its replica cannot be read: start it first")

@@ -15,7 +15,7 @@ func (s *System) Spread(w *sim.World, id int, key string, answer any, copies []s
 	if !ok || !up || key == "" || s.profile.Causal() || s.profile.unevenQuorums || told.Err != nil && !mismatched(told) {
 		return sim.Spread{}, false
 	}
-	key = s.profile.storedKey(key)
+	key = s.profile.StoredKey(key)
 	valued := false // some replica has a value that is no newer than what was told
 	var room [replica.MaxNodes]replica.NodeID
 	for _, r := range at.core.Placement().AppendReplicas(room[:0], key) {

@@ -28,9 +28,13 @@ var shows = map[string][]string{
 	"causal-siblings": {"siblings"},
 }
 
-// Subject returns the reference store, with its profiles as settings. If self are given,
-// the running program is a node when it is called with them; see [System.RunSelf].
-func Subject(self ...string) *subject.Subject {
+// Subject returns the reference store, with its profiles as settings. It runs only in the sim world.
+func Subject() *subject.Subject {
+	return SubjectOf(func(p Profile) harness.System { return New(p) })
+}
+
+// SubjectOf is like [Subject], but calls newSystem for the system of each run.
+func SubjectOf(newSystem func(Profile) harness.System) *subject.Subject {
 	s := &subject.Subject{Name: Name, Doc: "the reference quorum store, with configurable N, R, W, stamps, repair and durability",
 		Deletes: true,
 		Grid:    "majority-query-tag"} // it promises nothing of R and W by itself: no clocks, no write-back
@@ -42,9 +46,10 @@ func Subject(self ...string) *subject.Subject {
 	for _, v := range variations {
 		s.Variations = append(s.Variations, subject.Variation{Name: v.name, Doc: v.doc, Rare: slices.Contains(rareVariations, v.name)})
 	}
+
 	for _, p := range Profiles() {
 		set := subject.Setting{Name: p.Name, Says: p.Claim, Shows: shows[p.Name], Deploy: func(d subject.Deployment) subject.Deployed {
-			return deploy(p, d, self)
+			return deploy(p, d, newSystem)
 		}}
 		switch {
 		case p.Agreed():
@@ -58,7 +63,7 @@ func Subject(self ...string) *subject.Subject {
 }
 
 // deploy fits a profile to a run.
-func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
+func deploy(p Profile, d subject.Deployment, newSystem func(Profile) harness.System) subject.Deployed {
 	p = p.For(cmp.Or(d.N, d.Nodes))
 	// The store gives up before its clients do, so that they hear what is known of the
 	// outcome, and has sent everything again by then.
@@ -70,41 +75,51 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		p.Gossip = p.Timeout / 5
 	}
 	p.failingDisks = slices.ContainsFunc(d.Faults, func(f nemesis.Spec) bool { return f.Variant != "" && f.Traits().Any(harness.FailsDisk) })
+
 	usual := p.Theory(d.Nodes) // people speak of the profile, and not of other quorums
-	p.R, p.W = cmp.Or(d.R, p.R), cmp.Or(d.W, p.W)
+	p.R = cmp.Or(d.R, p.R)
+	p.W = cmp.Or(d.W, p.W)
 	unvaried := p.vary(d)
-	set, faults := p.Theory(d.Nodes), theory.FaultsOf(d.Faults)
-	set.Engine, set.Timeout, set.RoundTrip = d.Programs, p.Timeout, d.RoundTrip
+
+	faults := theory.FaultsOf(d.Faults)
+	set := p.Theory(d.Nodes)
+	set.Engine = d.Programs
+	set.Timeout = p.Timeout
+	set.RoundTrip = d.RoundTrip
 	if d.Workload != nil {
-		usual.Use, set.Use = d.Workload.UseOf(p.Agreed()), d.Workload.UseOf(p.Agreed())
+		set.Use = d.Workload.UseOf(p.Agreed())
+		usual.Use = set.Use
 	}
+
 	out := subject.Deployed{
-		CAS: p.Agreed(), N: p.N, R: p.R, W: p.W, Nodes: p.Nodes(), Claimed: theory.Claimed(usual), Partial: !p.Agreed() && !p.requestQuorums,
-		Expect: func(c checkers.Claim) subject.Expectation { return theory.Expect(set, c, faults) },
+		System: newSystem(p),
+		N:      p.N, R: p.R, W: p.W,
+		Nodes:          p.Nodes(),
+		CAS:            p.Agreed(),
+		Partial:        !p.Agreed() && !p.requestQuorums,
+		Survives:       new(set.Survives()),
+		CoversDiskLoss: true,
+		Claimed:        theory.Claimed(usual),
+		Expect:         func(c checkers.Claim) subject.Expectation { return theory.Expect(set, c, faults) },
 		Measured: func(c checkers.Claim) (string, subject.Rate) {
 			key := theory.RateKey(set, c, d.Faults)
 			return key, theory.Measured(key)
 		},
 		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d), checkRoundTrip(d)),
 		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
+
+		// The store has no elections and starts at once.
+		RecoverWithin: max(5*d.OpTimeout, time.Second),
+		StartTimeout:  30 * time.Second,
 	}
+	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	if d.Workload != nil { // people expect of a quorum store whatever they build on it
 		out.Claimed = checkers.SortClaims(slices.Concat(out.Claimed, d.Workload.Claims))
 	}
-	// The store has no elections and starts at once. Whole programs share their machine with others.
-	out.RecoverWithin, out.StartTimeout = max(5*d.OpTimeout, time.Second), 30*time.Second
-	if d.Programs {
-		out.RecoverWithin, out.StartTimeout = max(out.RecoverWithin, 5*time.Second), time.Minute
+	if d.Programs { // whole programs share their machine with others
+		out.RecoverWithin = max(out.RecoverWithin, 5*time.Second)
+		out.StartTimeout = time.Minute
 	}
-	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
-	survives := set.Survives()
-	out.Survives = &survives
-	out.CoversDiskLoss = true
-	system := New(p)
-	if self != nil {
-		system.RunSelf(self...)
-	}
-	out.System = system
 	return out
 }
 

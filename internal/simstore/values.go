@@ -13,16 +13,16 @@ import (
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
-// coding converts between the workload's keys and numbers, and the bytes in the store.
-type coding struct {
+// Coding converts between the workload's keys and numbers, and the bytes in the store.
+type Coding struct {
 	*Profile
 	// empty has, by key, the one number that is stored as an empty value. The clients of a run share
 	// it. It is nil without the variation empty-values.
 	empty map[string]history.Value
 }
 
-// encode returns the value that stands for a number under a key of the workload.
-func (c coding) encode(key string, v history.Value) []byte {
+// Encode returns the value that stands for a number under a key of the workload.
+func (c Coding) Encode(key string, v history.Value) []byte {
 	if c.empty != nil && v%3 == 1 {
 		if chosen, ok := c.empty[key]; !ok || chosen == v {
 			c.empty[key] = v
@@ -35,8 +35,8 @@ func (c coding) encode(key string, v history.Value) []byte {
 	return slices.Concat(padding[:c.paddingSize(v)], decimal(v))
 }
 
-// decode is the inverse of encode. The error is [harness.ErrGarbled] if no client wrote the value.
-func (c coding) decode(key string, value []byte) (history.Value, error) {
+// Decode is the inverse of Encode. The error is [harness.ErrGarbled] if no client wrote the value.
+func (c Coding) Decode(key string, value []byte) (history.Value, error) {
 	if v, ok := c.empty[key]; ok && len(value) == 0 {
 		return v, nil
 	}
@@ -50,13 +50,13 @@ func (c coding) decode(key string, value []byte) (history.Value, error) {
 }
 
 // exact reports whether the values are more than decimal text.
-func (c coding) exact() bool { return c.binaryValues || c.empty != nil }
+func (c Coding) exact() bool { return c.binaryValues || c.empty != nil }
 
-// decodeAll returns the numbers of siblings in ascending order, or nil if there are none.
-func (c coding) decodeAll(key string, values [][]byte) (history.List, error) {
+// DecodeAll returns the numbers of siblings in ascending order, or nil if there are none.
+func (c Coding) DecodeAll(key string, values [][]byte) (history.List, error) {
 	var l history.List
 	for _, value := range values {
-		v, err := c.decode(key, value)
+		v, err := c.Decode(key, value)
 		if err != nil {
 			return nil, err
 		}
@@ -66,12 +66,12 @@ func (c coding) decodeAll(key string, values [][]byte) (history.List, error) {
 	return l, nil
 }
 
-// held makes r a replica that holds a value, or siblings if they are not nil.
-func (c coding) held(r *harness.Replica, key string, value []byte, siblings [][]byte) (err error) {
+// Held makes r a replica that holds a value, or siblings if they are not nil.
+func (c Coding) Held(r *harness.Replica, key string, value []byte, siblings [][]byte) (err error) {
 	r.Present = true
 	switch {
 	case siblings != nil:
-		if r.Values, err = c.decodeAll(key, siblings); err != nil && c.exact() {
+		if r.Values, err = c.DecodeAll(key, siblings); err != nil && c.exact() {
 			r.Values, err = history.List{history.Garbage}, nil
 		}
 	case c.exact():
@@ -82,22 +82,22 @@ func (c coding) held(r *harness.Replica, key string, value []byte, siblings [][]
 	return err
 }
 
-func (c coding) decodeOrGarbage(key string, value []byte) history.Value {
-	if v, err := c.decode(key, value); err == nil {
+func (c Coding) decodeOrGarbage(key string, value []byte) history.Value {
+	if v, err := c.Decode(key, value); err == nil {
 		return v
 	}
 	return history.Garbage
 }
 
-// mismatch returns the error of a compare-and-set that found a different value.
-func (c coding) mismatch(key string, found bool, value []byte) error {
+// Mismatch returns the error of a compare-and-set that found a different value.
+func (c Coding) Mismatch(key string, found bool, value []byte) error {
 	switch {
 	case !found:
 		return harness.Mismatch(history.Nil)
 	case c.exact():
 		return harness.Mismatch(c.decodeOrGarbage(key, value))
 	}
-	v, err := c.decode(key, value)
+	v, err := c.Decode(key, value)
 	if err != nil {
 		return err
 	}

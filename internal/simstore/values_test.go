@@ -1,7 +1,6 @@
 package simstore
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -10,17 +9,16 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
 func TestAlteredBinaryValuesAreGarbled(t *testing.T) {
-	c := coding{Profile: &Profile{binaryValues: true}}
+	c := Coding{Profile: &Profile{Private: Private{binaryValues: true}}}
 	var sizes []int
 	for v := range history.Value(1001) {
-		value := c.encode("k", v)
+		value := c.Encode("k", v)
 		sizes = append(sizes, len(value))
-		got, err := c.decode("k", value)
+		got, err := c.Decode("k", value)
 		require.NoError(t, err)
 		require.Equal(t, v, got)
 		require.Equal(t, v.String(), valueText(value))
@@ -28,7 +26,7 @@ func TestAlteredBinaryValuesAreGarbled(t *testing.T) {
 		flipped := slices.Clone(value)
 		flipped[len(value)-1]++
 		for _, altered := range [][]byte{nil, value[1:], value[:len(value)-1], append(slices.Clone(value), 0), flipped} {
-			_, err := c.decode("k", altered)
+			_, err := c.Decode("k", altered)
 			require.ErrorIs(t, err, harness.ErrGarbled, "%d", v)
 		}
 	}
@@ -37,28 +35,28 @@ func TestAlteredBinaryValuesAreGarbled(t *testing.T) {
 
 // A value decodes only if it is exactly what a client writes.
 func FuzzBinaryValue(f *testing.F) {
-	c := coding{Profile: &Profile{binaryValues: true}}
+	c := Coding{Profile: &Profile{Private: Private{binaryValues: true}}}
 	for _, v := range []history.Value{0, 7, 15, -2} {
-		f.Add(c.encode("k", v))
+		f.Add(c.Encode("k", v))
 	}
 	f.Fuzz(func(t *testing.T, value []byte) {
-		if v, err := c.decode("k", value); err == nil {
-			require.Equal(t, value, c.encode("k", v))
+		if v, err := c.Decode("k", value); err == nil {
+			require.Equal(t, value, c.Encode("k", v))
 		}
 	})
 }
 
 func TestOneValueOfEachKeyIsEmpty(t *testing.T) {
-	c := coding{new(Profile), map[string]history.Value{}}
-	_, err := c.decode("a", nil)
+	c := Coding{new(Profile), map[string]history.Value{}}
+	_, err := c.Decode("a", nil)
 	require.ErrorIs(t, err, harness.ErrGarbled)
 	for _, x := range []struct {
 		key  string
 		v    history.Value
 		want string
 	}{{"a", 3, "3"}, {"a", 4, ""}, {"a", 7, "7"}, {"b", 10, ""}, {"a", 4, ""}} {
-		require.Equal(t, x.want, string(c.encode(x.key, x.v)))
-		got, err := c.decode(x.key, []byte(x.want))
+		require.Equal(t, x.want, string(c.Encode(x.key, x.v)))
+		got, err := c.Decode(x.key, []byte(x.want))
 		require.NoError(t, err)
 		require.Equal(t, x.v, got)
 	}
@@ -69,22 +67,23 @@ func TestStoredKeysAreDistinct(t *testing.T) {
 	for i := range 100 {
 		names = append(names, fmt.Sprint("r", i))
 	}
-	for _, p := range []Profile{{}, {keyspaces: true}, {binaryKeys: true}, {keyspaces: true, binaryKeys: true}} {
+	for _, varied := range []Private{{}, {keyspaces: true}, {binaryKeys: true}, {keyspaces: true, binaryKeys: true}} {
+		p := Profile{Private: varied}
 		for _, name := range names {
-			require.Equal(t, name, p.workloadKey(p.storedKey(name)))
-			require.LessOrEqual(t, len(p.storedKey(name)), 4096)
+			require.Equal(t, name, p.workloadKey(p.StoredKey(name)))
+			require.LessOrEqual(t, len(p.StoredKey(name)), 4096)
 		}
 	}
-	p := Profile{keyspaces: true}
-	require.Equal(t, []string{"app/a/r5", "app/b/r5", "log/r5"}, []string{p.storedKey("r15"), p.storedKey("r16"), p.storedKey("r17")})
+	p := Profile{Private: Private{keyspaces: true}}
+	require.Equal(t, []string{"app/a/r5", "app/b/r5", "log/r5"}, []string{p.StoredKey("r15"), p.StoredKey("r16"), p.StoredKey("r17")})
 }
 
 func TestKeyspacesHaveTheRulesOfTheSetting(t *testing.T) {
 	for _, p := range Profiles() {
-		plain, _ := p.simulated(0, p.Nodes())
+		plain := p.Core(0, p.Nodes())
 		p.keyspaces = true
 		require.NoError(t, p.Validate(p.Nodes()))
-		cfg, _ := p.simulated(0, p.Nodes())
+		cfg := p.Core(0, p.Nodes())
 		require.Len(t, cfg.Keyspaces, len(keyspaces)+1)
 		require.NotEqual(t, plain.Rules, cfg.Rules)
 		for _, k := range cfg.Keyspaces {
@@ -104,36 +103,4 @@ func TestOnlyCoveredContextsAreStale(t *testing.T) {
 	}
 	require.Equal(t, read[:1], withoutLast(read, read[1].Last))
 	require.Equal(t, replica.Context{of(0, 2, 4), of(1, 7, 7)}, withoutLast(read, read[0].Last))
-}
-
-// The real node takes the keys and values of the variations, up to its limits.
-func TestUnusualKeysAndValuesOverHTTP(t *testing.T) {
-	p := profile(t, "caspaxos", 1)
-	p.keyspaces, p.binaryKeys, p.binaryValues = true, true, true
-	cfg := storenode.DefaultConfig()
-	p.Configure(&cfg)
-	cfg.Dir, cfg.ListenPeer, cfg.ListenClient = t.TempDir(), "127.0.0.1:0", "127.0.0.1:0"
-	cfg.Timeout *= 100
-	n, err := storenode.Open(cfg, nil)
-	require.NoError(t, err)
-	serving, stop := context.WithCancel(t.Context())
-	served := make(chan error, 1)
-	go func() { served <- n.Serve(serving) }()
-	addr := n.ClientAddr().String()
-	c := openHTTP(addr, &p)
-	for key, v := range map[string]history.Value{"r0": 1, "r1": 100, "r21": 1000} {
-		require.NoError(t, c.Invoke(t.Context(), key, &history.Op{F: history.Write, Arg: 2}))
-		require.NoError(t, c.Invoke(t.Context(), key, &history.Op{F: history.CAS, Arg: 2, Arg2: v}))
-		require.Equal(t, harness.Mismatch(v), c.Invoke(t.Context(), key, &history.Op{F: history.CAS, Arg: 2, Arg2: 3}))
-		read := history.Op{F: history.Read}
-		require.NoError(t, c.Invoke(t.Context(), key, &read))
-		require.Equal(t, v, read.Out)
-		held, err := inspectHTTP(t.Context(), addr, []string{key}, &p)
-		require.NoError(t, err)
-		require.Equal(t, v, held[0].Value)
-	}
-	require.Len(t, p.storedKey("r21"), 4096)
-	require.NoError(t, c.Close())
-	stop()
-	require.NoError(t, <-served)
 }

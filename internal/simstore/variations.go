@@ -157,9 +157,9 @@ func onlyRegisters(d subject.Deployment) string {
 	return ""
 }
 
-// quorums returns the R and W that a request brings; 0: none. One in eight has a larger R than the
+// Quorums returns the R and W that a request brings; 0: none. One in eight has a larger R than the
 // profile's, and one a larger W. The nanoseconds of its call decide.
-func (p *Profile) quorums(op *history.Op) (r, w int) {
+func (p *Profile) Quorums(op *history.Op) (r, w int) {
 	switch {
 	case !p.requestQuorums:
 		return 0, 0

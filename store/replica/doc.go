@@ -5,8 +5,8 @@
 //
 // The core is a deterministic state machine. It does no I/O, starts no
 // goroutine, takes no lock and reads no clock; a driver (the real node in
-// store/node, the simulator through store/sut) calls it with inputs and
-// carries out what it puts into its Output:
+// store/node, the simulator through internal/simstore) calls it with
+// inputs and carries out what it puts into its Output:
 //
 //	Receive  Request  Tick  Persisted, Failed
 //	    │       │      │       │

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/simstore"
 	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -39,7 +40,7 @@ func TestContainersAreConfigured(t *testing.T) {
 			require.NoError(t, got.Validate(), p.Name)
 			require.Equal(t, "10.1.2.3:7800", got.Peers[0])
 			require.Equal(t, nodes-1, got.ID)
-			core, _ := p.simulated(nodes-1, nodes)
+			core := p.simulated().Core(nodes-1, nodes)
 			inside := got.Core()
 			inside.Addrs = nil
 			require.Equal(t, core, inside, p.Name)
@@ -59,7 +60,7 @@ func TestCASWithoutContainers(t *testing.T) {
 	go func() { served <- n.Serve(serving) }()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	c := openHTTP(n.ClientAddr().String(), &Profile{})
+	c := openHTTP(n.ClientAddr().String(), simstore.Profile{})
 	for _, x := range []struct {
 		arg, arg2 history.Value
 		want      error
@@ -95,7 +96,7 @@ func TestRealNodeWithoutContainers(t *testing.T) {
 	defer cancel()
 	require.NoError(t, s.Ready(ctx, addr))
 
-	c := openHTTP(addr, &Profile{})
+	c := openHTTP(addr, simstore.Profile{})
 	defer c.Close()
 	invoke := func(op history.Op) (history.Value, error) {
 		err := c.Invoke(ctx, "k", &op)
@@ -112,7 +113,7 @@ func TestRealNodeWithoutContainers(t *testing.T) {
 	_, err = invoke(history.Op{F: history.CAS})
 	require.ErrorContains(t, err, "use a keyspace with CASPaxos")
 	require.True(t, harness.IsDefinite(err))
-	replicas, err := inspectHTTP(ctx, addr, []string{"other", "k"}, &Profile{})
+	replicas, err := inspectHTTP(ctx, addr, []string{"other", "k"}, simstore.Profile{})
 	require.NoError(t, err)
 	require.False(t, replicas[0].Present)
 	require.Equal(t, harness.Replica{Present: true, Value: -42, Stamp: replicas[1].Stamp}, replicas[1])

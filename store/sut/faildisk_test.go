@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -28,17 +27,5 @@ func TestFailingDisks(t *testing.T) {
 				require.Equal(t, checkers.Held, out.Result(c).Verdict, out.Story())
 			}
 		})
-	}
-}
-
-// A seed has the same schedule as for a system that handles no disk errors.
-func TestSimulatedDisksFailOnlyByName(t *testing.T) {
-	s := specOf(t, "--nemesis disk")
-	for s.Seed = range 20 {
-		run, err := s.Resolve()
-		require.NoError(t, err)
-		for _, e := range run.Schedule() {
-			require.Contains(t, []string{"bitflip", "slow"}, harness.VariantOf(e.Fault))
-		}
 	}
 }

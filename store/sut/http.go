@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -33,13 +34,13 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 // httpClient is a client of one real node.
 type httpClient struct {
 	node *client.Client
-	coding
+	simstore.Coding
 }
 
 // openHTTP connects to the node at addr. Nothing is sent before the first
 // operation.
-func openHTTP(addr string, p *Profile) harness.Client {
-	c := httpClient{client.New(addr), coding{Profile: p}}
+func openHTTP(addr string, p simstore.Profile) harness.Client {
+	c := httpClient{client.New(addr), simstore.Coding{Profile: &p}}
 	if p.Causal() {
 		return &httpSiblings{httpClient: c}
 	}
@@ -49,7 +50,7 @@ func openHTTP(addr string, p *Profile) harness.Client {
 // Invoke performs the operation over HTTP. What is known of the outcome is in
 // the error: see [client.Definite].
 func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := c.request(key, op)
+	q, err := c.Request(key, op)
 	if err != nil {
 		return err
 	}
@@ -62,22 +63,22 @@ func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) err
 	case replica.CAS:
 		_, err = c.node.CAS(ctx, q.Key, q.Expect, q.Value)
 		if seen, ok := client.Mismatch(err); ok {
-			return c.mismatch(key, seen.Found, seen.Value)
+			return c.Mismatch(key, seen.Found, seen.Value)
 		}
 	default:
 		var r client.Record
 		r, err = c.node.Get(ctx, q.Key, quorums...)
 		op.Out = history.Nil
 		if err == nil && r.Found {
-			op.Out, err = c.decode(key, r.Value)
+			op.Out, err = c.Decode(key, r.Value)
 		}
 	}
 	return known(err)
 }
 
 // quorumOptions returns the R and W that the request of an operation brings, if any.
-func (p *Profile) quorumOptions(op *history.Op) []client.Option {
-	if r, w := p.quorums(op); r > 0 {
+func (c *httpClient) quorumOptions(op *history.Op) []client.Option {
+	if r, w := c.Quorums(op); r > 0 {
 		return []client.Option{client.R(r), client.W(w)}
 	}
 	return nil
@@ -120,12 +121,12 @@ func (c *httpClient) Close() error {
 }
 
 // inspectHTTP reads what the node at addr itself holds.
-func inspectHTTP(ctx context.Context, addr string, keys []string, p *Profile) ([]harness.Replica, error) {
+func inspectHTTP(ctx context.Context, addr string, keys []string, p simstore.Profile) ([]harness.Replica, error) {
 	c := client.New(addr)
 	defer c.Close()
 	stored := make([]string, len(keys))
 	for i, key := range keys {
-		stored[i] = p.storedKey(key)
+		stored[i] = p.StoredKey(key)
 	}
 	recs, err := c.Local(ctx, stored...)
 	if err != nil {
@@ -143,9 +144,17 @@ func inspectHTTP(ctx context.Context, addr string, keys []string, p *Profile) ([
 		if !r.Found {
 			continue
 		}
-		if err := (coding{Profile: p}).held(&out[i], keys[i], r.Value, r.Siblings); err != nil {
+		if err := (simstore.Coding{Profile: &p}).Held(&out[i], keys[i], r.Value, r.Siblings); err != nil {
 			return nil, fmt.Errorf("node at %s, key %q: %w", addr, keys[i], err)
 		}
 	}
 	return out, nil
+}
+
+// known marks what is certain of an operation that failed.
+func known(err error) error {
+	if client.Definite(err) {
+		return harness.Definite(err)
+	}
+	return err
 }

@@ -22,117 +22,66 @@ import (
 	"github.com/assay-chaos/assay/store/replica"
 )
 
-// This file is how nodes are configured and started, in each world. A program of clients
-// alone has none of it, and no storage engine.
+// This file configures and starts nodes. A program of clients alone has none of it, and no
+// storage engine.
 
 var (
-	_ sim.System       = (*System)(nil)
-	_ sim.Describer    = (*System)(nil)
-	_ sim.Replicator   = (*System)(nil)
-	_ sim.Fallible     = (*System)(nil)
-	_ sim.FallibleNode = (*node)(nil)
-	_ docker.System    = (*System)(nil)
+	_ sim.System     = (*System)(nil)
+	_ sim.Describer  = (*System)(nil)
+	_ sim.Replicator = (*System)(nil)
+	_ sim.Recorder   = (*System)(nil)
+	_ sim.Fallible   = (*System)(nil)
+	_ docker.System  = (*System)(nil)
 )
 
-// Validate says what is wrong with the profile for a cluster of that many
-// nodes, and what would be right.
-func (p Profile) Validate(nodes int) error {
-	p.weakDefaults = false // R and W have to be right wherever they are given
-	cfg, _ := p.simulated(0, nodes)
-	if err := cfg.Validate(); err != nil {
-		return fmt.Errorf("setting %s: %w", p.Name, err)
-	}
-	if nodes < p.Nodes() {
-		return fmt.Errorf("setting %s: with %d replicas per key on %d nodes, no node is left as a fallback: use %d nodes, or fewer replicas", p.Name, p.N, nodes, p.Nodes())
-	}
-	return nil
-}
+// Boot starts a simulated node with what survived on its disk.
+func (s *System) Boot(h sim.Host) (sim.Node, error) { return s.sim.Boot(h) }
 
-// Configure makes cfg a node of a cluster with the profile. Every world's nodes get
-// their settings here.
+// Configure makes cfg a node of a cluster with the profile. Its settings are those of a simulated node.
 func (p Profile) Configure(cfg *storenode.Config) {
-	cfg.N, cfg.R, cfg.W = p.N, p.R, p.W
-	if p.weakDefaults {
-		cfg.R, cfg.W = 1, 1
+	core := p.simulated().Core(0, 0)
+	setRules(cfg, core.Rules)
+	cfg.AntiEntropy = core.AntiEntropy
+	cfg.Scrub = core.Scrub
+	cfg.Gossip = core.Gossip
+	cfg.Collect = core.Collect
+	cfg.Timeout = core.Timeout
+	cfg.Retry = core.Retry
+	cfg.Fsync = p.Fsync
+
+	if len(core.Keyspaces) == 0 {
+		return
 	}
-	cfg.Protocol, cfg.Stamps, cfg.WriteBack = p.Protocol, p.Stamps, p.WriteBack
-	cfg.ReadRepair, cfg.AntiEntropy, cfg.Sloppy = p.ReadRepair, p.AntiEntropy, p.Sloppy
-	cfg.Scrub, cfg.Gossip, cfg.Collect, cfg.Fsync = p.Scrub, p.Gossip, p.Collect, p.Fsync
-	cfg.Timeout, cfg.Retry = p.Timeout, p.Retry
-	if p.keyspaces {
-		moveToKeyspaces(cfg)
+	// The outer keyspace names no rules, so that the node has to inherit them.
+	cfg.Keyspaces = []storenode.Keyspace{{Prefix: core.Keyspaces[0].Prefix}}
+	for _, k := range core.Keyspaces[1:] {
+		cfg.Keyspaces = append(cfg.Keyspaces, storenode.Keyspace{Prefix: k.Prefix, Rules: rulesText(k.Rules)})
 	}
 }
 
-// moveToKeyspaces gives the rules of a configuration to the keyspaces in use, and rules that promise
-// nothing to all other keys.
-func moveToKeyspaces(cfg *storenode.Config) {
+func setRules(cfg *storenode.Config, rules replica.Rules) {
+	cfg.N = rules.N
+	cfg.R = rules.R
+	cfg.W = rules.W
+	cfg.Protocol = rules.Protocol
+	cfg.Stamps = rules.Stamps
+	cfg.WriteBack = rules.WriteBack
+	cfg.ReadRepair = rules.ReadRepair
+	cfg.Sloppy = rules.Sloppy
+}
+
+// rulesText formats rules for a [storenode.Keyspace], which spells their values as the flags do.
+func rulesText(rules replica.Rules) string {
+	var cfg storenode.Config
+	setRules(&cfg, rules)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cfg.RegisterFlags(flags)
-	var rules []string
+
+	var words []string
 	for _, name := range []string{"protocol", "n", "r", "w", "stamps", "write-back", "read-repair", "sloppy"} {
-		rules = append(rules, name+"="+flags.Lookup(name).Value.String())
+		words = append(words, name+"="+flags.Lookup(name).Value.String())
 	}
-	cfg.Keyspaces = []storenode.Keyspace{{Prefix: outerKeyspace}}
-	for _, prefix := range keyspaces {
-		cfg.Keyspaces = append(cfg.Keyspaces, storenode.Keyspace{Prefix: prefix, Rules: strings.Join(rules, " ")})
-	}
-	if cfg.Protocol == replica.CASPaxos { // it must skip the keyspaces
-		cfg.AntiEntropy = antiEntropy
-	}
-	cfg.N, cfg.R, cfg.W = min(cfg.N, 2), 1, 1
-	cfg.Protocol, cfg.Stamps, cfg.WriteBack = replica.Quorum, replica.WallClock, false
-	cfg.ReadRepair, cfg.Sloppy = replica.ReadRepairOff, false
-}
-
-// simulated is the protocol core's configuration at a node without addresses, and
-// whether the node waits for its disk.
-func (p Profile) simulated(id, nodes int) (core replica.Config, fsync bool) {
-	cfg := storenode.DefaultConfig()
-	p.Configure(&cfg)
-	core = cfg.Core()
-	core.ID, core.Nodes = replica.NodeID(id), nodes
-	core.Join = id >= nodes // a spare
-	return core, cfg.Fsync
-}
-
-// Boot starts a node with what survived on its disk.
-func (s *System) Boot(h sim.Host) (sim.Node, error) {
-	cfg, fsync := s.profile.simulated(h.ID(), h.Nodes())
-	if !fsync {
-		forgetUnwritten(h.Disk())
-	}
-	log, cut, err := openLog(h.Disk())
-	if err != nil {
-		return nil, err
-	}
-	// A stamp must never be used twice, so the number of this start has to
-	// be durable before the node does anything, even without fsync. If the
-	// node dies before that, it has done nothing under this number.
-	boot, rewrites := log.boot+1, s.profile.failingDisks && log.size > 0
-	if !rewrites {
-		if err := log.start(); err != nil {
-			return nil, err
-		}
-		h.Disk().Sync(bootToken)
-	}
-	var storage replica.Storage = log
-	if s.profile.failingDisks {
-		storage = fallibleLog{log}
-	}
-	core, err := replica.New(cfg, boot, storage)
-	if err != nil {
-		return nil, fmt.Errorf("setting %s: %w", s.profile.Name, err)
-	}
-	if cut > 0 {
-		h.Mark("torn-record-recovered")
-	}
-	h.Logf("boot %d: %d keys, %d bytes of a torn write truncated", boot, len(log.newest), cut)
-	n := &node{host: h, disk: h.Disk(), log: log, core: core, fsync: fsync, shared: h.Shared()}
-	if rewrites {
-		n.copyLog()
-	}
-	return n, nil
+	return strings.Join(words, " ")
 }
 
 // What a node's container looks like.
@@ -184,7 +133,7 @@ func (s *System) Container(id int, peers []docker.Peer) docker.Container {
 
 func (s *System) nodeConfig(id int, peers []docker.Peer) storenode.Config {
 	cfg := storenode.DefaultConfig()
-	s.profile.Configure(&cfg)
+	s.Profile().Configure(&cfg)
 	cfg.ID = id
 	for _, peer := range peers {
 		if peer.Spare {

@@ -3,17 +3,16 @@ package sut
 import (
 	"net/netip"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
-	"unsafe"
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/simstore"
 	storenode "github.com/assay-chaos/assay/store/node"
-	"github.com/assay-chaos/assay/store/replica"
 	"github.com/assay-chaos/assay/store/theory"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -45,6 +44,8 @@ func differ(t *testing.T, v reflect.Value) {
 	switch {
 	case v.Kind() == reflect.Bool:
 		v.SetBool(!v.Bool())
+	case v.Kind() == reflect.String:
+		v.SetString(v.String() + "x")
 	case v.CanInt():
 		v.SetInt(v.Int() + 1)
 	case v.CanUint():
@@ -69,8 +70,7 @@ func inContainer(t *testing.T, p Profile) storenode.Config {
 
 // inSimulator is what a simulated node is made of.
 func inSimulator(p Profile) []any {
-	core, fsync := p.simulated(0, 3)
-	return []any{core, fsync}
+	return []any{p.simulated().Core(0, 3), p.simulated().Fsync}
 }
 
 // told is what theory is told of a setting, with three replicas of a key.
@@ -85,20 +85,48 @@ func deployed(set *subject.Setting, nodes int) *System {
 	return set.In(subject.Deployment{Nodes: nodes, N: 3, OpTimeout: time.Second}).System.(*System)
 }
 
-// The cores that a simulated cluster is made of have the setting that theory speaks of.
-func TestSimulatedNodesHaveTheSetting(t *testing.T) {
-	const nodes = 5
-	for _, set := range Subject().Settings {
-		w, err := sim.New(sim.Config{System: deployed(&set, nodes), Nodes: nodes, Seed: 1})
-		require.NoError(t, err)
-		for i := range nodes {
-			n := w.Node(i).(*node)
-			core := (*replica.Config)(unsafe.Pointer(reflect.ValueOf(n.core).Elem().FieldByName("cfg").UnsafeAddr()))
-			require.Equal(t, told(t, set.Name, nodes), theory.Setting{
-				Nodes: core.Nodes, N: core.N, R: core.R, W: core.W, Agreed: core.Protocol == replica.CASPaxos,
-				Logical: core.Stamps == replica.Logical, Causal: core.Stamps == replica.Causal, WriteBack: core.WriteBack, Fsync: n.fsync,
-				AntiEntropy: core.AntiEntropy > 0, ReadRepair: core.ReadRepair != replica.ReadRepairOff, Scrub: core.Scrub > 0, Sloppy: core.Sloppy,
-			}, "%s, node %d", set.Name, i)
+// varied returns the profile of a setting with variations, on a cluster whose nodes hold all keys.
+func varied(t *testing.T, setting string, nodes int, with ...string) Profile {
+	settings := Subject().Settings
+	i := slices.IndexFunc(settings, func(s subject.Setting) bool { return s.Name == setting })
+	d := settings[i].In(subject.Deployment{Nodes: nodes, OpTimeout: time.Second, With: with})
+	require.NoError(t, d.Unfit)
+	return d.System.(*System).Profile()
+}
+
+// A real node resolves the flags of its keyspaces to the rules that a simulated node is given.
+func TestKeyspacesAreTheSameInBothWorlds(t *testing.T) {
+	for _, name := range Subject().Names() {
+		p := varied(t, name, 3, "keyspaces")
+		cfg := inContainer(t, p)
+		core := cfg.Core()
+		core.Addrs = nil
+		require.NotEmpty(t, core.Keyspaces)
+		require.Equal(t, p.simulated().Core(0, 3), core, name)
+	}
+}
+
+func TestConversionsKeepEveryField(t *testing.T) {
+	require.Equal(t, reflect.TypeFor[simstore.Profile]().NumField(), reflect.TypeFor[Profile]().NumField())
+
+	base := varied(t, "abd", 3, "keyspaces")
+	require.Equal(t, base, profileOf(base.simulated()))
+	for field := range reflect.TypeFor[Profile]().Fields() {
+		if !field.IsExported() {
+			continue
 		}
+		changed := base
+		value := reflect.ValueOf(&changed).Elem().FieldByName(field.Name)
+		differ(t, value)
+		require.Equal(t, value.Interface(), reflect.ValueOf(changed.simulated()).FieldByName(field.Name).Interface())
+		require.Equal(t, changed, profileOf(changed.simulated()), field.Name)
+	}
+}
+
+// The worlds find optional abilities by their methods, so one that is not forwarded would be lost silently.
+func TestSystemForwardsEveryMethod(t *testing.T) {
+	for method := range reflect.TypeFor[*simstore.System]().Methods() {
+		_, ok := reflect.TypeFor[*System]().MethodByName(method.Name)
+		require.True(t, ok, method.Name)
 	}
 }

@@ -40,6 +40,7 @@ var layers = [][]string{
 	{"harness/cluster", "workloads", "internal/domain/failure", "internal/diagnose/violation"},
 	{"subject", "results/rundir", "internal/campaign/ledger"},
 	{"internal/diagnose/timeline", "subject/subjectfile", "subject/adopt", "store/theory"},
+	{"internal/simstore"},
 	{"results", "store/sut"},
 	{"internal/run"},
 	{"internal/diagnose/life"},
