@@ -10,8 +10,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
 // cases has one fault of each kind and variant, for three nodes.
@@ -44,9 +44,9 @@ func cases() map[string]func() harness.Fault {
 // world is a running store in the simulator, with whatever the test breaks
 // about the world's mechanism.
 func world(t *testing.T) *sim.World {
-	p, err := sut.ProfileByName("abd")
+	p, err := simstore.ProfileByName("abd")
 	require.NoError(t, err)
-	system := sut.New(p)
+	system := simstore.New(p)
 	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1, Net: sim.NetConfig{MayDuplicate: true}})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, w.Close(context.WithoutCancel(t.Context()))) })

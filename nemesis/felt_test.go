@@ -15,8 +15,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -24,9 +24,9 @@ import (
 // was recorded of the fault. Disks that lie lose their power meanwhile.
 func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 	t.Helper()
-	p, err := sut.ProfileByName(profile)
+	p, err := simstore.ProfileByName(profile)
 	require.NoError(t, err)
-	system := sut.New(p.For(3))
+	system := simstore.New(p.For(3))
 	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1, Net: sim.NetConfig{MayDuplicate: true}})
 	require.NoError(t, err)
 	episodes := []harness.Episode{{At: 200 * time.Millisecond, For: time.Second, Fault: f}}

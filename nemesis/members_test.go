@@ -11,16 +11,16 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
 // gossiping is a store whose members can change, of three replicas a key.
-func gossiping(t *testing.T) *sut.System {
-	p, err := sut.ProfileByName("abd")
+func gossiping(t *testing.T) *simstore.System {
+	p, err := simstore.ProfileByName("abd")
 	require.NoError(t, err)
 	p.Gossip = 50 * time.Millisecond
-	return sut.New(p)
+	return simstore.New(p)
 }
 
 // inWorld runs f as a task in a simulated cluster with two spares.
@@ -110,7 +110,7 @@ func TestChangeWaitsForWhatIsInItsWay(t *testing.T) {
 
 // liar is a system that says yes to every change, and what it likes about it.
 type liar struct {
-	*sut.System
+	*simstore.System
 	told func(node int) harness.Membership
 }
 
@@ -169,7 +169,7 @@ func TestChangesThatDoNotComeAreNoticed(t *testing.T) {
 }
 
 // fixed is a system whose members cannot change.
-type fixed struct{ s *sut.System }
+type fixed struct{ s *simstore.System }
 
 func (f fixed) Name() string                      { return "fixed" }
 func (f fixed) Boot(h sim.Host) (sim.Node, error) { return f.s.Boot(h) }

@@ -17,8 +17,8 @@ import (
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
 // Whatever stands in the files of a run directory, reading it ends, with an error or
@@ -61,7 +61,7 @@ func TestDamagedRunIsListed(t *testing.T) {
 }
 
 func smallRun(t *testing.T) string {
-	s := experiment.Default(sut.Subject(), experiment.Sim)
+	s := experiment.Default(simstore.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis, s.Seed = "majority-lww", "clock,partition", 3
 	s.SetDuration(400 * time.Millisecond)
 	s.Settle, s.OpTimeout = 100*time.Millisecond, 100*time.Millisecond

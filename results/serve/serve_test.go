@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
 // folder makes a results folder with a broken run and one that held, and a secret
@@ -24,7 +24,7 @@ func folder(t testing.TB) string {
 	require.NoError(t, os.WriteFile(filepath.Join(base, "secret.txt"), []byte("secret"), 0o644))
 	dir := filepath.Join(base, "results")
 	for _, c := range []struct{ setting, nemesis string }{{"majority-lww", "clock"}, {"abd", "kill"}} {
-		s := experiment.Default(sut.Subject(), experiment.Sim)
+		s := experiment.Default(simstore.Subject(), experiment.Sim)
 		s.Setting, s.Nemesis, s.Seed = c.setting, c.nemesis, 3
 		s.SetDuration(8e9)
 		d, err := results.Create(filepath.Join(dir, "runs"), s.Name())

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -24,7 +24,7 @@ func TestCASPaxosNeedsTimeForTurns(t *testing.T) {
 		{Nodes: 5, OpTimeout: 1000 * ms, RoundTrip: 40 * ms}: true,
 	} {
 		choice.Setting = "caspaxos"
-		d, err := sut.Subject().Deployed(choice)
+		d, err := simstore.Subject().Deployed(choice)
 		require.NoError(t, err)
 		require.Equal(t, want, d.Expect(checkers.Available).Holds, "%+v", choice)
 		require.Equal(t, want, d.Expect(checkers.Converges).Holds, "%+v", choice)

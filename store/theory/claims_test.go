@@ -12,8 +12,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/store/theory"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -21,7 +21,7 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 // settingOf is what theory needs to know of a profile.
-func settingOf(p sut.Profile) theory.Setting { return p.Theory(p.Nodes()) }
+func settingOf(p simstore.Profile) theory.Setting { return p.Theory(p.Nodes()) }
 
 // expectations writes what theory expects of a claim about a setting: a line for
 // each mix of faults, with its reason where that is not the one above.
@@ -51,7 +51,7 @@ func expectations(t *testing.T, b *strings.Builder, s theory.Setting, c checkers
 // is a change to what assay says is true.
 func TestExpectations(t *testing.T) {
 	var b strings.Builder
-	for _, p := range sut.Profiles() {
+	for _, p := range simstore.Profiles() {
 		s := settingOf(p)
 		fmt.Fprintf(&b, "%s %d/%d/%d", p.Name, p.N, p.R, p.W)
 		if p.Spare > 0 {
@@ -75,7 +75,7 @@ func TestExpectations(t *testing.T) {
 
 // Nothing is promised under a fault that theory does not know.
 func TestUnknownFaults(t *testing.T) {
-	p, err := sut.ProfileByName("abd")
+	p, err := simstore.ProfileByName("abd")
 	require.NoError(t, err)
 	known, unknown := nemesis.Spec{Kind: "kill"}, nemesis.Spec{Kind: "flood"}
 	require.True(t, theory.Expect(settingOf(p), checkers.Linearizable, theory.FaultsOf([]nemesis.Spec{known})).Holds)
@@ -85,7 +85,7 @@ func TestUnknownFaults(t *testing.T) {
 
 // With more nodes than replicas one thing changes: a coordinator may hold no copy.
 func TestMoreNodesThanReplicas(t *testing.T) {
-	for _, p := range sut.Profiles() {
+	for _, p := range simstore.Profiles() {
 		s := settingOf(p)
 		more := s
 		more.Nodes += 2
@@ -185,7 +185,7 @@ func TestClaimed(t *testing.T) {
 		"sloppy-majority": {checkers.FreshReads, checkers.NoLostWrites, checkers.Converges, checkers.Available, checkers.Recovers},
 		"causal-siblings": {checkers.FreshReads, checkers.NoLostWrites, checkers.Converges, checkers.Recovers},
 	}
-	for _, p := range sut.Profiles() {
+	for _, p := range simstore.Profiles() {
 		if want[p.Name] == nil {
 			want[p.Name] = strong
 		}

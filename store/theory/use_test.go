@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/store/theory"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -36,7 +36,7 @@ func TestExpectationsOfUses(t *testing.T) {
 	var b strings.Builder
 	for _, u := range uses {
 		for _, name := range u.profiles {
-			p, err := sut.ProfileByName(name)
+			p, err := simstore.ProfileByName(name)
 			require.NoError(t, err)
 			s := settingOf(p)
 			s.Use = u.use
@@ -62,7 +62,7 @@ func TestFaultsOnlyTakeAwayFromUses(t *testing.T) {
 		return theory.Faults{Partition: mask&1 != 0, Kill: mask&2 != 0, Pause: mask&4 != 0, Clock: mask&8 != 0}
 	}
 	for _, u := range uses {
-		for _, p := range sut.Profiles() {
+		for _, p := range simstore.Profiles() {
 			s := settingOf(p)
 			s.Use = u.use
 			for _, c := range u.claims {

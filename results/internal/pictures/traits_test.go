@@ -11,9 +11,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/store/theory"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -55,9 +55,9 @@ func runStored(t *testing.T, specs []nemesis.Spec) *rundir.Run {
 	require.NoError(t, err)
 	require.Equal(t, drawn[0].Traits, faults[0].Traits)
 
-	profile, err := sut.ProfileByName("abd")
+	profile, err := simstore.ProfileByName("abd")
 	require.NoError(t, err)
-	system := sut.New(profile)
+	system := simstore.New(profile)
 	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
 	require.NoError(t, err)
 	r, err := harness.Run(t.Context(), harness.Test{

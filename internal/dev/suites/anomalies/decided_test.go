@@ -13,13 +13,13 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/internal/simstore"
 )
 
 // Each claim about the history is decided in 99 % of the runs of each workload, with faults and deletes.
 func TestOrdinaryRunsAreDecided(t *testing.T) {
 	testsize.Long(t)
-	store := sut.Subject()
+	store := simstore.Subject()
 	cases := [][2]string{{"register", "one-one"}, {"register", "majority-lww"}, {"register", "sloppy-majority"}}
 	for _, workload := range store.Workloads {
 		cases = append(cases, [2]string{workload, ""})

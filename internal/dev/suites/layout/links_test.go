@@ -47,3 +47,15 @@ func TestLocalWorldLinksNoEngineClient(t *testing.T) {
 		require.NotRegexp(t, "docker/docker|moby/moby|containerd|testcontainers", pkg)
 	}
 }
+
+// One import of store/sut would add Docker and Pebble to each of these test binaries.
+func TestSimulatedStoreLinksNeitherDockerNorTheEngine(t *testing.T) {
+	simulating := []string{
+		"./internal/simstore", "./nemesis", "./store/theory", "./results/internal/pictures", "./results/serve",
+		"./internal/dev/suites/anomalies", "./internal/dev/suites/watched",
+	}
+	for _, pkg := range linkedBy(t, "{{.ImportPath}}", append([]string{"-test"}, simulating...)...) {
+		require.NotRegexp(t, "harness/docker$|moby/moby|testcontainers|store/engine|cockroachdb/pebble", pkg,
+			"linked by the tests of one of %v", simulating)
+	}
+}

@@ -10,13 +10,13 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/store/sut"
 )
 
 // Package conformance compares the hits with the files. This test follows them into the reports.
 func TestHitsBelongToTheirFault(t *testing.T) {
-	s := experiment.Default(sut.Subject(), experiment.Sim)
+	s := experiment.Default(simstore.Subject(), experiment.Sim)
 	s.Setting, s.Seed, s.Nemesis = "abd", 1, "disk:truncate:n1:100B@200ms-400ms,disk:bitflip:n1@1s-1200ms,kill:n1@1500ms-1700ms"
 	s.LogNever = []string{"^boot 3"}
 	s.SetDuration(3 * time.Second)

@@ -15,8 +15,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -70,7 +70,7 @@ func TestPatternsChangeNoHistory(t *testing.T) {
 
 // The reference store's settings have a Deploy function, which knows nothing of the claim.
 func TestFlagsAreStoredAndRepeated(t *testing.T) {
-	s := experiment.Default(sut.Subject(), experiment.Sim)
+	s := experiment.Default(simstore.Subject(), experiment.Sim)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	s.Flags(flags)
 	patterns := []string{"--log-never", "a{1,2}b{3}", "--log-never", "^boot"}
