@@ -2,10 +2,19 @@
 // history and the final replica states: it has no access to a cluster or a world. Its verdict is [Held],
 // [Broken] or [Unknown].
 //
-// Use [Judge] for a run of assay, and [Check] for a history from a different tool. [Claims] lists the
-// claims, [Define] describes one, and [Register] adds one. [JudgeOptions.Minimize] reduces a violation
-// to its essential operations, [Contradiction] explains why they have no valid order, and [Visualize]
-// draws them. [Witness] returns a valid order for a history that holds.
+// Use [Judge] for a run of assay, and [Check] for a history from a different tool:
+//
+//	in := checkers.Input{History: h}
+//	claims := []checkers.Claim{checkers.Linearizable, checkers.Sequential}
+//	for _, r := range checkers.Check(in, claims, checkers.Budget{}, checkers.JudgeOptions{}) {
+//		fmt.Println(r.Claim, r.Verdict, r.Reason)
+//	}
+//
+// [Claims] lists the claims, [Define] describes one, and [Register] adds one. [JudgeOptions.Minimize]
+// reduces a violation to its essential operations, [Contradiction] explains why they have no valid order,
+// and [Visualize] draws them. [Witness] returns a valid order for a history that holds.
+//
+// # Implementation
 //
 // The shared types are aliases of those in package verdict. The checkers are implemented in internal
 // packages, each of which imports only those listed before it:

@@ -4,8 +4,16 @@
 // A fault is written once, against [harness.World], and runs in every world that supports it. The
 // world supplies the mechanism; this package decides what to inject, on which nodes, and when.
 // [Parse] reads a fault list, [Schedule] turns it into episodes, and [Register] adds a kind from
-// any module. docs/reference/faults.md has the list syntax. The rest of this comment has the
-// details.
+// any module. This draws ten seconds of faults for five nodes:
+//
+//	specs, err := nemesis.Parse("partition:majority,kill")
+//	if err != nil {
+//		return err
+//	}
+//	episodes, err := nemesis.Schedule(seed, specs, 5, 10*time.Second)
+//
+// Pass the episodes to the runner in [harness.Test.Faults]. docs/reference/faults.md has the list
+// syntax. The rest of this comment has the details.
 //
 // # Verification
 //

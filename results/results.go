@@ -201,11 +201,68 @@ type (
 // CompareRuns compares the tests, verdicts, availability and latency of two checked runs.
 func CompareRuns(a, b *Run) (*Comparison, error) { return page.CompareRuns(a, b) }
 
-// The claims matrix: expected and observed verdicts, and the cost of each setting.
+// Matrix compares what theory expects of each setting with what runs showed. It has a [Row] for each
+// claim of each setting, and a column for each mix of faults. Its fields are:
+//
+//	Title        string
+//	Columns      []string             the mixes of faults
+//	Rows         []Row
+//	Settings     []string             the order of the rows' names; nil: as in Rows
+//	Claims       []string             the order of the rows' groups; nil: as in Rows
+//	Setups       []Setup              the setting and the N, R and W behind each row's name
+//	Prices       *Prices              latency and availability; nil if they were not measured
+//	Needs        *Needs               if not nil, the output recommends the settings that meet them
+//	Ledger       *ledger.Ledger       the evidence, which decides the exit status; if nil, the cells do
+//	CrossCheck   checkers.CrossCheck  the keys on which Porcupine agrees
+//	Tested       string               a summary of the operations and the verified faults
+//	Notes        []string             qualifications of the verdict
+//	Command      string               the command that repeats the matrix
+//	World        string
+//	Simulated    bool                 the runs can be replayed
+//	Interrupted  bool                 the cells have only the runs that had finished
+//
+// Its methods are:
+//
+//	Table(io.Writer, TableOptions) error  prints it for a terminal
+//	Grid(io.Writer, TableOptions) *Grid   prints the title, and returns the printer for the rest
+//	Markdown(io.Writer) error
+//	JSON(io.Writer) error
+//	SVG(io.Writer) error
+//	HTML(w io.Writer, dir string) error   writes a page whose links are relative to dir
+//	Save(dir string) error                writes every format
+//	ExitStatus() int                      returns the verdict, such as ExitHeld
+//	Label(row string) string              returns a row's name with its N, R and W
+//	Thoroughness() string                 says how often a promise that held may still break
+type Matrix = table.Matrix
+
+// Row is one claim of one setting in a [Matrix]. Its fields are:
+//
+//	Group  string  the claim
+//	Name   string  the setting
+//	Cells  []Cell  parallel to the matrix's Columns, and possibly shorter
+type Row = table.Row
+
+// Cell is the result of a [Row] under one mix of faults. The zero Cell was not tried. Its fields are:
+//
+//	Expected  Expected  Holds for a promise, or Breaks
+//	Runs      int       the runs that were judged
+//	Broken    int       those that broke the claim
+//	Unknown   int       those that were undecided
+//	Aimed     int       those that had another load; rates omit them
+//	Aim       string    the flags of the aimed run that broke the claim
+//	Failed    int       further runs, which failed without a verdict
+//	Ops       int       the operations of the runs
+//	Enough    int       if positive, this many runs without a violation indicate a defective test
+//	Note      string    why the claim should hold or break
+//	Cause     string    why it could not be decided
+//	Path      string    the run directory of a counterexample, if one was saved
+//
+// The method Observed returns the verdict of all its runs, and State compares that with Expected.
+type Cell = table.Cell
+
+// The other parts of a [Matrix], and its printer. For their fields, see
+// go doc github.com/assay-chaos/assay/results/internal/table.
 type (
-	Matrix       = table.Matrix
-	Row          = table.Row
-	Cell         = table.Cell
 	Prices       = table.Prices
 	Setup        = table.Setup
 	Cost         = table.Cost

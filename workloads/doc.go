@@ -5,6 +5,11 @@
 //
 // # Using a workload with harness.Test
 //
+// Reads and writes of registers need nothing more of a system:
+//
+//	load := workloads.Register(workloads.RegisterOptions{Keys: 2, Rate: 100})
+//	test := harness.Test{System: system, Workload: load}
+//
 // A workload that is built from gets, puts and compare-and-sets runs on any system whose clients
 // implement [KV]. It wraps the system:
 //
