@@ -42,6 +42,7 @@ claims, and that no other such setting beats on latency and availability.
 
 --out receives a page, the matrix as text and JSON, a Markdown summary, and a
 run directory for each broken cell. The page and -v add reasons and all costs.
+Without --out, --quick saves only broken promises and one other counterexample.
 
 A claim that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
@@ -92,6 +93,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if quick && !flags.Changed("runs") {
 				cfg.Runs = min(cfg.Runs, quickRuns)
 			}
+			cfg.OneExample = quick && !flags.Changed("out")
 			if flags.Changed("duration") {
 				cfg.Base.SetDuration(duration)
 			}

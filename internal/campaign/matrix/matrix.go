@@ -90,6 +90,9 @@ type Config struct {
 	Command string
 	// Out takes the run directories of counterexamples; "" for none.
 	Out string
+	// OneExample limits the simulated runs that are repeated for Out to those that broke a promise, and
+	// one other counterexample.
+	OneExample bool
 	// Workers is how many runs go on at a time; 0: one a processor.
 	Workers int
 	// Progress is called after each run. Show is called with the growing matrix, of which the

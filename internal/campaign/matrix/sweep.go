@@ -28,6 +28,7 @@ type sweep struct {
 	shown      int // rows that Show has received
 	progress   Progress
 	anyResults bool  // some run has started
+	hasExample bool  // some cell has been given a counterexample
 	startErr   error // of the first row that could not start
 	err        error
 	priceErr   error // unlike err, it leaves the verdicts valid
@@ -181,8 +182,9 @@ func (w *sweep) fill(of *rowRuns) {
 			e, err := w.entry(w.m.Ledger, cl, checkers.Claim(r.Group))
 			r.Cells[j], w.err = e, cmp.Or(w.err, err)
 			noteGap(w.m.Ledger, cl, r.Group, e)
-			if witness := cl.witnesses[checkers.Claim(r.Group)]; e.Broken > 0 && w.Out != "" {
+			if witness := cl.witnesses[checkers.Claim(r.Group)]; w.wantsExample(e, witness) {
 				examples[witness] = append(examples[witness], &r.Cells[j])
+				w.hasExample = true
 			}
 		}
 	}

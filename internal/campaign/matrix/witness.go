@@ -92,6 +92,12 @@ func (w *sweep) saveRun(ctx context.Context, run *planner.Result) error {
 	return nil
 }
 
+// wantsExample reports whether a cell is to have the path of its counterexample.
+func (w *sweep) wantsExample(c results.Cell, witness *planner.Result) bool {
+	return c.Broken > 0 && w.Out != "" &&
+		(!w.OneExample || !w.hasExample || c.Expected == results.Holds || witness.Dir != nil)
+}
+
 // link gives some cells the path of their counterexample, which may have to be saved first.
 func (w *sweep) link(run *planner.Result, cells []*results.Cell) {
 	if run.Dir != nil {
