@@ -9,10 +9,20 @@ concurrency:
   group: change-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: true
 jobs:
+  # The steps of .ci/run depend only on the step packages. A test checks that some job has each of them.
   run:
+    strategy:
+      fail-fast: false
+      matrix:
+        steps:
+          - packages chaos
+          - packages tests docs reference
+          - packages releases newcomer
+          - format vet staticcheck tidy workflows
     uses: ./.github/workflows/tier.yml
     with:
       tier: run
+      steps: ${{ matrix.steps }}
       minutes: 90
   # An unprepared runner, without sudo. It restricts user namespaces, so the step database-local is omitted.
   readme:

@@ -7,6 +7,10 @@ on:
         description: the script in .ci
         type: string
         required: true
+      steps:
+        description: the steps to run, separated by spaces; empty for all
+        type: string
+        default: ""
       minutes:
         description: the time limit
         type: number
@@ -19,7 +23,7 @@ permissions:
   contents: read
 jobs:
   tier:
-    name: .ci/${{ inputs.tier }}
+    name: .ci/${{ inputs.tier }} ${{ inputs.steps }}
     runs-on: ${{ inputs.runner }}
     timeout-minutes: ${{ inputs.minutes }}
     steps:
@@ -50,7 +54,10 @@ jobs:
       - name: Run the tier as root
         env:
           TIER: ${{ inputs.tier }}
-        run: sudo --preserve-env env "PATH=$PATH" ".ci/$TIER"
+          STEPS: ${{ inputs.steps }}
+        run: |
+          read -ra steps <<<"$STEPS"
+          sudo --preserve-env env "PATH=$PATH" ".ci/$TIER" "${steps[@]}"
       - name: Return the files to the runner's user
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" . "$(go env GOCACHE)" "$(go env GOMODCACHE)"
@@ -64,6 +71,6 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: ci-${{ inputs.tier }}
+          name: ci-${{ inputs.tier }}${{ inputs.steps && format(' {0}', inputs.steps) }}
           path: results/ci
           overwrite: true
