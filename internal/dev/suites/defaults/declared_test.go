@@ -127,7 +127,7 @@ func TestOtherDesignsPass(t *testing.T) {
 	for _, store := range testsize.Pick(stores[:1], stores) {
 		broken, output := goTest(t, "TestOtherStore", childEnv+"="+store)
 		require.Empty(t, broken, output)
-		require.NotRegexp(t, "Not tested: .*(action|values)", output)
+		require.NotRegexp(t, "action:|values", output, "nothing that is declared may be left untested")
 	}
 }
 
@@ -139,4 +139,21 @@ func TestDefaultTestFindsTheRingBugs(t *testing.T) {
 			require.NotEmpty(t, broken, output)
 		})
 	}
+}
+
+// The scenarios were not tuned on these bugs, so this test only counts them for docs/reference/benchmarks.md.
+func TestDefaultTestFindsMostUnseenBugs(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("needs ASSAY_TEST_SIZE=full")
+	}
+
+	found := 0
+	for _, bug := range allBugs(t, "testdata/insync/README.md", 12) {
+		broken, _ := goTest(t, "TestOtherStore", childEnv+"="+inSync, "BUG="+bug)
+		t.Logf("%s breaks %q", bug, broken)
+		if broken != "" {
+			found++
+		}
+	}
+	require.GreaterOrEqual(t, found, 8)
 }
