@@ -48,7 +48,8 @@ func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature strin
 
 // whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.
 func whyNotIntact(r *Result) string {
-	obstacle := "the store changes or loses them even without faults (see run --nemesis none --values " + r.Spec.Values + ")"
+	obstacle := "the store or its client changes them even without faults " +
+		"(see run --nemesis none --values " + r.Spec.Values + ")"
 	if r.Err != nil || len(r.Findings) > 0 {
 		return obstacle
 	}

@@ -22,9 +22,9 @@ func TestOnlyIntactFormsAreUsed(t *testing.T) {
 	}{
 		"intact":                {[]history.Op{written, read(history.Nil), read(7)}, 7, "^$"},
 		"refused":               {[]history.Op{refused, read(history.Nil)}, 7, "did not accept"},
-		"changed":               {[]history.Op{written, read(history.Garbage)}, 7, "changes or loses"},
-		"changed on a replica":  {[]history.Op{written, read(7)}, history.Garbage, "changes or loses"},
-		"absent reads as empty": {[]history.Op{written, read(0)}, 7, "changes or loses"},
+		"changed":               {[]history.Op{written, read(history.Garbage)}, 7, "changes them"},
+		"changed on a replica":  {[]history.Op{written, read(7)}, history.Garbage, "changes them"},
+		"absent reads as empty": {[]history.Op{written, read(0)}, 7, "changes them"},
 	} {
 		run := &harness.Result{
 			History: &history.History{Ops: c.ops}, Replicas: [][]harness.Replica{{{Present: true, Value: c.replica}}},
