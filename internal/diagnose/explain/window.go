@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -47,9 +48,7 @@ func (x *explainer) addTimeline(w *rundir.Rise) error {
 	}
 	defer t.Close()
 	filter := timeline.Filter{Window: timeline.Window{From: int64(w.From), To: int64(w.To)}}
-	for _, f := range t.Active(filter) {
-		w.Active = append(w.Active, optext.FaultName(f))
-	}
+	w.Active = xslices.Map(t.Active(filter), optext.FaultName)
 	var logs groups
 	for e, err := range t.Entries(filter) {
 		if err != nil {

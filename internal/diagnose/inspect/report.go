@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
@@ -50,9 +51,7 @@ func (in *Inspection) Report() Report {
 	if in.differs != history.Never {
 		r.DiffersFrom = new(in.differs)
 	}
-	for _, node := range in.nodes {
-		r.Nodes = append(r.Nodes, in.reportNode(node))
-	}
+	r.Nodes = xslices.Map(in.nodes, in.reportNode)
 	return r
 }
 

@@ -3,6 +3,7 @@ package life
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -72,19 +73,18 @@ const maxFaults = 3
 // pickDamages picks what the latest faults before an event did to a file. It returns the first effect of the
 // latest one, or nil.
 func (n *node) pickDamages(file *event, end int) (latest *event) {
-	var groups [][]int // each of one fault and kind
-	var faults []string
+	var damaging []int
 	for i, e := range n.events[:end] {
-		if !damages(e) || !sameFile(e, file) && e.Kind != filelog.Wipe {
-			continue
+		if damages(e) && (sameFile(e, file) || e.Kind == filelog.Wipe) {
+			damaging = append(damaging, i)
 		}
-		key := n.fault(e) + string(e.Kind) + string(e.Undone)
-		at := slices.Index(faults, key)
-		if at < 0 {
-			at, faults, groups = len(faults), append(faults, key), append(groups, nil)
-		}
-		groups[at] = append(groups[at], i)
 	}
+
+	// A group is one kind of damage by one fault.
+	groups := xslices.GroupBy(damaging, func(i int) string {
+		e := n.events[i]
+		return n.fault(e) + string(e.Kind) + string(e.Undone)
+	})
 	// A power loss takes only what the node cannot rely on, so it is the first to be omitted.
 	for len(groups) > maxFaults {
 		i := slices.IndexFunc(groups[:len(groups)-1], func(g []int) bool { return n.events[g[0]].Kind == filelog.Lose })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -172,8 +173,9 @@ func (n *node) life(fate rundir.Fate, file string) *rundir.Life {
 		if last := len(l.Steps) - 1; last >= 0 { // a process runs slightly ahead of the world's clock
 			s.At = max(s.At, l.Steps[last].At)
 		}
-		if l.Steps = append(l.Steps, *s); s.Fault != "" && !slices.Contains(l.Faults, s.Fault) {
-			l.Faults = append(l.Faults, s.Fault)
+		l.Steps = append(l.Steps, *s)
+		if s.Fault != "" {
+			l.Faults = xslices.AppendNew(l.Faults, s.Fault)
 		}
 	}
 	return l

@@ -1,13 +1,13 @@
 package timeline
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -44,7 +44,7 @@ func eventsOf(run *rundir.Run, violations []Violation) []Entry {
 	for i := range all {
 		all[i].Text = textfmt.Printable(all[i].Text)
 	}
-	slices.SortStableFunc(all, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(all, byTime)
 	return all
 }
 
@@ -75,8 +75,7 @@ func affected(f *history.Fault) []int {
 	for _, l := range links {
 		nodes = append(nodes, l.From, l.To)
 	}
-	slices.Sort(nodes)
-	return slices.DeleteFunc(slices.Compact(nodes), func(n int) bool { return n < 0 })
+	return slices.DeleteFunc(xslices.SortedSet(nodes), func(n int) bool { return n < 0 })
 }
 
 func stepEvents(h *history.History, v Violation) (all []Entry) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -163,9 +164,6 @@ func (l *logFile) cover(offsets []int64, width int64) (spans []span) {
 	return spans
 }
 
-func length(spans []span) (n int64) {
-	for _, s := range spans {
-		n += s.to - s.from
-	}
-	return n
+func length(spans []span) int64 {
+	return xslices.Sum(spans, func(s span) int64 { return s.to - s.from })
 }

@@ -10,15 +10,14 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // ParseTime reads a time on the history's clock: seconds as the report prints them, such as "3.2",
 // or a duration such as "-500ms" or "1m3s".
 func ParseTime(text string) (int64, error) {
 	text = strings.TrimSpace(text)
-	if number, ok := strings.CutSuffix(text, " s"); ok {
-		text = number
-	}
+	text = strings.TrimSuffix(text, " s")
 	if strings.Trim(text, "+-.0123456789") == "" {
 		text += "s"
 	}
@@ -37,8 +36,7 @@ func (t *Timeline) Nodes() (nodes []int) {
 	for _, l := range t.logs {
 		nodes = append(nodes, l.node)
 	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
+	return xslices.SortedSet(nodes)
 }
 
 // Roles returns the roles of the nodes, if the run recorded any.
@@ -63,23 +61,16 @@ func (t *Timeline) ParseNodes(names []string) (nodes []int, err error) {
 			return nil, unknownNode(name, all, roles)
 		}
 	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes), nil
+	return xslices.SortedSet(nodes), nil
 }
 
 func unknownNode(name string, all []int, roles []harness.Role) error {
-	var known []string
-	for _, n := range all {
-		known = append(known, "n"+strconv.Itoa(n))
-	}
+	known := xslices.Map(all, func(n int) string { return "n" + strconv.Itoa(n) })
 	if known == nil {
 		return fmt.Errorf("the run has no nodes, so it has no node %q", name)
 	}
 	has := textfmt.List(known)
-	var names []string
-	for _, r := range roles {
-		names = append(names, strconv.Quote(r.Name))
-	}
+	names := xslices.Map(roles, func(r harness.Role) string { return strconv.Quote(r.Name) })
 	if len(names) == 1 {
 		has += ", and the role " + names[0]
 	} else if names != nil {

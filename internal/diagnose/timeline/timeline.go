@@ -37,6 +37,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -205,11 +206,8 @@ func (t *Timeline) Close() {
 }
 
 // LogBytes returns the total size of the logs.
-func (t *Timeline) LogBytes() (n int64) {
-	for _, l := range t.logs {
-		n += l.size
-	}
-	return n
+func (t *Timeline) LogBytes() int64 {
+	return xslices.Sum(t.logs, func(l *logFile) int64 { return l.size })
 }
 
 // Entries returns the entries that pass a filter, in order of time. At equal times, events precede

@@ -54,11 +54,7 @@ func evidenceTimes(h *history.History, a *harness.Account, r *checkers.Result) (
 		return []int64{m.At}
 	}
 	for _, i := range Ops(h, r) {
-		if op := &h.Ops[i]; op.Return == history.Never {
-			times = append(times, op.Call)
-		} else {
-			times = append(times, op.Return)
-		}
+		times = append(times, LastEvent(&h.Ops[i]))
 	}
 	return times
 }

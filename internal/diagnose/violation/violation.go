@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Evidence is the kind of event that shows a violation.
@@ -45,10 +46,7 @@ func Locate(h *history.History, a *harness.Account, r *checkers.Result) Moment {
 	var m Moment
 	for _, i := range Ops(h, r) {
 		o := &h.Ops[i]
-		m.Evidence, m.At = Operations, max(m.At, o.Call)
-		if o.Return != history.Never {
-			m.At = max(m.At, o.Return)
-		}
+		m.Evidence, m.At = Operations, max(m.At, o.Call, LastEvent(o))
 		if o.Node >= 0 {
 			m.Nodes = append(m.Nodes, int(o.Node))
 		}
@@ -56,8 +54,7 @@ func Locate(h *history.History, a *harness.Account, r *checkers.Result) Moment {
 			m.Nodes = append(m.Nodes, server)
 		}
 	}
-	slices.Sort(m.Nodes)
-	m.Nodes = slices.Compact(m.Nodes)
+	m.Nodes = xslices.SortedSet(m.Nodes)
 	return m
 }
 
@@ -68,11 +65,15 @@ func Ops(h *history.History, r *checkers.Result) (ops []int) {
 	if len(named) == 0 {
 		named = r.Ops
 	}
-	for _, i := range named {
-		if i >= 0 && i < len(h.Ops) {
-			ops = append(ops, i)
-		}
-	}
+	ops = xslices.Filter(named, func(i int) bool { return i >= 0 && i < len(h.Ops) })
 	slices.SortFunc(ops, func(a, b int) int { return cmp.Or(cmp.Compare(h.Ops[a].Call, h.Ops[b].Call), a-b) })
 	return slices.Compact(ops)
+}
+
+// LastEvent returns when an operation returned, or when it was called if it never did.
+func LastEvent(o *history.Op) int64 {
+	if o.Return == history.Never {
+		return o.Call
+	}
+	return o.Return
 }

@@ -1,10 +1,9 @@
 package violation
 
 import (
-	"slices"
-
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // watched returns the nodes and the time of a forbidden log line, a broken invariant or a failed assertion.
@@ -24,9 +23,7 @@ func watched(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok 
 	case r.Claim == checkers.Invariants:
 		for _, x := range a.Invariants {
 			if c := x.Conflict; x.Name == r.Detail && c != nil {
-				nodes = []int{c.Earlier.Node, c.Later.Node}
-				slices.Sort(nodes)
-				return slices.Compact(nodes), c.Later.At, true
+				return xslices.SortedSet([]int{c.Earlier.Node, c.Later.Node}), c.Later.At, true
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -102,16 +103,9 @@ func (t *trial) judgeSuspended(out *Outcome, in checkers.Input, b checkers.Budge
 		if !out.Result(s.Claim).UntilExcepted {
 			continue
 		}
-		t.record.Claims = withClaim(t.record.Claims, s.Claim)
-		t.record.UntilExcepted = withClaim(t.record.UntilExcepted, s.Claim)
+		t.record.Claims = xslices.AppendNew(t.record.Claims, s.Claim)
+		t.record.UntilExcepted = xslices.AppendNew(t.record.UntilExcepted, s.Claim)
 		replaced := func(x results.Theory) bool { return x.Claim == s.Claim }
 		t.record.Theory = append(slices.DeleteFunc(slices.Clone(t.record.Theory), replaced), s.Theory)
 	}
-}
-
-func withClaim(claims []checkers.Claim, c checkers.Claim) []checkers.Claim {
-	if slices.Contains(claims, c) {
-		return claims
-	}
-	return append(slices.Clip(claims), c)
 }

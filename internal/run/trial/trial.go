@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/nemesis"
@@ -332,9 +333,7 @@ func (t *trial) described() *results.Test {
 func kinds(faults []harness.Episode) string {
 	var names []string
 	for _, e := range faults {
-		if k := e.Fault.Kind(); !slices.Contains(names, k) {
-			names = append(names, k)
-		}
+		names = xslices.AppendNew(names, e.Fault.Kind())
 	}
 	return strings.Join(names, ",")
 }

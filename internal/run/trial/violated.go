@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // violated returns harness.Options.Violated, for the promises that a part of a history can break. It is
@@ -52,13 +53,8 @@ func (t *trial) failed(w harness.World) func(*history.History, [][]harness.Repli
 		// The results are those that would remain if every wait were cut short.
 		account := &harness.Account{CutShort: harness.WaitRecovery}
 		in := checkers.Input{History: h, FinalReads: reads, Account: account, Settled: -1}
-		broken := 0
-		for _, r := range checkers.Check(in, safety, budget, t.opts.Judge) {
-			if r.Verdict == checkers.Broken && !r.Informational {
-				broken++
-			}
-		}
-		return broken >= needed
+		broken := func(r checkers.Result) bool { return r.Verdict == checkers.Broken && !r.Informational }
+		return xslices.Count(checkers.Check(in, safety, budget, t.opts.Judge), broken) >= needed
 	}
 }
 
