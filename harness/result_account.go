@@ -80,6 +80,8 @@ type Account struct {
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
 	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
+	// ValueForms means that the clients have stored values in the forms that the workload asked for, such as binary.
+	ValueForms bool `json:"value_forms,omitempty"`
 	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
 	ClientWarning string `json:"client_warning,omitempty"`
 	// WholeContexts reports that each delete of siblings had the whole context of its client's last read. A [System]

@@ -27,6 +27,8 @@ type clients struct {
 	inFlight int
 	invoked  uint64
 	buf      []Completion
+
+	heedForms bool // see Account.ValueForms
 }
 
 // slot is the state of one worker.

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // invoke records an operation and hands it to its worker.
@@ -61,6 +62,10 @@ func (cs *clients) complete(c *Completion) error {
 	s.inFlight = false
 	cs.inFlight--
 	cs.conns.endTranscript(s)
+	if s.op.F == history.Write && s.op.Out == valueform.Receipt && valueform.InForm(cs.keys()[s.op.Key]) {
+		cs.heedForms = true
+		s.op.Out = history.Nil
+	}
 	s.sent.Out = s.op.Out
 	if node, known := s.op.Server(); known {
 		s.sent.ServedBy(node)

@@ -48,7 +48,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Rejoins:       m.ready.all(),
 		Interrupted:   interrupted || m.stopping.stopped,
 		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
-		ClientWarning: m.clientWarning(),
+		ClientWarning: m.clientWarning(), ValueForms: m.clients.heedForms,
 		WholeContexts: m.wholeContexts(),
 		InspectError:  m.inspectError,
 		Aborted:       m.stopping.aborted,

@@ -115,7 +115,7 @@ func text(r *clientv3.GetResponse) string {
 	if r == nil || len(r.Kvs) == 0 {
 		return ""
 	}
-	return unpad(r.Kvs[0].Value)
+	return cmp.Or(unpad(r.Kvs[0].Value), kv.EmptyValue)
 }
 
 // pad returns a value as it is stored: followed by spaces up to the option value-size.

@@ -136,6 +136,9 @@ func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 		}
 		return harness.Definite(err)
 	case history.Write:
+		if valueform.InForm(key) {
+			op.Out = valueform.Receipt
+		}
 		return c.Put(ctx, key, encode(ctx, key, op.Arg))
 	case history.Delete:
 		return c.Delete(ctx, key)

@@ -55,6 +55,10 @@ func whyNotIntact(r *Result) string {
 	}
 
 	run := r.Outcome.Run
+	if !run.Account.ValueForms {
+		return "the client stores only numbers (one from package kv does not)"
+	}
+
 	balance := 0 // of the acknowledged writes over the others
 	for _, op := range run.History.Ops {
 		unusual := op.F == history.Write && (op.Arg == 0 || r.Spec.Values != string(valueform.Empty))

@@ -27,10 +27,16 @@ func TestOnlyIntactFormsAreUsed(t *testing.T) {
 		"absent reads as empty": {[]history.Op{written, read(0)}, 7, "changes them"},
 	} {
 		run := &harness.Result{
+			Account: &harness.Account{ValueForms: true},
 			History: &history.History{Ops: c.ops}, Replicas: [][]harness.Replica{{{Present: true, Value: c.replica}}},
 		}
 		r := &Result{Outcome: &trial.Outcome{Run: run}}
 		r.Spec.Values = "empty"
 		require.Regexp(t, c.want, whyNotIntact(r), name)
 	}
+}
+
+func TestClientThatIgnoresFormsTestsNone(t *testing.T) {
+	run := &harness.Result{Account: new(harness.Account), History: new(history.History)}
+	require.Contains(t, whyNotIntact(&Result{Outcome: &trial.Outcome{Run: run}}), "only numbers")
 }

@@ -29,6 +29,10 @@ var names = []string{string(Empty), string(Control), string(Binary)}
 // EmptyText is what drivers return for an empty value.
 const EmptyText = `""`
 
+// Receipt is the output of a write by a client that heeds the form of its key. Other clients store plain numbers, which
+// would pass any test of forms. The runner notes the receipt, and removes it from the history.
+const Receipt = -1
+
 // allBytes has each byte once, in ascending order.
 var allBytes = func() string {
 	all := make([]byte, 256)
@@ -54,6 +58,9 @@ func (f Form) Suffix() string { return "-as-" + string(f) }
 
 // Has reports whether a key has the form.
 func (f Form) Has(key string) bool { return strings.HasSuffix(key, f.Suffix()) }
+
+// InForm reports whether a key has some form.
+func InForm(key string) bool { return Empty.Has(key) || Prefix(key) != "" }
 
 // Prefix returns what is stored before each number of a key.
 func Prefix(key string) string {
