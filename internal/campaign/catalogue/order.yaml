@@ -71,6 +71,7 @@ first:
   - interrupted-changes
   - crash-after-changes
   - unsynced-action
+  - interrupted-stops
 
 # The scenarios that only later rounds have time for.
 later:

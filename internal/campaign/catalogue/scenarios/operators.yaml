@@ -281,3 +281,16 @@
     - briefly power:all or kill:all # before a write can sync what the shutdown has left unsynced
     - await read-back
   load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}
+
+- name: interrupted-stops
+  doc: The nodes are killed in the middle of a graceful stop, at about its first sync and a few syncs later.
+  exposes: everything
+  worlds: [program] # In real time the signal may not have arrived by then.
+  steps:
+    - await 20-writes
+    - briefly kill:stop:all:grace=1ms
+    - await read-back
+    - await 20-writes
+    - briefly kill:stop:all:grace=3ms
+    - await read-back
+  load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}

@@ -155,5 +155,5 @@ func TestDefaultTestFindsMostUnseenBugs(t *testing.T) {
 			found++
 		}
 	}
-	require.GreaterOrEqual(t, found, 8)
+	require.GreaterOrEqual(t, found, 9)
 }
