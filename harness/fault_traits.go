@@ -44,7 +44,8 @@ const (
 	// Operations in the second after it is healed count as having run under it.
 	Brief
 	// NotHunted means that a hunt uses the fault only if it is named: few systems claim to survive
-	// it, or it seldom has an effect.
+	// it, or it seldom has an effect. Hunts of simulated programs ignore this trait, as do those of
+	// state machines for disk errors.
 	NotHunted
 
 	// Operates means that the fault performs an operator's [Action].

@@ -7,8 +7,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// builtInKinds lists the faults of this package; see docs/how-to/extend.md. Add a new one at the end of
-// its list, because the order determines what a seed draws.
+// builtInKinds lists the faults of this package; see docs/how-to/extend.md. Add a new kind or variant after
+// the existing ones, because the order determines what a seed draws.
 var builtInKinds = []Kind{
 	partitionKind,
 	killKind,

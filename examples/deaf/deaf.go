@@ -1,4 +1,4 @@
-// Package deaf is a kind of fault that assay does not have: one node hears none of the
+// Package deaf adds a kind of fault, a simple form of partition:deaf: one node hears none of the
 // others, and they hear it. A program or a test that imports it can name it in --nemesis,
 // draw it from a seed, store it and replay it. This file is all that it takes.
 // This package is outside assay's supported API.

@@ -16,7 +16,7 @@ import (
 // the run may go on could explain what was seen. It remembers only what the
 // future can still depend on, so a history may be longer than memory.
 //
-// What it decides is what the zones and the chains decide (zone.go, chain.go),
+// What it decides is what the zones and the chains of package linear decide,
 // put in another way. A chain is a value with its reads, and what
 // compare-and-sets made of it. Let f be the least end and s the greatest call
 // in it. A chain with f before another one's s must come before that one. The

@@ -10,7 +10,7 @@ import (
 // A write of unknown outcome may be read at any time later, so a stream has to
 // remember each one. If those are too many, the history is read for the writes
 // of unknown outcome whose values nobody sees anywhere in it: they forbid
-// nothing (see zone.go) and need not be remembered. What that takes is a bit for
+// nothing (see ../linear/zone.go) and need not be remembered. What that takes is a bit for
 // each, and a table of values, which is made for a part of the values at a time.
 
 // bits is a set of small numbers.
