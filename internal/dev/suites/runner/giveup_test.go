@@ -51,7 +51,7 @@ func TestOnlyAFailedRunStopsWaitingForANode(t *testing.T) {
 		out, err := harness.Run(t.Context(), test, w,
 			harness.Options{Violated: func(*history.History) bool { return c.violated }})
 		require.NoError(t, errors.Join(err, w.Close(t.Context())))
-		require.Contains(t, strings.Join(out.Warnings, "\n"), want)
+		require.Contains(t, strings.Join(out.Account.Warnings, "\n"), want)
 		require.Equal(t, c.crashes || c.violated, time.Duration(out.History.End()) < test.StartTimeout, want)
 	}
 }

@@ -55,7 +55,7 @@ func TestOnlyLastingRejectionsEndARun(t *testing.T) {
 			require.NoError(t, err, name)
 			require.Equal(t, c.ends, out.Stopped, name)
 			require.Equal(t, c.ends, strings.HasSuffix(out.Account.EndedEarly, ": the reply"), name)
-			require.Equal(t, c.warns, strings.Contains(strings.Join(out.Warnings, ""), "without any fault"), name)
+			require.Equal(t, c.warns, strings.Contains(strings.Join(out.Account.Warnings, ""), "without any fault"), name)
 		})
 	}
 }
