@@ -1,26 +1,34 @@
 package defaults
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
-// A test of package gotest cannot load a subject file: every module that uses assay would then need the checksums of
-// all drivers.
+// The tests of the packages gotest and nightly cannot load a subject file: every module that uses assay would then need
+// the checksums of all drivers.
+const withoutSnapshots = "testdata/coverage/assay.yaml"
+
 func TestDetailsNameTheCodeThatNeverRan(t *testing.T) {
 	testsize.Long(t)
 	dir := t.TempDir()
 	output := func(flags ...string) string {
 		flags = append(flags, "-test.v", "-test.run=^TestOtherStore$", "-assay.nemesis=pause", "-assay.runs=1", "-assay.out="+dir)
 		child := exec.CommandContext(t.Context(), os.Args[0], flags...)
-		child.Env = append(os.Environ(), childEnv+"=../../../campaign/coverage/testdata/assay.yaml")
+		child.Env = append(os.Environ(), childEnv+"="+withoutSnapshots)
 		text, err := child.CombinedOutput()
 		require.NoError(t, err, string(text))
 		return string(text)
@@ -41,4 +49,27 @@ func TestDetailsNameTheCodeThatNeverRan(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, profiles, 1)
 	require.Contains(t, detailed, "-html="+profiles[0])
+}
+
+func TestNightlyRunNamesWhatWasNotReached(t *testing.T) {
+	testsize.Long(t)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	stopAfterARun := func(_ float64, on string) {
+		if strings.HasPrefix(on, experiment.Program) {
+			stop()
+		}
+	}
+
+	s, err := nightly.Run(ctx, nightly.Config{
+		Subject: subjectfile.Must(t, withoutSnapshots), Settings: []string{"default"}, Worlds: []string{experiment.Program},
+		Dir: t.TempDir(), Date: "2026-12-01", Budget: time.Hour, DockerDuration: time.Minute, Progress: stopAfterARun,
+	})
+	require.NotNil(t, s, err)
+	require.Contains(t, s.Skipped, "`took a snapshot`, because no node logged a matching line (log-expect)")
+	require.Contains(t, s.Notes, "Never ran in local code, largest first: `snapshot`.")
+
+	profile, err := os.ReadFile(filepath.Join(s.Path, "coverage.out"))
+	require.NoError(t, err)
+	require.Contains(t, string(profile), "server/main.go:")
 }

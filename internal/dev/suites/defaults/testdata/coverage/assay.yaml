@@ -1,4 +1,4 @@
-# The tests of gotest and nightly use this store, which never takes a snapshot.
+# This store never takes a snapshot.
 name: kv
 driver: http
 roles:
