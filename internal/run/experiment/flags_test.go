@@ -21,7 +21,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"setting": "abd", "seed": "4", "nemesis": "pause", "duration": "1s", "nodes": "4", "workload": "counter", "n": "3", "r": "1", "w": "5",
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",
 		"reads": "0.8", "write-once": "0", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
-		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
+		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16", "values": "binary",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
 		"log-never": "panic", "log-expect": "elected", "burst": "5", "checker": "assay", "quiet-checks": "true",
 		"stop-on": "linearizable", "brief": "true", "cold-keys": "true", "zones": "east,west,rtt=2ms",

@@ -285,7 +285,8 @@
 - name: interrupted-stops
   doc: The nodes are killed in the middle of a graceful stop, at about its first sync and a few syncs later.
   exposes: everything
-  worlds: [program] # In real time the signal may not have arrived by then.
+  worlds: [program, real-time]
+  optional: true
   steps:
     - await 20-writes
     - briefly kill:stop:all:grace=1ms
@@ -294,3 +295,9 @@
     - briefly kill:stop:all:grace=3ms
     - await read-back
   load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}
+  in:
+    real-time: # A real process may not even have received the signal after a millisecond.
+      steps:
+        - await 20-writes
+        - briefly kill:stop:all:grace=30ms
+        - await read-back

@@ -127,7 +127,7 @@ func TestOtherDesignsPass(t *testing.T) {
 	for _, store := range testsize.Pick(stores[:1], stores) {
 		broken, output := goTest(t, "TestOtherStore", childEnv+"="+store)
 		require.Empty(t, broken, output)
-		require.NotRegexp(t, "action:|values", output, "nothing that is declared may be left untested")
+		require.NotRegexp(t, "Not tested: .*(action:|values)", output, "nothing that is declared may be left untested")
 	}
 }
 
