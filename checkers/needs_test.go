@@ -105,3 +105,22 @@ func TestASampledRunNeedsOneVerifiedFault(t *testing.T) {
 	in.History.Faults[0].Effect.OK = false
 	require.Equal(t, []Cause{verdict.UnverifiedFaults}, Judge(in, nil, Budget{}, opts)[0].Causes)
 }
+
+func TestOptionalActionsExcuseNothingElse(t *testing.T) {
+	judge := func(in Input, optional bool, kinds ...string) Result {
+		opts := JudgeOptions{Tested: TestedOptions{FaultKinds: kinds, OptionalActions: optional}}
+		return Judge(in, nil, Budget{}, opts)[0]
+	}
+
+	in := accounted()
+	r := judge(in, true, "kill", "action")
+	require.Equal(t, Held, r.Verdict, r.Reason)
+	require.Equal(t, []string{"action"}, r.Unverified)
+
+	require.Equal(t, Unknown, judge(in, false, "kill", "action").Verdict)
+	require.Equal(t, Unknown, judge(in, true, "kill", "link").Verdict)
+	require.Equal(t, Unknown, judge(in, true, "kill", "action:compact").Verdict, "it was requested by name")
+
+	in.History.Faults, in.Account.Planned = nil, nil
+	require.Equal(t, Unknown, judge(in, true, "action").Verdict, "the run has no other fault")
+}

@@ -45,11 +45,13 @@ func (t *Timing) parseStep(word string) (ok bool, err error) {
 		err = validateConditions(conditionsOf(cmp.Or(value, " ")))
 	case word == "patient":
 		t.Patient = true
+	case word == "optional":
+		t.Optional = true
 	case key == "rounds":
 		t.Rounds, _ = strconv.Atoi(value) // the range excludes 0
 		err = rangecheck.Range[int]{Field: key, Least: 1, Most: mostRounds}.Check(t.Rounds)
 	case hasValue && key != "after" && t.fixed():
-		err = textfmt.Unknown("word of a step", word, []string{"first=", "until=", "then=", "rounds=", "patient"})
+		err = textfmt.Unknown("word of a step", word, []string{"first=", "until=", "then=", "rounds=", "patient", "optional"})
 	default:
 		return false, nil
 	}
@@ -74,6 +76,9 @@ func (t Timing) stepSuffix() (text string) {
 	}
 	if t.Patient {
 		text += "@patient"
+	}
+	if t.Optional {
+		text += "@optional"
 	}
 	return text
 }
@@ -214,7 +219,7 @@ func (d stepDraw) episode(s Spec, cast, lead int) (e harness.Episode, err error)
 	if err != nil {
 		return e, err
 	}
-	if e.Aim != nil && s.Kind == harness.ActionKind {
+	if e.Aim != nil && s.When.Optional {
 		e.Aim.Optional = true
 	}
 	e.Traits, e.Waits = traitsOf(e.Fault), s.Limit.caps()

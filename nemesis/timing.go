@@ -33,6 +33,8 @@ type Timing struct {
 	// Rounds repeats all steps of the list, and Patient is [harness.Waits.Patient].
 	Rounds  int
 	Patient bool
+	// Optional skips a step if no node is in the state of its target; see [harness.Aim.Optional].
+	Optional bool
 }
 
 const (

@@ -12,8 +12,11 @@ import (
 // EmptyValue is what [Store.Get] returns for a key whose value is empty, since "" means that the key is absent.
 const EmptyValue = valueform.EmptyText
 
-// encode returns what a write stores. The number comes last, so that a truncated value is garbled.
+// encode returns what a write stores. In a form, the number comes last, so that a truncated value is garbled.
 func encode(ctx context.Context, key string, number history.Value) string {
+	if !valueform.InForm(key) {
+		return harness.OpOptionsOf(ctx).Pad(number.String())
+	}
 	if number == 0 && valueform.Empty.Has(key) {
 		return ""
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestChangedValuesAreGarbled(t *testing.T) {
 	large := harness.WithOpOptions(t.Context(), harness.OpOptions{Size: 1000})
-	for _, key := range []string{"r0", "r0-as-empty", "r0-as-control", "r0-as-binary"} {
+	for _, key := range []string{"r0-as-padded", "r0-as-empty", "r0-as-control", "r0-as-binary"} {
 		stored := encode(large, key, 12)
 		require.Len(t, stored, 1000)
 
@@ -32,4 +32,9 @@ func TestOnlyItsOwnKeysHaveTheEmptyValue(t *testing.T) {
 	require.Equal(t, "0", encode(t.Context(), "r0", 0))
 	_, err := number(valueform.Plain("r0", EmptyValue))
 	require.ErrorIs(t, err, harness.ErrGarbled)
+}
+
+func TestPlainKeysArePaddedAtTheEnd(t *testing.T) {
+	large := harness.WithOpOptions(t.Context(), harness.OpOptions{Size: 5})
+	require.Equal(t, "12   ", encode(large, "r0", 12))
 }

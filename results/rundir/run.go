@@ -199,6 +199,8 @@ type Test struct {
 	Small bool `json:"small,omitempty"`
 	// RejectMasked is set for a run that is the only evidence about its faults; see checkers.TestedOptions.
 	RejectMasked bool `json:"reject_masked,omitempty"`
+	// OptionalActions is set for a run that counts even if none of its actions was possible.
+	OptionalActions bool `json:"optional_actions,omitempty"`
 	// Started is the wall-clock time at which the run began.
 	Started time.Time `json:"started,omitzero"`
 	Assay   Build     `json:"assay,omitzero"`

@@ -278,7 +278,7 @@ func (p *plan) take(f *history.Fault) (asked harness.PlannedFault, known bool) {
 }
 
 // missing says which kinds the run cannot rest on, and why.
-func (i *injected) missing(sampled bool) []string {
+func (i *injected) missing(opts TestedOptions) []string {
 	var why []string
 	if i.outside != "" {
 		why = append(why, i.outside)
@@ -287,18 +287,24 @@ func (i *injected) missing(sampled bool) []string {
 	if n := len(i.missed); 2*n > i.all {
 		why = append(why, fmt.Sprintf("clients skipped nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))
 	}
-	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.anyProved() }) {
+
+	anyProved := slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.anyProved() })
+	if opts.Sampled && anyProved {
 		return why
 	}
+
 	for n := range i.kinds {
 		k := &i.kinds[n]
-		switch {
-		case k.mostlyProved():
-		case k.asked == 1, k.partial:
-			why = append(why, k.why)
-		default:
-			why = append(why, fmt.Sprintf("only %d of %s were verified, first %s", k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why))
+		if k.mostlyProved() || (opts.OptionalActions && anyProved && k.kind == harness.ActionKind) {
+			continue
 		}
+
+		reason := k.why
+		if k.asked > 1 && !k.partial {
+			reason = fmt.Sprintf("only %d of %s were verified, first %s",
+				k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why)
+		}
+		why = append(why, reason)
 	}
 	return why
 }

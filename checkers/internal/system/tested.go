@@ -44,6 +44,9 @@ type TestedOptions struct {
 	// RejectMasked makes the run unknown if other faults masked every fault of some kind. Otherwise the caller has to
 	// track [verdict.Result.Masked] across its runs.
 	RejectMasked bool
+	// OptionalActions lets the run rest on its other faults if the system refused its actions, or if no node was in
+	// their state. The caller has to track [verdict.Result.Unverified] across its runs.
+	OptionalActions bool
 	// Interval is the mean time between calls where the load is slowest, as between bursts. If it is
 	// zero, the mean of the whole history is used.
 	Interval time.Duration
@@ -96,7 +99,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		} else {
 			note(verdict.IncompleteRun, absent(in), cutShort(in), missedStep(in, opts))
 			note(verdict.NoConcurrency, alone(in, opts))
-			note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts), masks)
+			note(verdict.UnverifiedFaults, faults.missing(opts), tooFewFaults(h, opts), masks)
 			note(verdict.TooFewOperations, tooFewOps(h, opts))
 			note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
 		}

@@ -81,6 +81,7 @@ func Classify(e Ending) Run {
 	}
 
 	r.Verified, r.Unverified = e.faults(tested.Unverified)
+	r.basis = tested.Reason
 	if len(tested.Masked) > 0 {
 		unmasked, _ := e.faults(slices.Concat(tested.Unverified, tested.Masked))
 		r.Masked = xslices.Without(r.Verified, unmasked...)
@@ -135,11 +136,17 @@ func (e *Ending) faults(rejected []string) (verified, unverified []string) {
 		name := FaultName(f)
 		if slices.Contains(verified, f.Told().String()) && !slices.Contains(rejected, entryName(f)) {
 			verified = union(verified, name)
-		} else {
+		} else if name != harness.ActionKind || !actionsSkipped(planned) {
 			unverified = union(unverified, name, f.Kind)
 		}
 	}
 	return verified, xslices.Without(unverified, verified...)
+}
+
+// actionsSkipped reports whether a run has tried no action, because no node was ever in the state of a drawn one.
+func actionsSkipped(planned []harness.PlannedFault) bool {
+	actions := xslices.Filter(planned, func(p harness.PlannedFault) bool { return p.Kind == harness.ActionKind })
+	return actions != nil && !slices.ContainsFunc(actions, func(p harness.PlannedFault) bool { return p.ID != nil || !p.Idle })
 }
 
 func tookEffect(p *harness.PlannedFault, h *history.History) bool {

@@ -136,7 +136,7 @@ func (l *Ledger) Add(r Run) {
 			continue
 		}
 		for _, fault := range r.Unverified {
-			missed := Answer{Verdict: checkers.Unknown, Reason: "the fault did not take effect"}
+			missed := Answer{Verdict: checkers.Unknown, Reason: cmp.Or(r.basis, "the fault did not take effect")}
 			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(missed, fault))
 		}
 	}

@@ -26,6 +26,8 @@ type Run struct {
 	Answers []Answer
 	// Verified are the faults that took effect, and Unverified the others that were requested.
 	Verified, Unverified []string
+	// basis is what checkers.Tested says about the run, which includes why a fault was not verified.
+	basis string
 	// Masked are those of Verified that other faults left no chance to break a claim.
 	Masked []string
 	// SitesUnreached means that the run had faults at sites, and that the nodes passed none of those sites in time.

@@ -57,7 +57,8 @@ func (r *Request) expectDeclared(l *ledger.Ledger, run *Run) {
 	faults, _ := run.Spec.FaultList() // The run is valid.
 	for _, f := range faults {
 		if f.Kind == harness.ActionKind || f.Reconfigures() {
-			l.Plan(ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)), ledger.Plan{Obstacle: "it failed in every run, or no node was in the state of its target"})
+			l.Plan(ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)),
+				ledger.Plan{Obstacle: "it failed in every run, or no node was in the state of its target"})
 		}
 	}
 }

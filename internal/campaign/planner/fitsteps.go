@@ -170,6 +170,11 @@ func (c *chooser) compile(steps []catalogue.Step) error {
 		list[0].When.Patient = !slices.ContainsFunc(list, func(f nemesis.Spec) bool { return f.Traits().Any(harness.AtSite) })
 		s.Recovery = max(s.Recovery, c.run.Spec.Recovery) // At a low rate, every client needs time to be served again.
 	}
+	if slices.ContainsFunc(e.Steps, func(s catalogue.Step) bool { return s.PerAction != nil }) {
+		for i, f := range list { // Such a scenario does not know which action leads to the state that another one needs.
+			list[i].When.Optional = f.Kind == harness.ActionKind
+		}
+	}
 	s.Nemesis = nemesis.List(list)
 
 	_, err := s.Resolve()

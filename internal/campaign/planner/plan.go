@@ -2,8 +2,10 @@ package planner
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
@@ -109,6 +111,9 @@ func (p *Plan) ordinaryRun(s experiment.Spec) Run {
 	if !p.pins("deletes") {
 		s = WithDeletesFor(s, countedClaims(new(p.promises(s))))
 	}
+
+	// A store may refuse an action while a peer is down. The aimed runs perform each one without other faults.
+	s.OptionalActions = p.DefaultFaults != "" && strings.Contains(s.Nemesis, harness.ActionKind)
 
 	run := Run{Spec: s, Priority: Needed, series: p.Series}
 	run.series.Scope = p.scope()

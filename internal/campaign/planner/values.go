@@ -97,8 +97,5 @@ func affordableLargeValues(s *experiment.Spec) int {
 // maxValueSize returns the size limit that a subject declares, or 0.
 func maxValueSize(s *experiment.Spec) int {
 	d, _ := s.Deployed() // An invalid spec is rejected later.
-	if limited, ok := d.System.(harness.SizeLimited); ok {
-		return limited.MaxValueSize()
-	}
-	return 0
+	return experiment.MaxValueSize(d.System)
 }

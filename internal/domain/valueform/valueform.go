@@ -22,9 +22,11 @@ const (
 	Control Form = "control"
 	// Binary stores each of the 256 bytes before each number, which is not valid UTF-8.
 	Binary Form = "binary"
+	// Padded stores the padding of a large value before its number, so that a truncated value is garbled.
+	Padded Form = "padded"
 )
 
-var names = []string{string(Empty), string(Control), string(Binary)}
+var names = []string{string(Empty), string(Control), string(Binary), string(Padded)}
 
 // EmptyText is what drivers return for an empty value.
 const EmptyText = `""`
@@ -60,7 +62,7 @@ func (f Form) Suffix() string { return "-as-" + string(f) }
 func (f Form) Has(key string) bool { return strings.HasSuffix(key, f.Suffix()) }
 
 // InForm reports whether a key has some form.
-func InForm(key string) bool { return Empty.Has(key) || Prefix(key) != "" }
+func InForm(key string) bool { return Empty.Has(key) || Padded.Has(key) || Prefix(key) != "" }
 
 // Prefix returns what is stored before each number of a key.
 func Prefix(key string) string {

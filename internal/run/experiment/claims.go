@@ -183,6 +183,7 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 	}
 	o.Tested.FaultKinds, o.Tested.Sampled = make([]string, len(r.faults)), s.Sampled
 	o.Tested.RejectMasked = s.RejectMasked && !s.Sampled && !s.InSeries
+	o.Tested.OptionalActions = s.OptionalActions && !o.Tested.RejectMasked
 	for i, f := range r.faults {
 		o.Tested.FaultKinds[i] = f.Told().String()
 	}

@@ -341,7 +341,8 @@ func (r *Run) harnessTest() (harness.Test, error) {
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}
-	t.Large, t.Modes = harness.LargeValues{Count: s.LargeValues, Limit: r.maxValueSize()}, s.Subject.Modes(s.With)
+	t.Large = harness.LargeValues{Count: s.LargeValues, Limit: MaxValueSize(r.deployed.System)}
+	t.Modes = s.Subject.Modes(s.With)
 	if s.QuietChecks {
 		counts := func(c checkers.Claim) bool {
 			return slices.Contains(r.claims, c) && !slices.Contains(r.informational, c)

@@ -74,7 +74,7 @@ func (s *Spec) parameters() []parameter {
 		{"large-values", Tuning, 11, number(&s.LargeValues, 0, 100, ""),
 			"writes whose values approach the size limit that the subject declares"},
 		{"values", Tuning, 17, plain(&s.Values),
-			"`list` of unusual forms in which registers are stored: empty (shown as 0), control, binary"},
+			"`list` of unusual forms in which registers are stored: empty (shown as 0), control, binary, padded"},
 		{"move-every", Tuning, 10, number(&s.MoveEvery, 0, 1_000_000, "0: never"),
 			"operations after which a client moves to the next node; 0: never"},
 		{"with", Tuning, 1, plain(&s.With), "`list` of variations, and of options as name=value; see help settings"},

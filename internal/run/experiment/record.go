@@ -22,6 +22,7 @@ func (r *Run) record(test *harness.Test) results.Test {
 	t.SubjectFile, t.Emulated = r.spec.Subject.File, r.emulation()
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, r.Claims()
 	t.RejectMasked = r.spec.RejectMasked
+	t.OptionalActions = r.spec.OptionalActions
 	t.DefaultQuorums = r.setting.Quorums != "" && r.hasDefaultQuorums()
 	return t
 }
@@ -74,6 +75,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	s.stored = true
 	s.RejectMasked = t.RejectMasked
+	s.OptionalActions = t.OptionalActions
 	s.unpaced = !t.PaceStuck && s.needsPacing()
 	s.shortWaits = !t.FullWaits && Simulated(t.World)
 	s.failovers = newFailoverLog()

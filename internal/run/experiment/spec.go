@@ -42,6 +42,8 @@ type Spec struct {
 	InSeries bool
 	// RejectMasked marks a run that is the only evidence about its faults; see checkers.TestedOptions.
 	RejectMasked bool
+	// OptionalActions marks a run whose actions come from a default list of faults; see checkers.TestedOptions.
+	OptionalActions bool
 	// CountSites gives real nodes the disks that record harness.Account.Sites, even if no fault needs them.
 	CountSites bool
 	// Cutoff ends the faults or the load early. It is not stored, so such a run cannot be saved.

@@ -150,9 +150,9 @@ func (s *Spec) KeyNumber(name string) int {
 // largestValue bounds the memory that --large-values needs.
 const largestValue = 1 << 30
 
-// maxValueSize returns the size limit that the system declares, or 0.
-func (d *deployment) maxValueSize() int {
-	if s, ok := d.deployed.System.(harness.SizeLimited); ok {
+// MaxValueSize returns the size limit that a system declares, or 0.
+func MaxValueSize(system harness.System) int {
+	if s, ok := system.(harness.SizeLimited); ok {
 		return s.MaxValueSize()
 	}
 	return 0
@@ -181,12 +181,12 @@ func (d *deployment) checkLoad() error {
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
 		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, "+
 			"or use the workload cas-register", w.Name)
-	case s.LargeValues > 0 && d.maxValueSize() <= 0:
+	case s.LargeValues > 0 && MaxValueSize(d.deployed.System) <= 0:
 		return errors.New("--large-values needs a size limit: declare max-value-size in the subject file, " +
 			"or give the System the method MaxValueSize")
-	case s.LargeValues > 0 && d.maxValueSize() > largestValue:
+	case s.LargeValues > 0 && MaxValueSize(d.deployed.System) > largestValue:
 		return fmt.Errorf("--large-values supports %d bytes, but the subject declares %d: lower that limit",
-			largestValue, d.maxValueSize())
+			largestValue, MaxValueSize(d.deployed.System))
 	case s.LargeValues > 0 && w.Name != "register":
 		return fmt.Errorf("workload %s cannot pad its values: omit --large-values, or use the workload register", w.Name)
 	case s.Values != "" && w.Name != "register":

@@ -82,7 +82,7 @@
     - await agreed
     - briefly kill:all or power:all
     - await read-back
-  load: {rate: 20, keys: 200, reads: 0.1, large-values: 40}
+  load: {rate: 20, keys: 200, reads: 0.1, large-values: 40, values: padded}
   needs: [large-values]
 
 - <<: *unusual-values

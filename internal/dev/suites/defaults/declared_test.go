@@ -1,6 +1,8 @@
 package defaults
 
 import (
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -110,7 +112,7 @@ func TestChosenQuorumsStay(t *testing.T) {
 func TestActionIsSkippedWithoutANodeInItsState(t *testing.T) {
 	testsize.Long(t)
 	s := specOf(t, ring)
-	s.Nemesis = "action:join@0s-2ms@then=serving,action:decommission@4ms-6ms,action:join@1s-1.1s"
+	s.Nemesis = "action:join@0s-2ms@then=serving@optional,action:decommission@4ms-6ms,action:join@1s-1.1s"
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
 	require.Equal(t, checkers.Held, out.Verdict, "%+v", out.Results)
@@ -119,6 +121,25 @@ func TestActionIsSkippedWithoutANodeInItsState(t *testing.T) {
 	require.Equal(t, 0, slices.IndexFunc(out.Run.Account.Planned, skipped))
 	require.Len(t, out.Run.History.Faults, 2)
 	require.Less(t, out.Run.History.Faults[0].Start, int64(2*s.Before), "the first step must not wait")
+}
+
+func TestActionsThatNeverSucceed(t *testing.T) {
+	testsize.Long(t)
+	run := func(file string) (string, error) {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^TestOtherStore$", "-assay.details",
+			"-assay.out="+t.TempDir())
+		child.Env = append(os.Environ(), childEnv+"=testdata/coverage/"+file)
+		text, err := child.CombinedOutput()
+		return strings.Join(strings.Fields(string(text)), " "), err
+	}
+
+	output, err := run("impossible-action.yaml")
+	require.NoError(t, err, output)
+	require.Regexp(t, "Not tested: .*snapshot", output)
+
+	output, err = run("misspelled-action.yaml")
+	require.Error(t, err, output)
+	require.Regexp(t, "Undecided: .*action.*snapshot on n0 failed.*404", output)
 }
 
 func TestOtherDesignsPass(t *testing.T) {
