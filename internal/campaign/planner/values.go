@@ -87,7 +87,7 @@ func (a *fitter) intactForms() string {
 }
 
 // largeBytes bounds the large values of an aimed run, because simulating a server's copies of them is slow.
-const largeBytes = 4 << 20
+const largeBytes = 6 << 20
 
 // affordableLargeValues reduces the number of large values of a run. It keeps a few, however large they are.
 func affordableLargeValues(s *experiment.Spec) int {

@@ -76,13 +76,14 @@
   name: large-values
   doc: Values approach the declared limit while a node is away, and it then has to catch up.
   steps:
-    - inject kill:part=right or partition:one:part=right or none
+    # Only one node is away, so that the others accept every write.
+    - inject kill:state=follower or partition:one or kill:part=right or none
     - sleep 4s
     - heal
     - await agreed
     - briefly kill:all or power:all
     - await read-back
-  load: {rate: 20, keys: 200, reads: 0.1, large-values: 40, values: padded}
+  load: {rate: 20, keys: 200, reads: 0.1, large-values: 64, values: padded}
   needs: [large-values]
 
 - <<: *unusual-values

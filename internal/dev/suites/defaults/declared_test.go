@@ -76,7 +76,7 @@ func TestOptionsTakeTheirExtremes(t *testing.T) {
 
 func TestLargeValuesAreBounded(t *testing.T) {
 	runs, _ := firstRound(specOf(t, inSync))
-	require.Equal(t, 32, runs["large-values"].Spec.LargeValues, "4 MiB in all")
+	require.Equal(t, 48, runs["large-values"].Spec.LargeValues, "6 MiB in all")
 }
 
 func TestSmallestQuorumsStayWithinTheRules(t *testing.T) {
