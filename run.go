@@ -24,6 +24,10 @@ func Main(subjects ...*Subject) {
 // Ordinary runs have faults at random times. Aimed runs, of which -short omits most, also attack each promise
 // with the loads and faults that expose known classes of bug; see docs/how-to/go-tests.md.
 //
+// A server gets most of the load of an ordinary run in bursts around each fault, unless the test chooses its faults
+// or its rate, or expects a violation. The rate is higher if a claim of durability is not promised under kill, because
+// such a store may buffer its writes.
+//
 // These flags of go test apply to every such test: -assay.seed, -assay.runs, -assay.for,
 // -assay.jobs, -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
 // -assay.checker, -assay.recover-within, -assay.start-timeout, -assay.twice, -assay.details and -assay.out.

@@ -91,10 +91,85 @@ func (s session) run(b block) string {
 			if omit := b.option("omit"); omit != "" {
 				out = regexp.MustCompile(omit).ReplaceAllString(out, "…\n")
 			}
+			if show := b.option("show"); show != "" {
+				out = keepMatches(out, regexp.MustCompile(show))
+			}
 			body += line + out
 		}
 	}
 	return body
+}
+
+// keepMatches returns the matches of a pattern, with "…" in place of any other text that is not blank.
+func keepMatches(text string, pattern *regexp.Regexp) string {
+	abridge := func(gap string) string {
+		if strings.TrimSpace(gap) == "" {
+			return gap
+		}
+		return "…\n"
+	}
+
+	var kept strings.Builder
+	end := 0
+	for _, match := range pattern.FindAllStringIndex(text, -1) {
+		kept.WriteString(abridge(text[end:match[0]]))
+		kept.WriteString(text[match[0]:match[1]])
+		end = match[1]
+	}
+	return kept.String() + abridge(text[end:])
+}
+
+func TestKeepMatches(t *testing.T) {
+	numbers := regexp.MustCompile(`(?m)^\d\n`)
+	require.Equal(t, "…\n1\n\n2\n…\n3\n…\n", keepMatches("a\n1\n\n2\nb\nc\n3\nd\n", numbers))
+	require.Empty(t, keepMatches("", numbers))
+}
+
+// A line that README left out could contradict those that it shows, and nobody would review it.
+func TestReadmeShowsWholeOutputs(t *testing.T) {
+	for _, b := range readBlocks(t, "../README.md") {
+		require.Empty(t, b.option("omit"), b.fence)
+		require.Empty(t, b.option("show"), b.fence)
+	}
+}
+
+// This test follows TestCommandsPrintWhatThePagesShow, so that -update copies the new output.
+func TestCopiedStepsAreCurrent(t *testing.T) {
+	for _, page := range pages(t) {
+		var want, got string
+		for _, b := range readBlocks(t, page) {
+			want += b.fence + b.body
+			if source := b.option("steps"); source != "" {
+				b.body = lastSteps(t, filepath.Join("..", source))
+			}
+			got += b.fence + b.body
+		}
+
+		if *update && got != want {
+			require.NoError(t, os.WriteFile(page, []byte(got), 0o644))
+			continue
+		}
+		require.Equal(t, want, got, "%s is out of date: go test ./docs -run CopiedSteps -update", pageName(page))
+	}
+}
+
+// lastSteps returns the last counterexample that a page shows, without the indentation of its heading.
+func lastSteps(t *testing.T, page string) string {
+	text, err := os.ReadFile(page)
+	require.NoError(t, err)
+	headings := regexp.MustCompile(`(?m)^( *)Why \S+ is broken.*\n`).FindAllSubmatchIndex(text, -1)
+	require.NotEmpty(t, headings, "%s shows no counterexample", pageName(page))
+
+	last := headings[len(headings)-1]
+	indent := string(text[last[2]:last[3]])
+	steps := string(text[last[3]:last[1]])
+	for line := range strings.Lines(string(text[last[1]:])) {
+		if !strings.HasPrefix(line, indent+" ") {
+			break
+		}
+		steps += line[len(indent):]
+	}
+	return steps
 }
 
 // directory returns where a console block runs. A fresh directory has the repository's sample histories.

@@ -4,9 +4,11 @@
 //
 //	console              each "$ " command must print what the page shows
 //	console omit=REGEXP  the same, with every match in the output shown as "…"
+//	console show=REGEXP  the same, with everything but the matches shown as "…"
 //	console cluster      skipped here: TestStorePage in cmd/assay runs it against a cluster
 //	go from=PATH         each line without "…" must occur in that file or package of the repository
 //	text from=PATH       the same; a line that ends in "…" must be the start of a line there
+//	text steps=PATH      the block is a copy of the last counterexample on that page
 //	go file=PATH         the block is written to that file of the page's own module
 //	diff file=PATH       the block is applied to that file
 //

@@ -22,7 +22,13 @@
 // probe may take a different path. Probes alone count only where a world cannot observe the system.
 // Nothing observed during the fault may contradict it, so a fault that lapsed and returned is
 // unverified.
-// docs/reference/faults.md lists the evidence for each fault.
+// docs/reference/faults.md lists the evidence for each fault, and its Prove methods have the conditions. Besides:
+//
+//   - Impaired messages must agree with the configured share, and held ones must be at least 1 ms late.
+//   - A paused process must do no work for 50 ms, and a healed disk must fail no call for 0.1 s.
+//   - A clock drifts for 0.3 s before it is read, and a strobe must be seen both right and wrong.
+//   - A node must reach a resource limit within 3 s.
+//   - With roles, all clients may use one node, so a link fault or a cut of clients without traffic is idle.
 //
 // # Schedules
 //
@@ -32,6 +38,8 @@
 // may end it, so they count as both process and disk faults. A node that is joining or leaving gets
 // no other fault. Faults on client links never overlap a membership change or another fault that
 // targets the leader, because the harness queries nodes over the clients' path.
+//
+// Beyond 30 s, or the setting's longer duration, quadrupling a run roughly doubles its faults.
 //
 // Every entry gets at least one episode. join, leave and the faults that damage files get exactly
 // one. A schedule has no network fault whose senders are all down or paused, and no slow, failing
@@ -195,6 +203,11 @@
 // The history records the start of a [Power] before it waits for its moment, so operations can complete
 // between the recorded start and the loss.
 //
+// # Steps
+//
+// Under a fault, the wait of a step lasts up to four operation timeouts, or three times as long as any earlier wait.
+// After each step, the first two acknowledged writes of registers are read at every node.
+//
 // # Sites
 //
 // By default the fault phase has two to four windows without gaps. Only the first node that triggers a
@@ -271,6 +284,11 @@
 //   - Its files were corrupted, truncated or rolled back, or its lying disk lost writes. After
 //     truncate, rollback or lying, no-crash is unknown if the process had served a client more than
 //     a second before it exited.
+//
+// A node may also exit while its clock is skewed, or while a peer's skew and other faults leave it without a healthy
+// majority, and for one second afterwards. It counts as isolated if its links to a majority are cut, lose half of their
+// messages or delay them by a second, or if those peers have been down or paused for a second. The shutdown after a
+// disk error may take a minute.
 //
 // A runtime error such as a nil dereference is always a crash. A node that refuses damaged files
 // stays down: recovers is checked without it and is unknown if the others do not serve, converges

@@ -103,6 +103,9 @@
 // goroutines. All host calls and their arguments are hashed, and two runs with one seed have the
 // same hash.
 //
+// Package internal/evict limits the build cache, and spares files that may be in use. Programs share its machine code
+// if they have the same versions of assay and wazero, and wazero is not vendored.
+//
 // For diagrams, a trace attributes what a program sends to the input that it received since it last
 // waited, and package internal/dissect recognizes HTTP and gRPC in the bytes. Package internal/unwind
 // reads goroutine stacks from a program's memory, for traces and for a [Snapshot].

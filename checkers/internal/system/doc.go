@@ -14,6 +14,16 @@
 // at the recovered nodes, as they do under contention, it needs enough that chance would produce them
 // once in 10⁹ times.
 //
+// A correct store may refuse some operations, so these rules apply:
+//
+//   - Read-only and writing transactions are separate kinds. One commit anywhere is enough, because a replica may
+//     refuse writes. If several nodes committed before the faults, each must commit again.
+//   - Locks, updates of a custom model and blocking removals may wait, and must succeed only once.
+//   - Keys that the load has left are checked only by the final reads. A single key may reject a compare-and-set or a
+//     further sibling, and any operation after a fault that damages files.
+//   - Absent keys count as one key for reads. If no node accepts the first change of a key within the bound, the claim
+//     is unknown, because a store may have limits.
+//
 // # Progress
 //
 // progresses examines every interval in which no fault begins or ends and no more nodes are faulty

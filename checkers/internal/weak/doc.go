@@ -29,6 +29,11 @@
 // two concurrent, independent writes therefore breaks only sequential-per-key. That claim does not order writes by
 // real time, so it implies the session guarantees only where sessions alone determine the order.
 //
+// For monotonic-writes and writes-follow-reads, a write that was read follows what its session did before, even if it
+// timed out or the reader is that session. writes-follow-reads is transitive. With deletes or repeated values, these
+// claims and sequential-per-key search among the sources, within the budget. A history of more than 12 operations is
+// unknown in the rare case that it depends on the order of several processes within one tick of the clock.
+//
 // # Staleness
 //
 // bounded-staleness reports three distributions: how many versions a read was behind (k), for how
@@ -58,7 +63,13 @@
 // outage. Under an isolation level that allows lost updates, txn-bank checks only banks with a single
 // transfer. A lost commit is reported instead of the dependency cycles that follow from it.
 //
+// A value that a compare-and-set or a transaction read and replaced counts as older, even if the two writes overlapped.
+// With too many distinct sums of unknown operations, a counter or a bank is unknown.
+//
 // # Delivery
+//
+// A read that lists an element of a set twice breaks only no-duplicate. In lists, queues and logs, each insertion of a
+// value is a separate element.
 //
 // Only a drain shows that a container lost an element. In the recovery phase, consumers empty the keys
 // that were used while producers move to other keys. A key is drained if a removal found it empty and

@@ -196,6 +196,9 @@
 //   - O_TMPFILE and extended attributes other than user.* are unsupported. A rollback leaves the
 //     attributes of existing directories alone. fstat of a removed directory fails with ESTALE.
 //
+// Until an fsync of their file, a power loss can undo the attributes user.* like changes of names. fdatasync does not
+// guarantee them.
+//
 // The FUSE disk also counts the sites of files. When a node triggers a trap, that call and all its further changes and
 // syncs block until it is killed. Its other threads can still send messages, write to mapped memory, change modes and
 // times, and call sync(2). Mapped writes and unlinked files have no sites, and a write that the kernel splits has several.

@@ -30,8 +30,19 @@
 // (stop.go). With KeepGoing they stop only at a crash, so that a frequent symptom cannot hide later ones. A group of
 // symptoms is only a hint, because two bugs in the same rare code can share one.
 //
+// --stop-on= and --brief=false switch off the early stop and the short waits. A cluster that stalls under one faulty
+// disk gets ten times a measured failover, and at least 5 s, unless --recover-within is given.
+//
 // # Real time
 //
 // Any place after the opening may go to what blocks the verdict. Linearizability, isolation levels and watches are
 // checked during the run. A run that the deadline stops counts only if it has already broken a claim.
+//
+// The first runs cut the power of all nodes, isolate the leader and stop it. Random runs are long enough for the
+// measured failover. A hunt can hold after the required scenarios, three decided runs and five faults that took effect.
+//
+// # Bounds
+//
+// A report bounds the share of random runs that fail, and the chance that another run shows new behaviour. It prints a
+// bound only up to 25%. With a time limit, both are approximate.
 package hunt

@@ -30,6 +30,10 @@
 // (fitfaults.go), which are steps, tracks or random. It never changes a value that the user has chosen. A scenario that
 // does not fit is named in the ledger.
 //
+// A probe finds the steps of compactions, and each run waits for its step for about 300 writes. The steps of a restart
+// come from one kill after ten writes, which misses those of a larger or a damaged data directory. The scenario
+// combined takes a pattern from each of five tracks, or leaves the track out, because one fault can hide another.
+//
 // # Evidence
 //
 // Every run checks the promises that apply to it, and a violation in any run counts. The verdict can rest on the runs
@@ -38,6 +42,8 @@
 //
 // Results change the plan in one way: an obligation or a scenario that lacks evidence gets a few further runs. A
 // [Series] makes them at its end (retry.go). A hunt has no end, so they take the place of other runs (evidence.go).
+// After three runs without effect, it reports a scenario as not applicable. A series in real time gives up on a setting
+// that has served no operation by the end of its first aimed run, and then cannot hold.
 //
 // In real time the stages of the first round overlap (order.go), and a run that others have disturbed is repeated alone
 // (overlap.go).

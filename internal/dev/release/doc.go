@@ -11,6 +11,18 @@
 // programs to a directory that git ignores. The build tag assay_embed embeds them. The image needs
 // docker buildx.
 //
+// # Using a release
+//
+// A released binary needs Go only to build a server: for the program world, for a role with the key go, and for power
+// faults without FUSE or a loop device. It looks for assay's sources in the current module, which may be vendored, and
+// then where it was compiled. If neither has them, it downloads its own version.
+//
+// The image supports the sim and docker worlds, and writes results below /work. With --user it needs --tmpfs /tmp, and
+// the docker world needs -v /var/run/docker.sock:/var/run/docker.sock.
+//
+// action.yml describes the inputs of the action. Its default checksum comes from the same server as the archive, and
+// so detects only damage. The input sha256 pins the archive.
+//
 // # What is tested
 //
 //	go test -tags nightly -timeout 30m ./internal/dev/release
