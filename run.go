@@ -59,6 +59,8 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 // should keep no state between calls. Assertions on t work as usual. In a simulated world the script runs under
 // testing/synctest, so time.Sleep and require.Eventually wait on the world's time. The flags -assay.nemesis and
 // -assay.jobs do not apply. See docs/how-to/scripts.md.
+//
+// Up to 100 operations can be pending. While other faults remain, a healing waits at most 10 s for restarted nodes.
 func Script(t *testing.T, s *Subject, steps func(*Cluster), options ...Option) {
 	t.Helper()
 	gotest.Script(t, s, func(session *script.Session) { steps(&Cluster{session}) }, options...)
@@ -97,7 +99,7 @@ func Quorums(sizes string) Option { return gotest.Quorums(sizes) }
 
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
 // known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
-// not name still fails the test.
+// not name still fails the test. A [Script] then omits its recovery workload, unless the claim is recovers.
 func Breaks(claim checkers.Claim) Option { return gotest.Breaks(claim) }
 
 // Worlds chooses where the test runs: "sim", "program", "docker" or "local". The test must pass in

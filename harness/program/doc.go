@@ -66,6 +66,8 @@
 // Setrlimit has no effect. A Unix socket exists only within its process and leaves no file, so a stale
 // socket never blocks a restart.
 //
+// An Antithesis SDK writes to the device /dev/assertions, and the run seeds its random package.
+//
 // A module that is named with a version gets its replace directives. A directory of its repository is
 // not part of the download, so the build uses that module at the same commit if the proxy serves it,
 // and otherwise its next release. Explicit versions override this.

@@ -44,6 +44,10 @@
 //     answer, or if fewer than N members would remain.
 //   - A damaged file is never rewritten, so its node can no longer hand over records or help collect tombstones.
 //
+// Under CASPaxos, each turn of a node on a key serves all of its waiting requests. The timeout should allow two rounds
+// for each replica and three for each other node, where a round is a round trip plus 5 ms. The minimum is 100 ms plus
+// ten round trips.
+//
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
 package node

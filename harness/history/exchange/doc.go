@@ -6,6 +6,14 @@
 // read a history that does not fit in memory. [Export] writes a history. docs/reference/formats.md lists
 // the fields, and docs/reference/importing.md gives the detailed rules.
 //
+// # Values
+//
+// A recorder is taken to be faulty if 1 is written and "1" is read, if every read of a register is a collection with a
+// written value, if every read of a set is a map, or if every invocation has a pair as its value and no key.
+//
+// The elements of a drain are ordered if they are a list, no other operation began or ended meanwhile, and the file is
+// ordered by lines or :index. Otherwise they are concurrent, and are exported as one operation, dequeues.
+//
 // # Unknown fields
 //
 // Snake, kebab and camel case are equivalent. timestamp, ts, datetime, unix and time_ms name the time; start, begin,

@@ -54,7 +54,8 @@
 // [World.RunCommand] uses the engine's exec call. In the local world, the command joins the
 // namespaces and control groups of the node's main process. pause:sigstop does not stop a command.
 //
-// A holder has the capability FOWNER, to read its node's assertions.
+// A holder has the capability FOWNER, to read its node's assertions from the volume at /.assay-assertions. Their times
+// are up to 100 ms late, or more if the server writes many events.
 //
 // # Warm clusters
 //

@@ -15,7 +15,8 @@
 // failures, injects the headline faults in each of its worlds, and simulates each setting under each mix. Other work
 // that does not fit is listed as skipped. All files are written after each stage, and when a failure is found.
 //
-// The settings with the fewest recent runs go first. Concurrent jobs can share one directory.
+// The settings with the fewest recent runs go first. Concurrent jobs can share one directory. In a simulator, an
+// accepted failure is announced as new if a further ingredient makes its runs fail clearly more often.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.

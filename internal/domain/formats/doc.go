@@ -5,6 +5,10 @@
 // Raise a version when an older reader would misread the new data. A field that an older reader
 // can ignore needs no new version.
 //
+// assay writes the highest version, except for histories. A binary history has version 3 only if it was imported
+// without times or their unit, and a JSON-lines history has version 2 only without that unit. Release 1 wrote version 1
+// of the binary history and its hash, and only release 3 wrote a corpus.
+//
 // Package results/rundir lists the files of a run. The following sections describe their less obvious fields.
 //
 // # Run manifest
