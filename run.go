@@ -24,6 +24,10 @@ func Main(subjects ...*Subject) {
 // Ordinary runs have faults at random times. Aimed runs, of which -short omits most, also attack each promise
 // with the loads and faults that expose known classes of bug; see docs/how-to/go-tests.md.
 //
+// A server gets most of the load of an ordinary run in bursts around each fault, unless the test chooses its faults
+// or its rate, or expects a violation. The rate is higher if a claim of durability is not promised under kill, because
+// such a store may buffer its writes.
+//
 // These flags of go test apply to every such test: -assay.seed, -assay.runs, -assay.for,
 // -assay.jobs, -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
 // -assay.checker, -assay.recover-within, -assay.start-timeout, -assay.twice, -assay.details and -assay.out.
@@ -55,6 +59,8 @@ func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
 // should keep no state between calls. Assertions on t work as usual. In a simulated world the script runs under
 // testing/synctest, so time.Sleep and require.Eventually wait on the world's time. The flags -assay.nemesis and
 // -assay.jobs do not apply. See docs/how-to/scripts.md.
+//
+// Up to 100 operations can be pending. While other faults remain, a healing waits at most 10 s for restarted nodes.
 func Script(t *testing.T, s *Subject, steps func(*Cluster), options ...Option) {
 	t.Helper()
 	gotest.Script(t, s, func(session *script.Session) { steps(&Cluster{session}) }, options...)
@@ -93,7 +99,7 @@ func Quorums(sizes string) Option { return gotest.Quorums(sizes) }
 
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
 // known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
-// not name still fails the test.
+// not name still fails the test. A [Script] then omits its recovery workload, unless the claim is recovers.
 func Breaks(claim checkers.Claim) Option { return gotest.Breaks(claim) }
 
 // Worlds chooses where the test runs: "sim", "program", "docker" or "local". The test must pass in

@@ -66,6 +66,8 @@
 // Setrlimit has no effect. A Unix socket exists only within its process and leaves no file, so a stale
 // socket never blocks a restart.
 //
+// An Antithesis SDK writes to the device /dev/assertions, and the run seeds its random package.
+//
 // A module that is named with a version gets its replace directives. A directory of its repository is
 // not part of the download, so the build uses that module at the same commit if the proxy serves it,
 // and otherwise its next release. Explicit versions override this.
@@ -102,6 +104,9 @@
 // scheduler draws its random numbers from the host, so the seed also determines the order of
 // goroutines. All host calls and their arguments are hashed, and two runs with one seed have the
 // same hash.
+//
+// Package internal/evict limits the build cache, and spares files that may be in use. Programs share its machine code
+// if they have the same versions of assay and wazero, and wazero is not vendored.
 //
 // For diagrams, a trace attributes what a program sends to the input that it received since it last
 // waited, and package internal/dissect recognizes HTTP and gRPC in the bytes. Package internal/unwind

@@ -54,7 +54,8 @@
 // [World.RunCommand] uses the engine's exec call. In the local world, the command joins the
 // namespaces and control groups of the node's main process. pause:sigstop does not stop a command.
 //
-// A holder has the capability FOWNER, to read its node's assertions.
+// A holder has the capability FOWNER, to read its node's assertions from the volume at /.assay-assertions. Their times
+// are up to 100 ms late, or more if the server writes many events.
 //
 // # Warm clusters
 //
@@ -195,6 +196,9 @@
 //     when its node is paused.
 //   - O_TMPFILE and extended attributes other than user.* are unsupported. A rollback leaves the
 //     attributes of existing directories alone. fstat of a removed directory fails with ESTALE.
+//
+// Until an fsync of their file, a power loss can undo the attributes user.* like changes of names. fdatasync does not
+// guarantee them.
 //
 // The FUSE disk also counts the sites of files. When a node triggers a trap, that call and all its further changes and
 // syncs block until it is killed. Its other threads can still send messages, write to mapped memory, change modes and
