@@ -61,6 +61,7 @@ type Subject = subject.Subject
 // Setting is one configuration of a [Subject]. It has these fields:
 //
 //	Name          string         // one word
+//	Doc           string         // how it works, in a few words
 //	Says, Source  string         // what people claim of it, and where
 //	Workload      string         // its default workload
 //	Shows         []string       // the workloads for which it is the default setting

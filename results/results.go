@@ -204,6 +204,7 @@ func CompareRuns(a, b *Run) (*Comparison, error) { return page.CompareRuns(a, b)
 // Matrix compares what theory expects of each setting with what runs showed. It has a [Row] for each
 // claim of each setting, and a column for each mix of faults. Its fields are:
 //
+//	Subject      string               the name of the store
 //	Title        string
 //	Columns      []string             the mixes of faults
 //	Rows         []Row
@@ -215,6 +216,7 @@ func CompareRuns(a, b *Run) (*Comparison, error) { return page.CompareRuns(a, b)
 //	Ledger       *ledger.Ledger       the evidence, which decides the exit status; if nil, the cells do
 //	CrossCheck   checkers.CrossCheck  the keys on which Porcupine agrees
 //	Tested       string               a summary of the operations and the verified faults
+//	Untested     []string             the faults and worlds that were not requested
 //	Notes        []string             qualifications of the verdict
 //	Command      string               the command that repeats the matrix
 //	World        string
@@ -224,7 +226,7 @@ func CompareRuns(a, b *Run) (*Comparison, error) { return page.CompareRuns(a, b)
 // Its methods are:
 //
 //	Table(io.Writer, TableOptions) error  prints it for a terminal
-//	Grid(io.Writer, TableOptions) *Grid   prints the title, and returns the printer for the rest
+//	Grid(io.Writer, TableOptions) *Grid   returns a printer that can also name the saved page
 //	Markdown(io.Writer) error
 //	JSON(io.Writer) error
 //	SVG(io.Writer) error

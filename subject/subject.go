@@ -72,6 +72,8 @@ type Subject struct {
 type Setting struct {
 	// Name is one word, for commands, tables and run directories.
 	Name string
+	// Doc says in a few words how the setting works. A matrix prints it to explain its rows.
+	Doc string
 	// Says is what people claim of the setting, which may be wrong. Source is where they claim it.
 	Says, Source string
 	// Workload is the setting's default workload. Empty means the subject's default.

@@ -37,7 +37,7 @@ with fixed members, partition+rollback. Your promises cover that mix only if
 for a counterexample to each claim that has held, whether or not it is promised.
 
 --quorums compares the N/R/W that you list, and --grid every R and W for one N.
-With --claims, the matrix ends with the settings that promise and keep those
+With --claims, the matrix recommends the settings that promise and keep those
 claims, and that no other such setting beats on latency and availability.
 
 --out receives a page, the matrix as text and JSON, a Markdown summary, and a
@@ -169,15 +169,10 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if save != "" {
 				err = errors.Join(err, m.Save(save))
 			}
-			if note := m.Thoroughness(); note != "" {
-				for line := range strings.Lines(textfmt.Wrap(80, "", "  ", note)) {
-					say.line("%s", strings.TrimSuffix(line, "\n"))
-				}
-			}
+			err = errors.Join(err, print(m, save))
 			if others := alsoPromising(&cfg); others != nil && !flags.Changed("setting") {
 				say.line("Other settings promise these claims. To compare them, add --setting %s", strings.Join(others, ","))
 			}
-			err = errors.Join(err, print(m, save))
 			return ended(m.ExitStatus(), err)
 		},
 	}

@@ -28,6 +28,22 @@ var shows = map[string][]string{
 	"causal-siblings": {"siblings"},
 }
 
+// docs say how the profiles work, for a reader who has only the table of a matrix.
+var docs = map[string]string{
+	"read-repair-only":       "the latest wall-clock time wins; only reads repair replicas",
+	"one-one":                "the latest wall-clock time wins; replicas sync in the background",
+	"read-one-write-all":     "logical versions; by default, a write waits for every replica",
+	"write-one-read-all":     "logical versions; by default, a read waits for every replica",
+	"majority-lww":           "the last writer by wall-clock time wins",
+	"majority-lww-writeback": "majority-lww, and a read writes its value back before it returns",
+	"sloppy-majority":        "majority-lww, and other nodes stand in for unreachable replicas",
+	"causal-siblings":        "version vectors; concurrent writes are all kept",
+	"majority-query-tag":     "logical versions: a write first asks R replicas for the highest",
+	"abd":                    "logical versions, and a read writes its value back before it returns",
+	"abd-nofsync":            "abd, but a write is acknowledged before it is on disk",
+	"caspaxos":               "a majority agrees on each change; nothing repairs replicas",
+}
+
 // Subject returns the reference store, with its profiles as settings. It runs only in the sim world.
 func Subject() *subject.Subject {
 	return SubjectOf(func(p Profile) harness.System { return New(p) })
@@ -48,9 +64,10 @@ func SubjectOf(newSystem func(Profile) harness.System) *subject.Subject {
 	}
 
 	for _, p := range Profiles() {
-		set := subject.Setting{Name: p.Name, Says: p.Claim, Shows: shows[p.Name], Deploy: func(d subject.Deployment) subject.Deployed {
-			return deploy(p, d, newSystem)
-		}}
+		set := subject.Setting{
+			Name: p.Name, Doc: docs[p.Name], Says: p.Claim, Shows: shows[p.Name],
+			Deploy: func(d subject.Deployment) subject.Deployed { return deploy(p, d, newSystem) },
+		}
 		switch {
 		case p.Agreed():
 			set.Workload = "cas-register"

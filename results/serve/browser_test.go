@@ -183,7 +183,7 @@ func TestBrowser(t *testing.T) {
 	run(evaluate(`document.documentElement.scrollWidth - document.documentElement.clientWidth`, &n))
 	require.LessOrEqual(t, n, 0)
 
-	run(chromedp.Navigate(web.URL+"/file/reference/matrix.html"), into(&title, chromedp.Text("h1")))
+	run(chromedp.Navigate(web.URL+"/file/reference/matrix.html"), into(&title, chromedp.Text("main h2")))
 	require.Equal(t, "a matrix", title)
 	run(chromedp.Focus("td .cell"), chromedp.KeyEvent(kb.Enter), into(&text, chromedp.Poll[string](`document.querySelector(":popover-open")?.innerText`)))
 	require.Contains(t, text, "held in 1 run", "what is known of a cell")

@@ -139,8 +139,10 @@ func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
 
 // tested describes how much some runs tested.
 func tested(all ledger.Sum) string {
-	text := fmt.Sprintf("%s (%s undecided), %s",
-		textfmt.Plural(all.Runs, "run"), textfmt.Count(all.Undecided), textfmt.Plural(all.Ops, "operation"))
+	text := textfmt.Plural(all.Runs, "run") + ", " + textfmt.Plural(all.Ops, "operation")
+	if all.Undecided > 0 { // The ledger reports undecided aimed runs as omissions.
+		text += "; " + textfmt.Plural(all.Undecided, "ordinary run") + " undecided"
+	}
 	separator := "; faults that took effect and were healed: "
 	for _, kind := range slices.Sorted(maps.Keys(all.Healed)) {
 		text += separator + textfmt.Count(all.Healed[kind].Count) + " " + kind

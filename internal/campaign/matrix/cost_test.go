@@ -124,11 +124,11 @@ func TestRecommendationOfAMatrix(t *testing.T) {
 	c := pricedConfig("majority-lww", Quorums{N: 3, R: 1, W: 1}, Quorums{N: 3, R: 2, W: 2}, Quorums{N: 3, R: 3, W: 3})
 	c.Recommend = true
 	_, table := tableOf(t, c)
-	require.Regexp(t, `Recommended.*\n  majority-lww 3/2/2: .*not checked: .*no-lost-write.*\n`+
-		`Evidence: at least 1 run per mix.* 79% .*\n.*served nothing during partitions: majority-lww 3/3/3.\n$`, table)
+	require.Regexp(t, `Recommended.* at least 1 run per mix.*\n  majority-lww 3/2/2: .*not checked: .*no-lost-write.*\n`+
+		`.*served nothing during partitions: 3/3/3.\n`, table)
 	c.Mixes = append(c.Mixes, MixOf("clock"))
 	_, table = tableOf(t, c)
-	require.Regexp(t, `No setting.*\nClosest.* except under clock .*\n  majority-lww 3/2/2: .*\n$`, table)
+	require.Regexp(t, `No row can be recommended.*\nClosest.* except under clock .*\n  majority-lww 3/2/2: .*\n`, table)
 }
 
 func TestOptionalCostsDoNotFailAMatrix(t *testing.T) {

@@ -261,9 +261,12 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	if !experiment.Simulated(c.Base.World) {
 		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
-	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World),
+	m := &results.Matrix{Subject: c.Base.Subject.Name, Command: c.Command, Simulated: experiment.Simulated(c.Base.World),
 		Title: fmt.Sprintf("Claims, checked with %s per setting and mix of faults (%s, %s each, %s%s)",
 			runs, sizes, durations(rows), seeds, others)}
+	if len(c.Settings) == 1 && len(c.Base.Subject.Settings) > 1 {
+		m.Subject += " (" + rows[0].spec.Setting + ")"
+	}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 		if c.explores(mix, rows...) {

@@ -47,7 +47,7 @@ func TestIgnoredQuorumsAreReported(t *testing.T) {
 	_, table := tableOf(t, ownStore(true))
 	require.Regexp(t, `R and W had no effect: .* lww 3/Fast/Safe and lww 3/Safe/Safe`, table)
 	require.Contains(t, table, "a side served with too few nodes")
-	require.Regexp(t, `Excluded for a broken promise.*: lww 3/Safe/Safe\.`, table)
+	require.Regexp(t, `Excluded for a broken promise.*: 3/Safe/Safe\.`, table)
 }
 
 func TestEveryNodeSharesTheWeightOfOneSplit(t *testing.T) {

@@ -34,7 +34,7 @@ func TestQuorums(t *testing.T) {
 	require.Regexp(t, `5/2/4 +yes +✓ +65% +[\d./]+ +0%\n`, table.String())
 	require.NoError(t, m.HTML(&page, "."))
 	for _, q := range c.Quorums {
-		require.Regexp(t, q.String()+`</th><td class="reads">`, page.String(), "a label in a chart")
+		require.Regexp(t, q.String()+`</th><td><div class="reads">`, page.String(), "a label in a chart")
 	}
 }
 

@@ -163,6 +163,9 @@ func (r *row) qualify(detail, file string) {
 
 func (c *Config) setup(r *row) results.Setup {
 	s := results.Setup{Row: r.label, Setting: r.spec.Setting, Sizes: r.sizes, Detail: r.detail}
+	if set, err := r.spec.Subject.Setting(s.Setting); err == nil {
+		s.Doc = set.Doc
+	}
 	if levels := experiment.LevelsOf(r.spec.Subject, s.Setting); len(levels) > 0 {
 		s.Levels = levels.Text(r.sizes)
 	}

@@ -76,6 +76,7 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 	}
 	all := w.m.Ledger.AllCells()
 	w.m.Tested, w.m.CrossCheck, w.m.Interrupted = tested(all), all.CrossCheck, w.m.Ledger.Interrupted
+	w.m.Untested = w.untested(rows, all)
 	w.priceErr = w.enterCosts(w.m, rows, prices)
 	w.noteIgnoredQuorums()
 	if !w.anyResults {

@@ -3,6 +3,8 @@ package table
 import (
 	"slices"
 	"strconv"
+
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // figure names a cost column of the overview.
@@ -42,12 +44,9 @@ func (m *Matrix) costNotes() (notes costNotes) {
 		if text == "" {
 			return
 		}
-		at := slices.IndexFunc(notes, func(n costNote) bool { return n.Text == text })
-		if at < 0 {
-			at = len(notes)
-			notes = append(notes, costNote{Mark: strconv.Itoa(at + 1), Figure: f, Text: text})
-		}
-		notes[at].Rows = append(notes[at].Rows, row)
+		first := costNote{Mark: strconv.Itoa(len(notes) + 1), Figure: f, Text: text}
+		note := xslices.FindOrAppend(&notes, first, func(n costNote) bool { return n.Text == text })
+		note.Rows = append(note.Rows, row)
 	}
 	for _, s := range m.Setups {
 		if r := m.Prices.row(s.Row); len(r.Splits) > 0 {
@@ -60,12 +59,7 @@ func (m *Matrix) costNotes() (notes costNotes) {
 
 // mark returns the number of the footnote to a figure, or "".
 func (notes costNotes) mark(row string, f figure) string {
-	for _, n := range notes {
-		if n.Figure == f && slices.Contains(n.Rows, row) {
-			return n.Mark
-		}
-	}
-	return ""
+	return xslices.Find(notes, func(n costNote) bool { return n.Figure == f && slices.Contains(n.Rows, row) }).Mark
 }
 
 func explainServed(s Setup, r PriceRow) string {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // details prints what the grid leaves out: what was run, rates, reasons, prices, and all
@@ -97,7 +98,7 @@ func (m *Matrix) reasons(b *strings.Builder, o TableOptions) {
 	}
 	o.heading(b, "Why each claim should hold or break")
 	for _, claim := range m.groups() {
-		var all []*reason
+		var all []reason
 		for i := range m.Rows {
 			r := &m.Rows[i]
 			if r.Group != claim {
@@ -111,15 +112,12 @@ func (m *Matrix) reasons(b *strings.Builder, o TableOptions) {
 				}
 			}
 			for _, text := range slices.Sorted(maps.Keys(columns)) {
-				at := slices.IndexFunc(all, func(x *reason) bool { return x.text == text })
-				if at < 0 {
-					at, all = len(all), append(all, &reason{text: text})
-				}
+				same := xslices.FindOrAppend(&all, reason{text: text}, func(x reason) bool { return x.text == text })
 				where := m.Label(r.Name)
 				if of := columns[text]; len(of) < len(m.Columns) {
 					where += " (" + strings.Join(of, ", ") + ")"
 				}
-				all[at].where = append(all[at].where, where)
+				same.where = append(same.where, where)
 			}
 		}
 		if len(all) > 0 {

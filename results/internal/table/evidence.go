@@ -3,29 +3,46 @@ package table
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/report"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
-// mostRemarks is how many remarks of the ledger stand beside the verdict.
-const mostRemarks = 3
+// mostDoubts is how many doubts of the ledger stand beside the verdict.
+const mostDoubts = 3
 
-// notes returns the sentences that qualify the verdict.
+// notes returns the sentences that qualify the verdict. Unless all are wanted, it counts some of them.
 func (m *Matrix) notes(all bool) []string {
-	if m.Ledger == nil {
-		return m.Notes
+	remarks, gaps := m.remarks(all)
+	if len(m.Untested) > 0 {
+		remarks = append(remarks, "Not tested: "+strings.Join(m.Untested, "; ")+".")
 	}
-	remarks := m.Ledger.Remarks()
-	if all || len(remarks) <= mostRemarks+1 {
-		return slices.Concat(remarks, m.Notes)
+
+	// These gaps are not those of the whole matrix, nor of a whole row.
+	if all {
+		remarks = append(remarks, xslices.Map(gaps, func(gap string) string { return "Gap in the evidence: " + gap + "." })...)
+	} else if len(gaps) > 0 {
+		remarks = append(remarks, "Gaps in the evidence of at least one row (see -v): "+ledger.Largest(m.Ledger.Untested(), 120)+".")
 	}
-	shown := remarks[:min(mostRemarks, len(m.Ledger.Doubts()))]
-	more := fmt.Sprintf("For all %d notes, see %s or add -v.", len(remarks), savedTable)
-	if names := m.Ledger.Untested(); names != nil {
-		more = "Not tested: " + ledger.Largest(names, 120) + ". " + more
+	return slices.Concat(remarks, m.Notes)
+}
+
+// remarks separates the ledger's remarks, which begin with its doubts and end with its omissions.
+func (m *Matrix) remarks(all bool) (others, omissions []string) {
+	if m.Ledger == nil || m.Ledger.Remarks() == nil {
+		return nil, nil
 	}
-	return slices.Concat(shown, []string{more}, m.Notes)
+
+	omissions = m.Ledger.Omissions()
+	others = m.Ledger.Remarks()
+	others = others[:len(others)-len(omissions)]
+	if doubts := len(m.Ledger.Doubts()); !all && doubts > mostDoubts+1 {
+		more := fmt.Sprintf("For %d more such notes, see %s or add -v.", doubts-mostDoubts, savedTable)
+		others = slices.Replace(others, mostDoubts, doubts, more)
+	}
+	return others, omissions
 }
 
 // evidence returns the ledger's grid, which may be empty.

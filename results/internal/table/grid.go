@@ -7,36 +7,29 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Grid prints a matrix for a terminal: a line per setting, with its quorums, a column per claim, and
 // its cost.
 type Grid struct {
-	m     *Matrix
-	w     io.Writer
-	o     TableOptions
-	brief bool  // details are omitted, so that the table stays on the screen
-	err   error // the first write error
+	m *Matrix
+	w io.Writer
+	o TableOptions
 }
 
 // defaultWidth is used for output that is not a terminal.
 const defaultWidth = 100
 
-// Grid prints the title, and returns the printer for the rest.
+// mostRows is the size above which a matrix omits details, unless Verbose.
+const mostRows = 16
+
+// Grid returns a printer. It prints nothing before [Grid.End], because the text begins with the answer.
 func (m *Matrix) Grid(w io.Writer, o TableOptions) *Grid {
 	o.Width = cmp.Or(o.Width, defaultWidth)
-	g := &Grid{m: m, w: w, o: o}
-	if title, _ := titleParts(o.clean(m.Title)); title != "" {
-		g.print(textfmt.Wrap(o.Width, "", "", title) + "\n")
-	}
-	return g
-}
-
-func (g *Grid) print(text string) {
-	if g.err == nil {
-		_, g.err = io.WriteString(g.w, text)
-	}
+	return &Grid{m: m, w: w, o: o}
 }
 
 // Show does nothing.
@@ -44,29 +37,34 @@ func (g *Grid) print(text string) {
 // Deprecated: The widths of the columns depend on all settings, so [Grid.End] prints them together.
 func (g *Grid) Show(n int) {}
 
-// End prints the table, the cells that need attention and the verdict. dir is where the matrix was
-// saved, or "". It returns the first error of all that was printed.
+// End prints the answer, the table, the cells that need attention and the verdict. dir is where the matrix was
+// saved, or "".
 func (g *Grid) End(dir string) error {
-	const screen = 40
-	text := g.render(dir)
-	if !g.o.Verbose && strings.Count(text, "\n") > screen {
-		g.brief = true
-		text = g.render(dir)
-	}
-	g.print(text)
-	return g.err
-}
-
-func (g *Grid) render(dir string) string {
 	var b strings.Builder
-	g.table(&b)
+	g.list(&b, g.m.headline()+":", g.m.answer())
+	g.list(&b, lessonsHeading+":", g.m.lessons())
+
+	brief := !g.o.Verbose && len(g.m.settings()) > mostRows
+	g.table(&b, brief)
 	if g.o.Verbose {
 		g.m.details(&b, g.o)
 	}
+	if advice := g.m.advice(g.o.clean); advice != nil {
+		b.WriteString("\n" + (&report.Report{Lead: advice}).Text(g.o.Width))
+	}
 	g.m.notable(&b, g.o)
-	g.m.conclude(&b, g.o, dir, g.brief)
-	g.m.printAdvice(&b, g.o)
-	return b.String()
+	g.m.conclude(&b, g.o, dir, brief)
+
+	_, err := io.WriteString(g.w, b.String())
+	return err
+}
+
+// list prints sentences under a heading, and nothing if there are none.
+func (g *Grid) list(b *strings.Builder, heading string, sentences []string) {
+	if len(sentences) > 0 {
+		list := report.List{Intro: g.o.clean(heading), Items: report.Items(xslices.Map(sentences, g.o.clean)...)}
+		b.WriteString((&report.Report{Lead: []report.Block{list}}).Text(g.o.Width) + "\n")
+	}
 }
 
 // layout is one way to fit the table to the screen.
@@ -80,21 +78,24 @@ type layout struct {
 var layouts = []layout{{false, false, 2}, {false, true, 2}, {true, false, 2}, {true, true, 2}, {true, true, 1}}
 
 // table prints the first layout that fits. If none does, the columns continue in further tables.
-func (g *Grid) table(b *strings.Builder) {
+func (g *Grid) table(b *strings.Builder, brief bool) {
 	var l layout
 	var faults []string
-	v := g.m.overview(g.o)
+	v := g.m.overview(g.o, brief)
 	for _, l = range layouts {
 		if l.signs && faults == nil {
-			faults = v.removeFaults()
+			faults = g.m.removeFaults(v, g.o)
 		}
 		if l.width(slices.Concat(v.names, v.claims, v.costs)) <= g.o.Width {
 			break
 		}
 	}
-	if v.lines == 0 {
+	if len(v.rows) == 0 {
 		return
 	}
+
+	title, _ := titleParts(g.o.clean(g.m.Title))
+	b.WriteString(flow(g.o.Width, []string{title, g.m.aboutRows()}) + "\n")
 	columns := v.names
 	for _, more := range append(slices.Collect(slices.Chunk(v.claims, 1)), v.costs) {
 		if len(more) > 0 && len(columns) > len(v.names) && l.width(slices.Concat(columns, more)) > g.o.Width {
@@ -104,22 +105,20 @@ func (g *Grid) table(b *strings.Builder) {
 		columns = slices.Concat(columns, more)
 	}
 	l.print(b, g.o, columns)
-	if g.brief && faults != nil {
-		b.WriteString(flow(g.o.Width, append(v.marks, footnoteMark+" under some faults (see -v)")))
-		if v.figures != nil {
-			b.WriteString(flow(g.o.Width, []string{"avail, stale: during partitions", "r/w ms: read/write latency"}))
-		}
-		return
+
+	if brief && faults != nil {
+		v.marks = append(v.marks, footnoteMark+" under some faults (see -v)")
+		faults = nil
 	}
-	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes))
-	if v.figures != nil {
-		b.WriteString(flow(g.o.Width, v.figures))
-	}
+	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes) + flow(g.o.Width, v.figures))
 	if faults != nil {
 		b.WriteString("\n" + footnoteMark + " Results that depend on the faults\n")
 	}
 	for _, line := range faults {
 		b.WriteString(textfmt.Wrap(g.o.Width, "  ", "      ", line))
+	}
+	if lines := g.m.glossary(g.o.clean); lines != nil {
+		b.WriteString("\n" + textfmt.Columns(g.o.Width, lines))
 	}
 }
 
@@ -207,12 +206,12 @@ func (l layout) print(b *strings.Builder, o TableOptions, columns []column) {
 // flow fills lines with the entries of a legend, and breaks one only if it is longer than a line.
 func flow(width int, entries []string) string {
 	var lines []string
-	for _, e := range entries {
+	for _, e := range xslices.Without(entries, "") {
 		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+"  "+e) <= width {
 			lines[last] += "  " + e
 			continue
 		}
 		lines = append(lines, strings.Split(strings.TrimSuffix(textfmt.Wrap(width, "", "  ", e), "\n"), "\n")...)
 	}
-	return strings.Join(lines, "\n") + "\n"
+	return strings.Join(append(lines, ""), "\n")
 }

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -51,7 +52,10 @@ func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	var text, md strings.Builder
 	require.NoError(t, m.Grid(&text, TableOptions{}).End("results/runs/matrix"))
 	lines := strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
-	require.LessOrEqual(t, len(lines[2:]), 40, "without the title:\n%s", &text)
+	legend := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "✓ held") })
+	require.Positive(t, legend)
+	require.LessOrEqual(t, legend, 40, "the answer and the table:\n%s", &text)
+	require.Contains(t, text.String(), "Not shown: 12 rows with a larger N")
 	for _, line := range lines {
 		require.LessOrEqual(t, utf8.RuneCountInString(line), 100, line)
 	}

@@ -7,10 +7,12 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/report"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Markdown writes a summary in GitHub's dialect: the verdict, the cells that need attention, and the
+// Markdown writes a summary in GitHub's dialect: the answer, the verdict, the cells that need attention, and the
 // table that terminals show. Links are relative to the current directory.
 func (m *Matrix) Markdown(w io.Writer) error {
 	_, err := io.WriteString(w, m.markdown("."))
@@ -26,48 +28,51 @@ func (m *Matrix) saveMarkdown(w io.Writer, dir string) error {
 
 func (m *Matrix) markdown(dir string) string {
 	title, about := titleParts(m.Title)
-	word, _, says := m.verdict()
-	r := report.Report{Title: title, Lead: []report.Block{report.Paragraph{Label: word, Text: says + "."}}}
-	for _, s := range []State{Surprise, RunFailed, Silent, Undecided} {
-		if list := m.cellList(s, dir); list.Items != nil {
-			r.Lead = append(r.Lead, report.Paragraph{Label: headings[s]}, list)
-		}
+	verdict := m.verdict()
+	v := m.overview(TableOptions{}, false)
+	legend := []string{strings.Join(v.marks, "; "), strings.Join(v.mixes, " "), strings.Join(v.figures, "; "), about}
+	notes := slices.Concat(legend, m.effort(), m.notes(false))
+	r := report.Report{
+		Title: m.headline(),
+		Lead: slices.Concat([]report.Block{
+			report.List{Items: report.Items(m.answer()...)},
+			report.Paragraph{Label: verdict.word, Text: verdict.sentence()},
+			m.lessonList(),
+		}, m.urgent(func(path string) string { return rundir.LinkTo(dir, path) }), m.advice(textfmt.Printable)),
+		Body: []report.Block{
+			report.Titled(title, report.Paragraph{Text: m.aboutRows()}, v.table()),
+			report.List{Items: report.Items(notes...)}, m.glossaryTable(), m.evidence(),
+		},
+		Footer: []report.Block{report.Command{Label: "Made by", Line: m.Command}},
 	}
-	v := m.overview(TableOptions{})
-	notes := []string{strings.Join(v.marks, "; "), strings.Join(v.mixes, " "), strings.Join(v.figures, "; "),
-		about, m.Tested}
-	if m.CrossCheck.Keys > 0 {
-		notes = append(notes, m.CrossCheck.String())
-	}
-	notes = append(notes, m.notes(false)...)
-	r.Body = []report.Block{v.table(), report.List{Items: report.Items(notes...)}, m.evidence()}
-	r.Footer = append(m.adviceBlocks(), report.Command{Label: "Made by", Line: m.Command})
 	return r.Markdown()
 }
 
+func (m *Matrix) lessonList() report.List {
+	return report.List{Intro: lessonsHeading + ":", Items: report.Items(m.lessons()...)}
+}
+
+func (m *Matrix) glossaryTable() report.Table {
+	if lines := m.glossary(textfmt.Printable); lines != nil {
+		return report.Table{Rows: slices.Insert(lines, 0, []string{"setting", "how it works"}), Names: 2}
+	}
+	return report.Table{}
+}
+
+// urgent has a section for each state of cells that need attention. link returns the address of a run directory.
+func (m *Matrix) urgent(link func(path string) string) []report.Block {
+	return xslices.Map([]State{Surprise, RunFailed, Silent, Undecided}, func(s State) report.Block {
+		return report.Section{Title: headings[s], Class: "urgent", Blocks: []report.Block{m.cellList(s, false, link)}}
+	})
+}
+
 func (v *overview) table() report.Table {
-	rows := make([][]string, 1+v.lines)
+	rows := make([][]string, 1+len(v.rows))
 	for _, c := range slices.Concat(v.names, v.claims, v.costs) {
 		rows[0] = append(rows[0], c.above+c.head)
-		for i := range v.lines {
+		for i := range v.rows {
 			rows[1+i] = append(rows[1+i], c.cells[i].text)
 		}
 	}
 	return report.Table{Rows: rows, Names: len(v.names) + len(v.claims)}
-}
-
-// cellList lists the cells in a state.
-func (m *Matrix) cellList(s State, dir string) (list report.List) {
-	all, _ := m.tales(s)
-	for _, t := range all[:min(len(all), mostTales)] {
-		item := report.Item{Text: t.text(s)}
-		if t.sum.Path != "" {
-			item.Link = rundir.LinkTo(dir, t.sum.Path)
-		}
-		list.Items = append(list.Items, item)
-	}
-	if more := len(all) - mostTales; more > 0 {
-		list.Items = append(list.Items, report.Item{Text: fmt.Sprintf("and %d more", more)})
-	}
-	return list
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -31,23 +30,12 @@ var (
 // matrixModel is the data of the embedded blocks.
 type matrixModel struct {
 	Thoroughness string
-	Urgent       []matrixState
 	Legend       []legendEntry
 	Columns      []string
 	Bands        []*heatBand
 	Cells        []*matrixCell // all that were tried
 	Prices       *matrixPrices
 }
-
-// matrixState lists the cells of one state that need attention.
-type matrixState struct {
-	Heading string
-	Cells   []*matrixCell
-	More    int // that are not listed
-}
-
-// mostUrgent cells of a state are listed at most, so that the heat maps stay in sight.
-const mostUrgent = 8
 
 type legendEntry struct {
 	look
@@ -102,59 +90,43 @@ const (
 func (m *Matrix) HTML(w io.Writer, dir string) error {
 	p := matrixModel{Thoroughness: m.Thoroughness(), Columns: m.Columns}
 	p.Bands, p.Cells = m.bands(dir)
-	for _, s := range []State{Surprise, RunFailed, Silent, Undecided} {
-		urgent := matrixState{Heading: headings[s]}
-		for _, c := range p.Cells {
-			if c.State() == s {
-				urgent.Cells = append(urgent.Cells, c)
-			}
-		}
-		if n := len(urgent.Cells); n > 0 {
-			urgent.Cells = urgent.Cells[:min(n, mostUrgent)]
-			urgent.More = n - len(urgent.Cells)
-			p.Urgent = append(p.Urgent, urgent)
-		}
-	}
 	p.Legend = legendOf(p.Cells)
 	if m.Prices != nil {
 		p.Prices = m.pricePage()
 	}
 	part := func(name string) report.Block { return report.Embedded{HTML: matrixTemplate.Lookup(name), Data: &p} }
 	title, about := titleParts(m.Title)
-	notes := report.Paragraphs(slices.Concat(m.zones(), m.notes(false))...)
-	evidence := report.Section{Title: "Evidence for the promises", Class: "evidence", Blocks: []report.Block{m.evidence()}}
+	verdict := m.verdict()
+	answer := report.List{Class: "said", Items: report.Items(m.answer()...)}
+	advice := report.Section{Class: "advice", Blocks: m.advice(textfmt.Printable)}
+	notes := report.Section{Class: "notes", Blocks: report.Paragraphs(slices.Concat(m.zones(), m.notes(false))...)}
+	_, gaps := m.remarks(true)
+
 	r := report.Report{
-		Title: title, Name: "claims matrix", Style: template.CSS(matrixStyle),
-		Verdict: report.Verdict(tally.Word(m.ExitStatus())), Answer: m.answer(),
-		About:  append([]report.Block{report.Paragraph{Text: about, Soft: true}}, notes...),
-		Lead:   []report.Block{part("urgent"), report.Section{Class: "advice", Blocks: m.adviceBlocks()}, part("legend")},
-		Body:   []report.Block{part("heat"), evidence, part("prices"), part("popovers")},
+		Title: m.headline(), Name: "claims matrix", Style: template.CSS(matrixStyle),
+		Verdict: report.Verdict(tally.Word(m.ExitStatus())), Answer: verdict.says,
+		Lead: slices.Concat(
+			[]report.Block{answer, report.Paragraph{Text: verdict.detail}},
+			m.urgent(func(path string) string { return rundir.PageLink(dir, path) }),
+			[]report.Block{m.lessonList(), advice, notes},
+		),
+		Body: []report.Block{
+			report.Titled(title, report.Paragraph{Text: m.aboutRows(), Soft: true}, part("legend"), part("heat"),
+				report.Paragraph{Text: about, Soft: true}),
+			part("prices"),
+			report.Section{Title: "How the settings work", Class: "glossary", Blocks: []report.Block{m.glossaryTable()}},
+			report.Section{Title: "Evidence for the promises, and its gaps", Folded: true,
+				Blocks: []report.Block{m.evidence(), report.List{Items: report.Items(gaps...)}}},
+			part("popovers"),
+		},
 		Footer: []report.Block{report.Command{Label: "Made by", Line: m.Command}},
 	}
 	return r.HTML(w)
 }
 
-// answer is the verdict in a few words.
-func (m *Matrix) answer() string {
-	switch m.ExitStatus() {
-	case command.ExitBroken:
-		return "a promise was broken"
-	case command.ExitInterrupted:
-		return "interrupted"
-	case command.ExitFailed:
-		return "a run failed"
-	case command.ExitUnknown:
-		if m.states()[Silent] {
-			return "a canary is no longer broken"
-		}
-		return "undecided"
-	}
-	return "every promise held"
-}
-
 // bands lays out all cells, and lists those that were tried.
 func (m *Matrix) bands(dir string) (bands []*heatBand, all []*matrixCell) {
-	claims, names := m.groups(), m.distinct(func(r *Row) string { return r.Name })
+	claims, names := m.groups(), m.distinct(func(r Row) string { return r.Name })
 	rows := map[[2]string]int{} // by claim and name
 	for i, r := range m.Rows {
 		rows[[2]string{r.Group, r.Name}] = i
@@ -235,7 +207,7 @@ func (c Cell) look() look {
 		return stateLook(s)
 	}
 	if c.Broken == 0 {
-		return look{"good", ""}
+		return look{"good", heldMark.sign}
 	}
 	shade := 1
 	for share := float64(c.Broken) / float64(c.Runs); share > shades[shade-1]; {
@@ -260,7 +232,7 @@ var shades = []float64{.1, .4, .8, 1}
 // legendOf explains how cells look, and counts them.
 func legendOf(cells []*matrixCell) []legendEntry {
 	all := []legendEntry{
-		{look: look{"good", ""}, Meaning: "held"},
+		{look: look{"good", heldMark.sign}, Meaning: "held"},
 		{look: look{"bad r4", marks[Surprise].unicode}, Meaning: "broken, and not promised; the stronger the colour, the more runs"},
 	}
 	for _, s := range []State{NotSeen, Undecided, Silent, RunFailed, Surprise} {

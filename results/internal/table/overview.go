@@ -7,13 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
 // overview is the table that terminals and Markdown show: a line per setup, and a column per claim.
 type overview struct {
 	names, claims, costs []column
-	lines                int
+	rows                 []string
 	// marks, mixes and figures are the three lists of the legend.
 	marks, mixes, figures []string
 }
@@ -39,24 +41,18 @@ const (
 	allFaults = "all"
 )
 
-// overview builds the table.
-func (m *Matrix) overview(o TableOptions) *overview {
-	var setups []Setup
-	for _, name := range m.settings() {
+// overview builds the table. A brief one omits the rows that repeat another, and the notes on the costs.
+func (m *Matrix) overview(o TableOptions, brief bool) *overview {
+	started := xslices.Filter(m.settings(), func(name string) bool {
 		tried := func(r Row) bool { return r.Name == name && slices.ContainsFunc(r.Cells, Cell.Tried) }
-		if !m.Interrupted || slices.ContainsFunc(m.Rows, tried) {
-			setups = append(setups, m.setup(name))
-		}
-	}
+		return !m.Interrupted || slices.ContainsFunc(m.Rows, tried)
+	})
+	rows := xslices.Filter(started, func(row string) bool { return !brief || !m.repeats(row) })
+	setups := xslices.Map(rows, m.setup)
+	v := &overview{rows: rows, names: nameColumns(o, setups)}
+
 	n := newNotation(o, m.Columns)
-	v := &overview{names: nameColumns(o, setups), lines: len(setups)}
-	claims := slices.Clone(m.claims())
-	for _, group := range m.groups() { // such as no-crash, which has a row only where it was broken
-		if !slices.Contains(claims, group) {
-			claims = append(claims, group)
-		}
-	}
-	for _, claim := range claims {
+	for _, claim := range m.allClaims() {
 		c := column{head: o.clean(claim), claim: true, cells: make([]entry, len(setups))}
 		for i, s := range setups {
 			if at := slices.IndexFunc(m.Rows, func(r Row) bool { return r.Group == claim && r.Name == s.Row }); at >= 0 {
@@ -66,36 +62,43 @@ func (m *Matrix) overview(o TableOptions) *overview {
 		v.claims = append(v.claims, c)
 	}
 	v.marks, v.mixes = n.legend()
+
 	if slices.ContainsFunc(setups, func(s Setup) bool { return s.Cost != Cost{} }) {
 		v.costs = costColumns(setups)
-		v.figures = []string{"avail, stale: requests served and stale reads, over partitions of each size",
-			"r/w ms: median read/write latency without faults", "-: nothing to measure"}
-		for _, note := range m.costNotes() {
-			rows := v.nameRows(func(i int) bool { return slices.Contains(note.Rows, setups[i].Row) })
-			v.figures = append(v.figures, fmt.Sprintf("%s of %s: %s", note.Figure, rows, note.Text))
-		}
+		v.figures = costLegend(setups)
 	}
-	for _, line := range m.zones() {
-		v.figures = append(v.figures, o.clean(line))
+	if !brief {
+		v.figures = append(v.figures, xslices.Map(m.costNotes(), func(note costNote) string {
+			return o.clean(fmt.Sprintf("%s of %s: %s", note.Figure, strings.Join(m.names(note.Rows), ", "), note.Text))
+		})...)
+	}
+	v.figures = append(v.figures, xslices.Map(m.zones(), o.clean)...)
+	if hidden := len(started) - len(rows); hidden > 0 {
+		v.figures = append(v.figures, "Not shown: "+textfmt.Plural(hidden, "row")+" with a larger N and the same results (see -v).")
 	}
 	return v
 }
 
-// nameRows lists some lines of the table. It omits the quorums of a setting whose lines are all selected.
-func (v *overview) nameRows(selected func(line int) bool) string {
-	var names []string
-	for i, setting := range v.names[0].cells {
-		name := setting.text
-		for k, other := range v.names[0].cells {
-			if other.text == setting.text && !selected(k) && len(v.names) > 1 {
-				name = setting.text + " " + v.names[1].cells[i].text
-			}
-		}
-		if selected(i) && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+// repeats reports whether the setting of a row had the same results with a smaller N.
+func (m *Matrix) repeats(row string) bool {
+	s := m.setup(row)
+	return slices.ContainsFunc(m.Setups, func(other Setup) bool {
+		differs := func(claim string) bool { return m.standing(claim, row) != m.standing(claim, other.Row) }
+		smaller := other.Setting == s.Setting && other.N < s.N && other.Overlap() == s.Overlap()
+		return smaller && !slices.ContainsFunc(m.allClaims(), differs)
+	})
+}
+
+func costLegend(setups []Setup) []string {
+	legend := []string{"avail, stale: requests served and stale reads during partitions",
+		"r/w ms: median read/write latency without faults"}
+	lacksFigure := func(s Setup) bool {
+		return s.Cost.Served == nil || s.Cost.StaleOf == 0 || s.Cost.Read == 0 || s.Cost.Write == 0
 	}
-	return strings.Join(names, ", ")
+	if slices.ContainsFunc(setups, lacksFigure) {
+		return append(legend, "-: nothing to measure")
+	}
+	return legend
 }
 
 // footnoteMark follows the sign of a cell whose faults are listed below the table.
@@ -103,13 +106,13 @@ const footnoteMark = "*"
 
 // removeFaults leaves one sign in each cell of the claims' columns. It returns a footnote for each text that it has
 // shortened.
-func (v *overview) removeFaults() (footnotes []string) {
+func (m *Matrix) removeFaults(v *overview, o TableOptions) (footnotes []string) {
 	for _, c := range v.claims {
 		for i, e := range c.cells {
 			same := func(other entry) bool { return other.text == e.text }
 			if e.text != e.sign && slices.IndexFunc(c.cells, same) == i {
-				rows := v.nameRows(func(line int) bool { return same(c.cells[line]) })
-				footnotes = append(footnotes, fmt.Sprintf("%s: %s (%s)", c.head, e.explanation, rows))
+				rows := xslices.Filter(v.rows, func(row string) bool { return same(c.cells[slices.Index(v.rows, row)]) })
+				footnotes = append(footnotes, fmt.Sprintf("%s: %s (%s)", c.head, e.explanation, o.clean(strings.Join(m.names(rows), ", "))))
 			}
 		}
 		for i, e := range c.cells {
@@ -179,11 +182,11 @@ type notation struct {
 	o     TableOptions
 	mixes []string
 	used  map[*mark]bool
+	plain map[*mark]bool // The mark occurs without a list of mixes.
 }
 
 func newNotation(o TableOptions, mixes []string) *notation {
-	// The legend always contrasts the two ways of being broken.
-	return &notation{o: o, mixes: mixes, used: map[*mark]bool{heldMark: true, brokenMark: true, alarmMark: true}}
+	return &notation{o: o, mixes: mixes, used: map[*mark]bool{}, plain: map[*mark]bool{}}
 }
 
 // summarize returns the marks of a row, the most urgent first. A mix that it does not name either
@@ -197,6 +200,7 @@ func (n *notation) summarize(r *Row) (e entry) {
 	var phrases []string
 	add := func(k *mark, mixes []string) {
 		n.used[k] = true
+		n.plain[k] = n.plain[k] || len(mixes) == 0
 		e.color = cmp.Or(e.color, k.color)
 		e.text = strings.TrimSpace(e.text + " " + n.sign(k) + " " + n.o.clean(strings.Join(mixes, ", ")))
 		e.sign = cmp.Or(e.sign, n.sign(k))
@@ -204,7 +208,7 @@ func (n *notation) summarize(r *Row) (e entry) {
 	}
 	for _, k := range []*mark{alarmMark, marks[RunFailed], marks[Silent], marks[Undecided], brokenMark} {
 		if mixes := under[k]; mixes != nil {
-			add(k, n.causes(mixes))
+			add(k, causes(mixes, n.mixes))
 		}
 	}
 	if e.text == "" && under[heldMark] != nil {
@@ -212,7 +216,7 @@ func (n *notation) summarize(r *Row) (e entry) {
 	}
 	broken := slices.Concat(under[alarmMark], under[brokenMark])
 	if uncaught := notIncluding(under[marks[NotSeen]], broken); len(uncaught) > 0 {
-		add(marks[NotSeen], n.causes(uncaught))
+		add(marks[NotSeen], causes(uncaught, n.mixes))
 	}
 	if k := marks[NotTried]; e.text == "" {
 		add(k, nil)
@@ -236,8 +240,8 @@ func (n *notation) phrase(k *mark, mixes []string) string {
 
 // causes drops the mixes that add nothing: every mix if no fault was needed, and a mix of several faults
 // if fewer were enough.
-func (n *notation) causes(mixes []string) []string {
-	if len(n.mixes) == 1 || slices.Contains(mixes, noFaults) {
+func causes(mixes, all []string) []string {
+	if len(all) == 1 || slices.Contains(mixes, noFaults) {
 		return nil
 	}
 	return notIncluding(mixes, mixes)
@@ -257,16 +261,13 @@ func includes(mix, part string) bool {
 	return len(some) < len(whole) && !slices.ContainsFunc(some, lacking)
 }
 
-func faultsOf(mix string) (faults []string) {
+func faultsOf(mix string) []string {
 	switch mix {
 	case noFaults:
 		return nil
 	case allFaults:
 		all, _ := nemesis.Parse(allFaults) // a valid list
-		for _, f := range all {
-			faults = append(faults, f.Kind)
-		}
-		return faults
+		return xslices.Map(all, func(f nemesis.Spec) string { return f.Kind })
 	}
 	return strings.Split(mix, "+")
 }
@@ -285,17 +286,18 @@ func (n *notation) legend() (signs, mixes []string) {
 			signs = append(signs, n.sign(k)+" "+k.word)
 		}
 	}
+	if len(n.mixes) == 1 { // The headline names it.
+		return signs, nil
+	}
+
 	names := slices.Clone(n.mixes)
 	if i := slices.Index(names, allFaults); i >= 0 {
-		names[i] += " (a mix of many kinds)"
+		names[i] += " (mixed)"
 	}
 	mixes = []string{"Faults: " + n.o.clean(strings.Join(names, ", ")) + "."}
-	if len(n.mixes) > 1 && slices.Contains(n.mixes, noFaults) {
-		bare := "A plain " + n.sign(brokenMark)
-		if k := marks[NotSeen]; n.used[k] {
-			bare += " or " + n.sign(k)
-		}
-		mixes = append(mixes, bare+" applies even without faults.")
+	plain := xslices.Filter([]*mark{brokenMark, alarmMark, marks[NotSeen]}, func(k *mark) bool { return n.plain[k] })
+	if len(plain) > 0 {
+		mixes = append(mixes, "A plain "+strings.Join(xslices.Map(plain, n.sign), " or ")+" applies even without faults.")
 	}
 	return signs, mixes
 }

@@ -1,20 +1,20 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
-// matrixPrices is the cost section of the page: grids of R by W, a bar chart, and all figures as a table.
+// matrixPrices is the cost section of the page: a plot, and all figures as a table.
 type matrixPrices struct {
 	Title, About string
-	Measures     []string
-	Grids        []costGrid
-	Bars         []*costBars
+	Groups       []costGroup
 	AnyBest      bool
 	Notes        costNotes
 	Columns      []string
@@ -22,110 +22,107 @@ type matrixPrices struct {
 }
 
 type matrixPriceRow struct {
-	Name  string
-	Cells []matrixPrice
+	Name   string
+	Cells  []matrixPrice
+	Splits []string
 }
 
 type matrixPrice struct{ Reads, Writes, Stale string }
 
-// costMeasures name the values of [costBars].
-var costMeasures = []string{"read latency", "write latency", "served in a partition", "stale in a partition"}
+// costGroup is a part of the plot, with the setups that kept the same claims.
+type costGroup struct {
+	Kept []string
+	Bars []costBars
+}
 
-// costBars is one setup in the charts.
+// costBars is one setup in the plot.
 type costBars struct {
-	Setup
-	Name   string
-	Best   bool
-	Values []costValue
-	Splits []string
+	Name                       string
+	Best                       bool
+	Read, Write, Served, Stale costValue
 }
 
 type costValue struct {
-	Class, Text, Mark string
-	Margin            string
-	Percent           float64 // of the scale, which starts at zero
-}
-
-// costGrid has the setups of one setting with every R and W, indexed by R-1 and W-1.
-type costGrid struct {
-	Name  string
-	Cells [][]*costBars
+	Text, Mark, Margin string
+	Percent            float64 // of the scale, which starts at zero
 }
 
 func (m *Matrix) pricePage() *matrixPrices {
-	p := &matrixPrices{Columns: m.Prices.Columns, Measures: costMeasures, Notes: m.costNotes()}
+	p := &matrixPrices{Columns: m.Prices.Columns, Notes: m.costNotes()}
 	p.Title, p.About = titleParts(m.Prices.Title)
 	for _, r := range m.Prices.Rows {
-		out := matrixPriceRow{Name: m.Label(r.Name)}
-		for _, c := range r.Cells {
-			out.Cells = append(out.Cells, matrixPrice{priceText(c.Reads), priceText(c.Writes), c.staleText()})
-		}
-		p.Rows = append(p.Rows, out)
+		p.Rows = append(p.Rows, matrixPriceRow{
+			Name: m.Label(r.Name),
+			Cells: xslices.Map(r.Cells, func(c Price) matrixPrice {
+				return matrixPrice{priceText(c.Reads), priceText(c.Writes), c.staleText()}
+			}),
+			Splits: xslices.Map(r.Splits, func(x Split) string { return x.Name + ": " + percent(x.Served) }),
+		})
 	}
-	p.Bars = m.costBars(p.Notes)
-	p.Grids = costGrids(p.Bars)
-	p.AnyBest = slices.ContainsFunc(p.Bars, func(b *costBars) bool { return b.Best })
+
+	best := cmp.Or(m.recommend(), &recommendation{}).Best
+	p.AnyBest = len(best) > 0
+	for _, setups := range m.byGuarantee() {
+		p.Groups = append(p.Groups, costGroup{
+			Kept: m.keptBy(setups[0]),
+			Bars: xslices.Map(setups, func(s Setup) costBars { return m.costBars(s, p.Notes, best) }),
+		})
+	}
 	return p
 }
 
-func (m *Matrix) costBars(notes costNotes) (bars []*costBars) {
-	var slowest time.Duration // reads and writes share a scale
-	for _, s := range m.Setups {
-		slowest = max(slowest, s.Cost.Read, s.Cost.Write)
+// keptBy returns the claims that a setup kept under every mix that had runs and promises.
+func (m *Matrix) keptBy(s Setup) (kept []string) {
+	for _, claim := range m.allClaims() {
+		switch m.standing(claim, s.Row).outcome {
+		case claimHeld:
+			kept = append(kept, claim)
+		case partlyHeld:
+			kept = append(kept, claim+" (where promised and tested)")
+		}
 	}
-	r := m.recommend()
-	for _, s := range m.Setups {
-		c := s.Cost
-		if c == (Cost{}) {
-			continue
-		}
-		served := costValue{Class: "served", Text: c.servedText(), Mark: notes.mark(s.Row, servedFigure)}
-		if c.Served != nil {
-			served.Percent = plot.Round1(100 * *c.Served)
-		}
-		if c.ServedMargin > 0 {
-			served.Margin = fmt.Sprintf("±%.0f", 100*c.ServedMargin)
-		}
-		stale := costValue{Class: "stale", Text: c.staleText(), Mark: notes.mark(s.Row, staleFigure),
-			Percent: plot.Round1(100 * float64(c.Stale) / float64(max(c.StaleOf, 1)))}
-		b := &costBars{Setup: s, Name: m.Label(s.Row), Best: r != nil && slices.Contains(r.Best, s.Row)}
-		b.Values = []costValue{latencyValue("reads", c.Read, c.ReadMargin, slowest),
-			latencyValue("writes", c.Write, c.WriteMargin, slowest), served, stale}
-		for _, x := range m.Prices.row(s.Row).Splits {
-			b.Splits = append(b.Splits, x.Name+": "+percent(x.Served))
-		}
-		bars = append(bars, b)
-	}
-	return bars
+	return kept
 }
 
-func latencyValue(class string, d, margin, slowest time.Duration) costValue {
-	v := costValue{Class: class, Text: latency(d)}
-	if d > 0 {
-		v.Text += " ms"
-		v.Percent = plot.Round1(100 * float64(d) / float64(slowest))
-	}
-	if margin > 0 {
-		v.Margin = "±" + millis(margin)
-	}
-	return v
+// byGuarantee groups the setups that have a cost by the claims that they kept, the most claims first. The setups
+// of a group are ordered by latency.
+func (m *Matrix) byGuarantee() [][]Setup {
+	measured := xslices.Filter(m.Setups, func(s Setup) bool { return s.Cost != Cost{} })
+	slices.SortStableFunc(measured, func(a, b Setup) int {
+		return cmp.Compare(a.Cost.Read+a.Cost.Write, b.Cost.Read+b.Cost.Write)
+	})
+	groups := xslices.GroupBy(measured, func(s Setup) string { return strings.Join(m.keptBy(s), ",") })
+	slices.Reverse(groups) // Of two groups with as many claims, the slower usually has the stronger ones.
+	slices.SortStableFunc(groups, func(a, b []Setup) int { return len(m.keptBy(b[0])) - len(m.keptBy(a[0])) })
+	return groups
 }
 
-// costGrids returns a grid for each setting and N of which every R and W was measured.
-func costGrids(bars []*costBars) (grids []costGrid) {
-	for _, corner := range bars {
-		if corner.N < 2 || corner.R != 1 || corner.W != 1 {
-			continue
-		}
-		cells := slices.DeleteFunc(slices.Clone(bars), func(b *costBars) bool {
-			return b.Setting != corner.Setting || b.N != corner.N || b.Detail != corner.Detail
-		})
-		if len(cells) != corner.N*corner.N {
-			continue
-		}
-		slices.SortFunc(cells, func(a, b *costBars) int { return slices.Compare([]int{a.R, a.W}, []int{b.R, b.W}) })
-		name := strings.TrimSpace(fmt.Sprintf("%s, N = %d %s", corner.Setting, corner.N, corner.Detail))
-		grids = append(grids, costGrid{name, slices.Collect(slices.Chunk(cells, corner.N))})
+func (m *Matrix) costBars(s Setup, notes costNotes, best []string) costBars {
+	c := s.Cost
+	slowest := xslices.Max(m.Setups, func(s Setup) time.Duration { return max(s.Cost.Read, s.Cost.Write) })
+	b := costBars{
+		Name: m.Label(s.Row), Best: slices.Contains(best, s.Row),
+		Read:   latencyValue(c.Read, c.ReadMargin, slowest),
+		Write:  latencyValue(c.Write, c.WriteMargin, slowest),
+		Served: costValue{Text: c.servedText(), Mark: notes.mark(s.Row, servedFigure)},
+		Stale:  costValue{Mark: notes.mark(s.Row, staleFigure)},
 	}
-	return grids
+	if c.Served != nil {
+		b.Served.Percent = plot.Round1(100 * *c.Served)
+		b.Served.Margin = fmt.Sprintf("±%.0f%%", 100*c.ServedMargin)
+	}
+	if c.Stale > 0 {
+		b.Stale.Text = c.staleText()
+	}
+	return b
+}
+
+func latencyValue(d, margin, slowest time.Duration) costValue {
+	if d == 0 {
+		return costValue{Text: latency(d)}
+	}
+	return costValue{
+		Text: latency(d) + " ms", Margin: "±" + millis(margin) + " ms",
+		Percent: plot.Round1(100 * float64(d) / float64(slowest)),
+	}
 }

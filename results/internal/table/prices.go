@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Prices are the costs in latency and availability, with a row per setting and a column per situation.
@@ -29,12 +30,7 @@ func (t *Prices) row(name string) PriceRow {
 	if t == nil {
 		return PriceRow{}
 	}
-	for _, r := range t.Rows {
-		if r.Name == name {
-			return r
-		}
-	}
-	return PriceRow{}
+	return xslices.Find(t.Rows, func(r PriceRow) bool { return r.Name == name })
 }
 
 // Split is the cost of a setting during one partition into two sides.

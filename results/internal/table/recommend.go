@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -88,14 +89,8 @@ func (m *Matrix) recommend() *recommendation {
 			r.Unmeasured = append(r.Unmeasured, row)
 		}
 	}
-	best := m.unbeaten(candidates)
-	for _, row := range candidates {
-		if slices.Contains(best, row) {
-			r.Best = append(r.Best, row)
-		} else {
-			r.Beaten = append(r.Beaten, row)
-		}
-	}
+	r.Best = append(r.Best, m.unbeaten(candidates)...)
+	r.Beaten = xslices.Without(candidates, r.Best...)
 	m.each(func(row *Row, mix string, c *Cell) {
 		needed := slices.Contains(r.Claims, row.Group) && slices.Contains(r.Mixes, mix)
 		if needed && c.Tried() && slices.Contains(r.Best, row.Name) {
@@ -135,15 +130,11 @@ func (m *Matrix) examine(row string) rejection {
 	if served := m.setup(row).Cost.Served; served != nil && *served == 0 {
 		x.Reason, x.partial = x.Reason.worse(servedNothing), false
 	}
-	if m.Ledger == nil {
-		return x
+	for _, claim := range m.Needs.Claims {
+		x.Untested = xslices.AppendNew(x.Untested, xslices.Without(m.unmet(claim, row), x.Under...)...)
 	}
-	for _, o := range m.Ledger.Unmet() { // A cell can hold although a fault of its mix never took effect.
-		needed := o.Setting == row && slices.Contains(m.Needs.Claims, string(o.Claim))
-		if needed && !slices.Contains(x.Under, o.Fault) && !slices.Contains(x.Untested, o.Fault) {
-			x.Reason = x.Reason.worse(noEvidence)
-			x.Untested = append(x.Untested, o.Fault)
-		}
+	if x.Untested != nil {
+		x.Reason = x.Reason.worse(noEvidence)
 	}
 	return x
 }
@@ -200,13 +191,14 @@ func (m *Matrix) closest(rejected []rejection) (closest []rejection) {
 }
 
 // peers returns the rows that were rejected for the same reason under the same faults.
-func (x rejection) peers(among []rejection) (rows []string) {
-	for _, other := range among {
-		if other.Reason == x.Reason && slices.Equal(other.Under, x.Under) && slices.Equal(other.Untested, x.Untested) {
-			rows = append(rows, other.Row)
-		}
-	}
-	return rows
+func (x rejection) peers(among []rejection) []string {
+	return rowsOf(xslices.Filter(among, func(other rejection) bool {
+		return other.Reason == x.Reason && slices.Equal(other.Under, x.Under) && slices.Equal(other.Untested, x.Untested)
+	}))
+}
+
+func rowsOf(all []rejection) []string {
+	return xslices.Map(all, func(x rejection) string { return x.Row })
 }
 
 // unbeaten returns the Pareto front of some rows. Margins allow a cycle in which each row beats the next,

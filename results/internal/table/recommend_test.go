@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
 func costOf(read, write time.Duration, served float64) Cost {
@@ -109,13 +108,13 @@ func TestEveryFormatNamesTheClosest(t *testing.T) {
 	m := twoCandidates()
 	m.Setups[0].Setting = "<b>fast"
 	m.Rows[0].Cells[1].Expected, m.Rows[1].Cells[1].Expected = Breaks, Breaks
-	const closest = `Closest, promised and held except under clock \(not promised\):`
+	const closest = `Closest, promised and held except under clock faults \(not promised\):`
 	terminal := func(w io.Writer) error { return m.Table(w, TableOptions{}) }
 	for want, write := range map[string]func(io.Writer) error{
-		closest + `\n  <b>fast: avail 70%, r/w 10/10 ms\n$`: terminal,
-		closest + `\n- \*\*&lt;b&gt;fast`:                   m.Markdown,
-		closest + `</p><ul><li><strong>&lt;b&gt;fast`:       func(w io.Writer) error { return m.HTML(w, ".") },
-		`(?s)"best": \[\].*"closest":\W*row": "fast"`:       m.JSON,
+		closest + `\n  <b>fast: avail 70%, r/w 10/10 ms\n`: terminal,
+		closest + `\n\n- \*\*&lt;b&gt;fast`:                m.Markdown,
+		closest + `</p>\n<ul><li><strong>&lt;b&gt;fast`:    func(w io.Writer) error { return m.HTML(w, ".") },
+		`(?s)"best": \[\].*"closest":\W*row": "fast"`:      m.JSON,
 	} {
 		var b strings.Builder
 		require.NoError(t, write(&b))
@@ -129,23 +128,28 @@ func TestUntestedFaultIsNotCalledBroken(t *testing.T) {
 	m.Rows[0].Cells[1] = Cell{Expected: Breaks, Runs: 1, Broken: 1}
 	kill := ledger.Obligation{Scope: ledger.Scope{Setting: "fast"}, Claim: "fresh", Fault: "kill"}
 	m.Ledger.Require(kill, ledger.Default)
-	require.Contains(t, m.advice()[1].Text, "under clock (broken), and under kill (not tested)")
+	require.Contains(t, textOf(t, m), "under clock faults (broken), and under killed processes (not tested)")
 }
 
 func TestRecommendationNamesViolationsInOtherMixes(t *testing.T) {
 	m := twoCandidates()
 	m.Needs.Mixes = []string{"none"}
 	m.Rows[0].Cells[1] = Cell{Expected: Breaks, Runs: 1, Broken: 1}
-	require.Equal(t, []string{"fast: avail 70%, r/w 10/10 ms; broken under clock"}, m.advice()[0].Settings)
+	require.Contains(t, textOf(t, m), "\n  fast: avail 70%, r/w 10/10 ms; broken under clock faults\n")
 }
 
-func TestCostGridIsRByW(t *testing.T) {
-	var bars []*costBars
-	for _, rw := range [][2]int{{2, 1}, {1, 1}, {2, 2}, {1, 2}} {
-		require.Empty(t, costGrids(bars), "the grid is incomplete")
-		bars = append(bars, &costBars{Setup: Setup{Sizes: quorum.Sizes{N: 2, R: rw[0], W: rw[1]}}})
-	}
-	require.Equal(t, [][]*costBars{{bars[1], bars[3]}, {bars[0], bars[2]}}, costGrids(bars)[0].Cells)
+func TestPlotGroupsRowsByWhatTheyKept(t *testing.T) {
+	m := twoCandidates()
+	m.Columns, m.Prices = m.Columns[:2], &Prices{}
+	m.Rows[0].Cells[1].Unknown = 4
+
+	groups := m.pricePage().Groups
+	require.Len(t, groups, 2)
+	require.Equal(t, []string{"fresh"}, groups[0].Kept)
+	require.Equal(t, "slow", groups[0].Bars[0].Name)
+	require.Empty(t, groups[1].Kept, "an undecided claim is no guarantee")
+	require.InDelta(t, 50, groups[1].Bars[0].Write.Percent, 0, "all latencies share a scale")
+	require.InDelta(t, 70, groups[1].Bars[0].Served.Percent, 0)
 }
 
 func TestEvidenceCountsOnlyDecidedRunsOfTheBest(t *testing.T) {

@@ -36,7 +36,8 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	require.NoError(t, err)
 	var in struct {
 		Title, Command, Tested string
-		World                  string
+		World, Subject         string
+		Untested               []string `json:"not_tested"`
 		Ledger                 *ledger.Ledger
 		Setups                 []Setup
 		Porcupine              checkers.CrossCheck
@@ -59,6 +60,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	}
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
+	m.Subject, m.Untested = in.Subject, in.Untested
 	m.CrossCheck, m.Ledger = in.Porcupine, in.Ledger
 	m.Tested, m.Setups, m.World = in.Tested, in.Setups, in.World
 	for _, c := range in.Cells {

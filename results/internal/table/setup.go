@@ -1,11 +1,13 @@
 package table
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
@@ -15,6 +17,8 @@ type Setup struct {
 	// has N, R and W only where they distinguish rows.
 	Row     string `json:"row"`
 	Setting string `json:"setting"`
+	// Doc says how the setting works. It may be empty.
+	Doc string `json:"doc,omitempty"`
 	quorum.Sizes
 	// Levels is N/R/W in the store's own words, as in "3/ONE/QUORUM", or "".
 	Levels string `json:"levels,omitempty"`
@@ -61,10 +65,47 @@ func (m *Matrix) setup(row string) Setup {
 // Label returns how the rows of a name are shown: with N, R and W if the store has them.
 func (m *Matrix) Label(row string) string {
 	s := m.setup(row)
-	if s.Levels != "" {
-		return strings.TrimSpace(s.Setting + " " + s.Levels + " " + s.Detail)
+	return strings.TrimSpace(s.Setting + " " + s.variant())
+}
+
+// variant distinguishes the setups of one setting, as in "3/2/2 on 5 nodes".
+func (s Setup) variant() string {
+	return strings.TrimSpace(cmp.Or(s.Levels, s.Sizes.String()) + " " + s.Detail)
+}
+
+// names returns the shortest names of some rows: the setting for all of its rows, and the quorums alone if the
+// matrix has no other setting.
+func (m *Matrix) names(rows []string) (names []string) {
+	settings := xslices.GroupBy(m.settings(), func(row string) string { return m.setup(row).Setting })
+	for _, own := range settings {
+		switch first, chosen := m.setup(own[0]), xslices.Intersect(own, rows); {
+		case len(chosen) == len(own):
+			names = append(names, first.Setting)
+		case len(settings) == 1 && first.N > 0:
+			names = xslices.Map(chosen, func(row string) string { return m.setup(row).variant() })
+		default:
+			names = append(names, xslices.Map(chosen, m.Label)...)
+		}
 	}
-	return strings.TrimSpace(s.Label(s.Setting) + " " + s.Detail)
+	return names
+}
+
+// aboutRows says what a row is.
+func (m *Matrix) aboutRows() string {
+	if !slices.ContainsFunc(m.Setups, func(s Setup) bool { return s.N > 0 }) {
+		return "A row is a setting of the store."
+	}
+	return "A row is a setting of the store: a key has N replicas, a read waits for R, and a write for W."
+}
+
+// glossary returns the name and the description of each setting that has one.
+func (m *Matrix) glossary(clean func(string) string) (lines [][]string) {
+	for _, own := range xslices.GroupBy(m.Setups, func(s Setup) string { return s.Setting }) {
+		if s := own[0]; s.Doc != "" {
+			lines = append(lines, []string{clean(s.Setting), clean(s.Doc)})
+		}
+	}
+	return lines
 }
 
 // zones returns a sentence for each list of zones. It names the rows unless all have the same list.

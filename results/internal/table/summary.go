@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/command"
 )
 
@@ -19,15 +21,15 @@ type tale struct {
 	sum                       Cell
 }
 
-// tales returns the lines about the cells in a state, and the number of those cells. Claims with the same
+// tales returns the lines about the cells in a state. Claims with the same
 // description share a line, and so do settings with the same cause.
-func (m *Matrix) tales(s State) (all []*tale, cells int) {
+func (m *Matrix) tales(s State) []*tale {
+	var all []*tale
 	for i := range m.Rows {
 		r := &m.Rows[i]
 		t := &tale{claims: []string{r.Group}, settings: []string{m.Label(r.Name)}}
 		for j, column := range m.Columns {
 			if c := r.cell(j); c.State() == s {
-				cells++
 				t.columns = append(t.columns, column)
 				t.sum.add(s, &c)
 			}
@@ -56,7 +58,7 @@ func (m *Matrix) tales(s State) (all []*tale, cells int) {
 		told[same].settings = append(told[same].settings, t.settings...)
 		told[same].sum.add(s, &t.sum)
 	}
-	return told, cells
+	return told
 }
 
 // add adds the counts of another cell that say why it is in the state s.
@@ -86,35 +88,36 @@ func (t *tale) text(s State) string {
 		strings.Join(t.claims, ", "), strings.Join(t.settings, ", "), strings.Join(t.columns, ", "), what)
 }
 
-// print writes the line, and below it where to look.
-func (t *tale) print(b *strings.Builder, o TableOptions, s State) {
-	b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(t.text(s))))
-	if t.sum.Path != "" {
-		fmt.Fprintf(b, "    %s\n", o.clean(t.sum.Path))
-	}
-}
-
 // mostTales is how many lines there are about a state, unless Verbose.
 const mostTales = 10
+
+// cellList lists the cells in a state. link returns the address of a run directory.
+func (m *Matrix) cellList(s State, verbose bool, link func(path string) string) (list report.List) {
+	for _, t := range m.tales(s) {
+		item := report.Item{Text: t.text(s)}
+		if t.sum.Path != "" {
+			item.Link = link(t.sum.Path)
+		}
+		list.Items = append(list.Items, item)
+	}
+	if more := len(list.Items) - mostTales; more > 0 && !verbose {
+		list.Items = append(list.Items[:mostTales], report.Item{Text: fmt.Sprintf("and %d more (see -v)", more)})
+	}
+	return list
+}
 
 // notable prints the cells that need a look, the most urgent last.
 func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 	for _, s := range []State{Undecided, RunFailed, Silent, Surprise} {
-		all, cells := m.tales(s)
-		if cells == 0 {
-			continue
-		}
-		heading := textfmt.Wrap(o.Width, "", "  ", headings[s]+": "+textfmt.Count(cells))
-		b.WriteString("\n" + o.paint(marks[s].color, strings.TrimSuffix(heading, "\n")) + "\n")
-		told := len(all)
-		if !o.Verbose {
-			told = min(told, mostTales)
-		}
-		for _, t := range all[:told] {
-			t.print(b, o, s)
-		}
-		if more := len(all) - told; more > 0 {
-			fmt.Fprintf(b, "  and %d more: see the page, or add -v\n", more)
+		for i, item := range m.cellList(s, o.Verbose, o.clean).Items {
+			if i == 0 {
+				heading := strings.TrimSuffix(textfmt.Wrap(o.Width, "", "  ", headings[s]+":"), "\n")
+				b.WriteString("\n" + o.paint(marks[s].color, heading) + "\n")
+			}
+			b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(item.Text)))
+			if item.Link != "" {
+				fmt.Fprintf(b, "    %s\n", item.Link)
+			}
 		}
 	}
 }
@@ -124,20 +127,16 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string, brief 
 	if o.Verbose && m.Ledger != nil {
 		b.WriteString("\n" + m.Ledger.GridText(o.Width))
 	}
-	word, color, says := m.verdict()
-	b.WriteString("\n" + o.paint(color, word) + textfmt.Wrap(o.Width-len(word), ": ", "  ", says+"."))
-	for _, note := range m.notes(o.Verbose) {
+	v := m.verdict()
+	b.WriteString("\n" + o.paint(v.color, v.word) + textfmt.Wrap(o.Width-len(v.word), ": ", "  ", v.sentence()))
+	notes := append(m.notes(o.Verbose), m.Thoroughness())
+	if !brief {
+		notes = append(notes, m.effort()...)
+	}
+	for _, note := range xslices.Without(notes, "") {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(note)))
 	}
-	if brief && m.Simulated && len(m.notes(false)) == 0 {
-		b.WriteString(textfmt.Wrap(o.Width, "", "  ", "Not tested: real processes and networks (--world docker), and other seeds."))
-	}
-	if m.Tested != "" && !brief {
-		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
-	}
-	if m.CrossCheck.Keys > 0 && !brief {
-		b.WriteString(textfmt.Wrap(o.Width, "", "  ", m.CrossCheck.String()+"."))
-	}
+
 	hint := func(label, text string) { fmt.Fprintf(b, "%-11s %s\n", label+":", o.clean(text)) }
 	if dir != "" {
 		hint("Page", filepath.ToSlash(filepath.Join(dir, savedPage)))
@@ -154,44 +153,46 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string, brief 
 	}
 }
 
-// verdict is the answer to the whole matrix: a word, its colour, and the counts.
-func (m *Matrix) verdict() (word, color, says string) {
-	in, tried, promised, broken := map[State]int{}, 0, 0, 0 // broken: of those not promised
+// effort says how much was tested. A sentence may be empty.
+func (m *Matrix) effort() []string {
+	if m.CrossCheck.Keys == 0 {
+		return []string{m.Tested}
+	}
+	return []string{m.Tested, m.CrossCheck.String() + "."}
+}
+
+// verdict puts the exit status into words. It is only about the promises, and detail is an optional sentence.
+type verdict struct{ word, color, says, detail string }
+
+func (v verdict) sentence() string { return joinWords(v.says+".", v.detail) }
+
+func (m *Matrix) verdict() verdict {
+	const red, yellow, green = "1;91", "1;33", "1;32"
+	promised, expectedBreak := false, false
 	m.each(func(_ *Row, _ string, c *Cell) {
-		if !c.Tried() {
-			return
-		}
-		tried++
-		in[c.State()]++
-		if c.Expected == Holds {
-			promised++
-		} else if c.Broken > 0 {
-			broken++
-		}
+		promised = promised || (c.Tried() && c.Expected == Holds)
+		expectedBreak = expectedBreak || c.mark() == brokenMark
 	})
-	kept := "no promise was broken"
+
 	switch status := m.ExitStatus(); {
-	case status == command.ExitBroken && in[Surprise] == 0:
-		return "BROKEN", "1;91", "a promise, in a run that measured costs"
+	case status == command.ExitBroken && !m.states()[Surprise]:
+		return verdict{"BROKEN", red, "a promise was broken", "It happened in a run that measured costs."}
 	case status == command.ExitBroken:
-		return "BROKEN", "1;91", fmt.Sprintf("%s of %s", textfmt.Count(in[Surprise]), textfmt.Plural(promised, "promise"))
+		return verdict{"BROKEN", red, "a promise was broken", ""}
 	case status == command.ExitInterrupted:
-		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "verdict"))
+		return verdict{"INTERRUPTED", yellow, "the runs did not finish", "No promise was broken so far."}
 	case status == command.ExitFailed:
-		return "FAILED", "1;33", fmt.Sprintf("runs failed for %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "verdict"), kept)
-	case status == command.ExitUnknown && m.Ledger != nil && in[Undecided]+in[Silent] == 0:
-		return "UNKNOWN", "1;33", "evidence is missing; " + kept
+		return verdict{"FAILED", yellow, "a run failed", "No promise was broken in the others."}
+	case status == command.ExitUnknown && m.states()[Silent]:
+		return verdict{"UNKNOWN", yellow, "a canary is no longer broken", "No promise was broken."}
 	case status == command.ExitUnknown:
-		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "verdict"), kept)
+		return verdict{"UNKNOWN", yellow, "evidence is missing", "No promise was broken."}
+	case !promised:
+		return verdict{"HELD", green, "nothing was promised", ""}
+	case expectedBreak:
+		return verdict{"HELD", green, "every promise held", "The rows broke only claims that they do not promise."}
 	}
-	says = "all " + textfmt.Plural(promised, "promise")
-	if promised == 0 {
-		says = "nothing was promised"
-	}
-	if others := tried - promised; others > 0 {
-		says += fmt.Sprintf("; broken, but not promised: %s of %s", textfmt.Count(broken), textfmt.Count(others))
-	}
-	return "HELD", "1;32", says
+	return verdict{"HELD", green, "every promise held", ""}
 }
 
 // counterexamples returns their run directories, each once, and the most interesting one.
@@ -201,9 +202,7 @@ func (m *Matrix) counterexamples() (paths []string, first string) {
 		if c.Path == "" {
 			return
 		}
-		if !slices.Contains(paths, c.Path) {
-			paths = append(paths, c.Path)
-		}
+		paths = xslices.AppendNew(paths, c.Path)
 		if surprise := c.State() == Surprise; first == "" || surprise && !urgent {
 			first, urgent = c.Path, surprise
 		}

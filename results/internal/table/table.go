@@ -13,6 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -46,6 +47,8 @@ func (e Expected) String() string {
 // Matrix compares what theory expects with what runs showed: rows × columns of
 // cells.
 type Matrix struct {
+	// Subject names the store, and its setting if all rows have the same one. It may be empty.
+	Subject string
 	// Title says what it is, and between brackets how it was made.
 	Title   string
 	Columns []string
@@ -64,6 +67,8 @@ type Matrix struct {
 	Simulated bool
 	// Interrupted: it ended early, and the cells have the runs that were done by then.
 	Interrupted bool
+	// Untested names the faults and worlds that were not requested. The Ledger has the other gaps.
+	Untested []string
 	// Notes qualify the verdict, such as by naming an emulated data structure.
 	Notes []string
 	// Setups describe the rows by name. A row without one is shown by its name alone.
@@ -85,7 +90,7 @@ func (m *Matrix) settings() []string {
 	if m.Settings != nil {
 		return m.Settings
 	}
-	return m.distinct(func(r *Row) string { return r.Name })
+	return m.distinct(func(r Row) string { return r.Name })
 }
 
 // claims are the blocks of the grid; there is at least one.
@@ -96,17 +101,16 @@ func (m *Matrix) claims() []string {
 	return m.groups()
 }
 
-// groups are those of all rows.
-func (m *Matrix) groups() []string { return m.distinct(func(r *Row) string { return r.Group }) }
+// allClaims adds those that have a row only where they were broken, such as no-crash.
+func (m *Matrix) allClaims() []string {
+	return xslices.AppendNew(slices.Clone(m.claims()), m.groups()...)
+}
 
-func (m *Matrix) distinct(name func(*Row) string) []string {
-	var out []string
-	for i := range m.Rows {
-		if s := name(&m.Rows[i]); !slices.Contains(out, s) {
-			out = append(out, s)
-		}
-	}
-	return out
+// groups are those of all rows.
+func (m *Matrix) groups() []string { return m.distinct(func(r Row) string { return r.Group }) }
+
+func (m *Matrix) distinct(name func(Row) string) []string {
+	return xslices.AppendNew([]string(nil), xslices.Map(m.Rows, name)...)
 }
 
 // Row is one row of a matrix; Cells is parallel to Matrix.Columns, and may be
@@ -320,13 +324,18 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Prices  []price `json:"prices,omitempty"`
 		Splits  []split `json:"splits,omitempty"`
 
+		Subject  string   `json:"subject,omitempty"`
+		Answer   []string `json:"answer,omitempty"`
+		Untested []string `json:"not_tested,omitempty"`
+
 		CostNotes      costNotes       `json:"cost_notes,omitempty"`
 		Recommendation *recommendation `json:"recommendation,omitempty"`
 
 		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 		Notes      []string            `json:"notes,omitempty"`
 		Ledger     *ledger.Ledger      `json:"ledger,omitempty"`
-	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
+	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{},
+		Subject: m.Subject, Answer: m.answer(), Untested: m.Untested}
 	out.CrossCheck, out.Notes, out.World = m.CrossCheck, m.Notes, m.World
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),

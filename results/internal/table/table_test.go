@@ -190,22 +190,22 @@ func TestOneCauseIsToldOnce(t *testing.T) {
 	require.Contains(t, b.String(), "converges, recovers: abd, caspaxos under none, kill: 4 of 8 runs were undecided")
 }
 
-// The last sentence counts the cells that it speaks of, and what it says to type next is about
-// the most urgent one.
-func TestTheAnswerCountsRightly(t *testing.T) {
+// There is one verdict, and the command to type next is about the most urgent cell.
+func TestOneVerdict(t *testing.T) {
 	held, broken, once := Cell{Expected: Holds, Runs: 9}, Cell{Expected: Breaks, Runs: 9, Broken: 9, Path: "runs/expected"}, Cell{Expected: Breaks, Runs: 9}
 	silent := Cell{Expected: Breaks, Runs: 9, Enough: 9}
 	surprise := Cell{Expected: Holds, Runs: 9, Broken: 1, Path: "runs/surprise"}
 	for want, m := range map[string]Matrix{
-		"HELD: all 2 promises; broken, but not promised: 1 of 3.":       {Rows: []Row{{Cells: []Cell{held, held, broken, once, once}}}},
-		"UNKNOWN: 2 of 3 verdicts; no promise was broken.":              {Rows: []Row{{Cells: []Cell{held, silent, silent}}}},
-		"INTERRUPTED: no promise was broken in the 3 verdicts that had": {Rows: []Row{{Cells: []Cell{held, broken, once, {}}}}, Interrupted: true},
-		"BROKEN: 1 of 2 promises.":                                      {Rows: []Row{{Cells: []Cell{broken, held, surprise}}}},
+		"HELD: every promise held. The rows broke only claims that": {Rows: []Row{{Cells: []Cell{held, held, broken, once, once}}}},
+		"UNKNOWN: a canary is no longer broken.":                    {Rows: []Row{{Cells: []Cell{held, silent, silent}}}},
+		"INTERRUPTED: the runs did not finish.":                     {Rows: []Row{{Cells: []Cell{held, broken, once, {}}}}, Interrupted: true},
+		"BROKEN: a promise was broken.":                             {Rows: []Row{{Cells: []Cell{broken, held, surprise}}}},
 	} {
 		m.Columns, m.Simulated = []string{"a", "b", "c", "d", "e"}, true
 		var b strings.Builder
 		require.NoError(t, m.Table(&b, TableOptions{}))
 		require.Contains(t, b.String(), want)
+		require.Len(t, regexp.MustCompile(`(?m)^[A-Z]{4,}:`).FindAllString(b.String(), -1), 1)
 		if m.ExitStatus() == command.ExitBroken {
 			require.Contains(t, b.String(), " shrink runs/surprise\n")
 		}
