@@ -107,7 +107,7 @@ func (g *Grid) table(b *strings.Builder, brief bool) {
 	l.print(b, g.o, columns)
 
 	if brief && faults != nil {
-		v.marks = append(v.marks, footnoteMark+" under some faults (see -v)")
+		v.marks = append(v.marks, footnoteMark+" only under some faults (see -v)")
 		faults = nil
 	}
 	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes) + flow(g.o.Width, v.figures))

@@ -29,7 +29,7 @@ func (m *Matrix) saveMarkdown(w io.Writer, dir string) error {
 func (m *Matrix) markdown(dir string) string {
 	title, about := titleParts(m.Title)
 	verdict := m.verdict()
-	v := m.overview(TableOptions{}, false)
+	v := m.overview(TableOptions{}, len(m.settings()) > mostRows)
 	legend := []string{strings.Join(v.marks, "; "), strings.Join(v.mixes, " "), strings.Join(v.figures, "; "), about}
 	notes := slices.Concat(legend, m.effort(), m.notes(false))
 	r := report.Report{

@@ -74,7 +74,7 @@ func (m *Matrix) overview(o TableOptions, brief bool) *overview {
 	}
 	v.figures = append(v.figures, xslices.Map(m.zones(), o.clean)...)
 	if hidden := len(started) - len(rows); hidden > 0 {
-		v.figures = append(v.figures, "Not shown: "+textfmt.Plural(hidden, "row")+" with a larger N and the same results (see -v).")
+		v.figures = append(v.figures, "Not shown: "+textfmt.Plural(hidden, "row")+" with a larger N and the same results (see the page or -v).")
 	}
 	return v
 }
