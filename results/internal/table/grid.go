@@ -62,7 +62,8 @@ func (g *Grid) End(dir string) error {
 // list prints sentences under a heading, and nothing if there are none.
 func (g *Grid) list(b *strings.Builder, heading string, sentences []string) {
 	if len(sentences) > 0 {
-		list := report.List{Intro: g.o.clean(heading), Items: report.Items(xslices.Map(sentences, g.o.clean)...)}
+		list := report.List{Items: report.Items(xslices.Map(sentences, g.o.clean)...)}
+		b.WriteString(textfmt.Wrap(g.o.Width, "", "", g.o.clean(heading)))
 		b.WriteString((&report.Report{Lead: []report.Block{list}}).Text(g.o.Width) + "\n")
 	}
 }
