@@ -2,8 +2,9 @@ package linear
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
+
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 )
 
 // config is what the operations so far can have led to: a state, the open
@@ -193,7 +194,7 @@ func (f *front) without(list []*config, c *config) []*config {
 // agenda holds the configurations that are to be continued: those first that are
 // nearest to what has to be seen, and of these the oldest.
 type agenda struct {
-	all []todo
+	all minheap.Heap[todo]
 	n   int
 }
 
@@ -202,27 +203,13 @@ type todo struct {
 	away, n int
 }
 
-func (a *agenda) Len() int { return len(a.all) }
-
-func (a *agenda) Less(i, j int) bool {
-	return cmp.Or(cmp.Compare(a.all[i].away, a.all[j].away), cmp.Compare(a.all[i].n, a.all[j].n)) < 0
-}
-
-func (a *agenda) Swap(i, j int) { a.all[i], a.all[j] = a.all[j], a.all[i] }
-
-func (a *agenda) Push(x any) { a.all = append(a.all, x.(todo)) }
-
-func (a *agenda) Pop() any {
-	last := len(a.all) - 1
-	x := a.all[last]
-	a.all[last].c = nil
-	a.all = a.all[:last]
-	return x
+func (t *todo) before(other *todo) bool {
+	return cmp.Or(cmp.Compare(t.away, other.away), cmp.Compare(t.n, other.n)) < 0
 }
 
 func (a *agenda) add(c *config, away int) {
 	a.n++
-	heap.Push(a, todo{c, away, a.n})
+	a.all.Push(todo{c, away, a.n})
 }
 
-func (a *agenda) take() *config { return heap.Pop(a).(todo).c }
+func (a *agenda) take() *config { return a.all.Pop().c }

@@ -2,11 +2,11 @@ package linear
 
 import (
 	"cmp"
-	"container/heap"
 	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -284,28 +284,11 @@ func (g *collection) unseen(seen history.List) {
 	g.group(rest)
 }
 
-// byEnd is a heap of additions, those that end first on top.
-type byEnd struct {
-	v      view.View
-	places []int32
-}
-
-func (b *byEnd) Len() int { return len(b.places) }
-
-func (b *byEnd) Less(i, j int) bool {
-	x, y := b.places[i], b.places[j]
-	return cmp.Or(cmp.Compare(b.v.At(int(x)).End(), b.v.At(int(y)).End()), cmp.Compare(x, y)) < 0
-}
-
-func (b *byEnd) Swap(i, j int) { b.places[i], b.places[j] = b.places[j], b.places[i] }
-
-func (b *byEnd) Push(x any) { b.places = append(b.places, x.(int32)) }
-
-func (b *byEnd) Pop() any {
-	last := len(b.places) - 1
-	x := b.places[last]
-	b.places = b.places[:last]
-	return x
+// byEnd returns an empty heap of places in v, with the operation that ends first on top.
+func byEnd(v view.View) minheap.Heap[int32] {
+	return minheap.Heap[int32]{Less: func(x, y *int32) bool {
+		return cmp.Or(cmp.Compare(v.At(int(*x)).End(), v.At(int(*y)).End()), cmp.Compare(*x, *y)) < 0
+	}}
 }
 
 // decideCounter judges one counter. Its answer is Unknown where the decision does
@@ -346,11 +329,11 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 	for i := len(reads) - 1; i >= 0; i-- {
 		soonest[i] = min(soonest[i+1], v.At(int(reads[i])).Return)
 	}
-	open := &byEnd{v: v} // called in time, and not yet placed
+	open := byEnd(v) // called in time, and not yet placed
 	called := 0
 	admit := func(until int64) {
 		for ; called < len(adds) && v.At(int(adds[called])).Call <= until; called++ {
-			heap.Push(open, adds[called])
+			open.Push(adds[called])
 		}
 	}
 	placed := history.Value(0)
@@ -362,11 +345,11 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 		admit(soonest[first])
 		var group []int32
 		for ; placed < value(reads[first]); placed += grows {
-			if open.Len() == 0 {
+			if len(open.Items) == 0 {
 				l.broken(code.WrongCount, TooMany, []int32{reads[first]}, "%s, but only %s could have been added before it, or before a larger read that ended earlier", l.tell(reads[first]), placed)
 				return l.Ruling
 			}
-			group = append(group, heap.Pop(open).(int32))
+			group = append(group, open.Pop())
 		}
 		l.group(group)
 		l.group(reads[first:i])
@@ -375,7 +358,7 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 		}
 	}
 	admit(history.Never)
-	rest := slices.DeleteFunc(open.places, func(p int32) bool { return v.At(int(p)).Outcome != history.OK })
+	rest := slices.DeleteFunc(open.Items, func(p int32) bool { return v.At(int(p)).Outcome != history.OK })
 	l.group(rest)
 	return l.Ruling
 }

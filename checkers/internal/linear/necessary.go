@@ -2,11 +2,11 @@ package linear
 
 import (
 	"cmp"
-	"container/heap"
 	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -85,29 +85,16 @@ type birth struct {
 	op    int32 // that wrote it
 }
 
-// byTime is a heap of births, the earliest on top.
-type byTime []birth
-
-func (b byTime) Len() int { return len(b) }
-
-func (b byTime) Less(i, j int) bool { return b[i].since < b[j].since }
-
-func (b byTime) Swap(i, j int) { b[i], b[j] = b[j], b[i] }
-
-func (b *byTime) Push(x any) { *b = append(*b, x.(birth)) }
-
-func (b *byTime) Pop() any {
-	last := len(*b) - 1
-	x := (*b)[last]
-	*b = (*b)[:last]
-	return x
-}
+func (b *birth) before(other *birth) bool { return b.since < other.since }
 
 // births finds when each value can have been there first. A compare-and-set makes
 // its value of one that was there, so this is a search for shortest ways.
 func births(steps []models.Step, initial history.Value) map[view.ValueAt]birth {
 	made := make(map[view.ValueAt][]birth) // by compare-and-sets, of a value
-	next := byTime{{at: view.ValueAt{Value: initial}, since: view.Beginning}}
+	next := minheap.Heap[birth]{
+		Items: []birth{{at: view.ValueAt{Value: initial}, since: view.Beginning}},
+		Less:  (*birth).before,
+	}
 	for i := range steps {
 		s := &steps[i]
 		if s.F == history.CAS && s.Txn == nil {
@@ -117,20 +104,20 @@ func births(steps []models.Step, initial history.Value) map[view.ValueAt]birth {
 		}
 		s.Touched(func(at view.ValueAt, wrote, _ bool) {
 			if wrote {
-				next = append(next, birth{at, s.Call, int32(s.Op)})
+				next.Items = append(next.Items, birth{at, s.Call, int32(s.Op)})
 			}
 		})
 	}
-	heap.Init(&next)
+	next.Init()
 	first := make(map[view.ValueAt]birth)
-	for len(next) > 0 {
-		o := heap.Pop(&next).(birth)
+	for len(next.Items) > 0 {
+		o := next.Pop()
 		if _, known := first[o.at]; known {
 			continue
 		}
 		first[o.at] = o
 		for _, m := range made[o.at] {
-			heap.Push(&next, birth{m.at, max(m.since, o.since), m.op})
+			next.Push(birth{m.at, max(m.since, o.since), m.op})
 		}
 	}
 	return first

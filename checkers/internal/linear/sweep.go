@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -240,14 +241,14 @@ func (s *sweep) settle(x int, now, done *front) string {
 	seen := s.seen
 	seen.reset()
 	done.reset()
-	next := &agenda{}
+	next := &agenda{all: minheap.Heap[todo]{Less: (*todo).before}}
 	push := func(c *config) {
 		if c = seen.add(c); c != nil {
 			next.add(c, s.away(c))
 		}
 	}
 	now.each(push)
-	for tried := 0; len(next.all) > 0; tried++ {
+	for tried := 0; len(next.all.Items) > 0; tried++ {
 		if tried > s.patience*now.width {
 			done.lossy, done.cut = true, true
 			break

@@ -1,11 +1,11 @@
 package online
 
 import (
-	"container/heap"
 	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/linear"
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -181,6 +181,7 @@ func NewOnline(opts verdict.Options) *Online {
 		opts:    opts,
 		cas:     opts.Model != verdict.ModelRegister,
 		open:    make(map[int]int64),
+		waiting: completions{Less: returnsEarlier},
 		calls:   view.Beginning,
 		bound:   view.Beginning,
 		floorAt: view.Beginning,
@@ -244,8 +245,8 @@ func (o *Online) advance(call int64) {
 }
 
 func (o *Online) release() {
-	for len(o.waiting) > 0 && o.waiting[0].Op.Return < o.bound {
-		e := heap.Pop(&o.waiting).(history.Event)
+	for len(o.waiting.Items) > 0 && o.waiting.Items[0].Op.Return < o.bound {
+		e := o.waiting.Pop()
 		o.apply(&e)
 	}
 }
@@ -339,7 +340,7 @@ func (o *Online) complete(e *history.Event) {
 	case op.Return < o.bound:
 		o.apply(e)
 	default:
-		heap.Push(&o.waiting, *e)
+		o.waiting.Push(*e)
 	}
 }
 
@@ -505,20 +506,7 @@ func (o *Online) settle(r *liveKey, x int32, id int) {
 	}
 }
 
-// completions are completed operations by end.
-type completions []history.Event
+// completions are completed operations, ordered by [returnsEarlier].
+type completions = minheap.Heap[history.Event]
 
-func (c completions) Len() int { return len(c) }
-
-func (c completions) Less(i, j int) bool { return c[i].Op.Return < c[j].Op.Return }
-
-func (c completions) Swap(i, j int) { c[i], c[j] = c[j], c[i] }
-
-func (c *completions) Push(x any) { *c = append(*c, x.(history.Event)) }
-
-func (c *completions) Pop() any {
-	old := *c
-	e := old[len(old)-1]
-	*c = old[:len(old)-1]
-	return e
-}
+func returnsEarlier(a, b *history.Event) bool { return a.Op.Return < b.Op.Return }

@@ -254,5 +254,5 @@ func (o *Online) size() int {
 		perOpen     = 40
 	)
 	return cap(o.live)*perLive + cap(o.chains)*perChain + len(o.find)*perFind +
-		o.keys*perRegister + 8*cap(o.registers) + len(o.open)*perOpen + 72*cap(o.waiting)
+		o.keys*perRegister + 8*cap(o.registers) + len(o.open)*perOpen + 72*cap(o.waiting.Items)
 }

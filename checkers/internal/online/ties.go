@@ -1,10 +1,6 @@
 package online
 
-import (
-	"container/heap"
-
-	"github.com/assay-chaos/assay/harness/history"
-)
+import "github.com/assay-chaos/assay/harness/history"
 
 // Online compares intervals, so it misses a violation that rests on program order between
 // operations with equal timestamps. If a stream holds and has such ties, it is judged again with
@@ -40,7 +36,12 @@ func (f *tieFinder) see(e *history.Event) {
 // [history.ErrNoStream] if calls do not ascend.
 func tightened(source Source) Source {
 	return func(to history.Sink) (cut, err error) {
-		t := tightener{emit: to.Event, calls: make(map[int]int64), idle: make(map[int32]history.Event)}
+		t := tightener{
+			emit:  to.Event,
+			calls: make(map[int]int64),
+			held:  completions{Less: returnsEarlier},
+			idle:  make(map[int32]history.Event),
+		}
 		to.Event = t.see
 		if cut, err = source(to); err == nil {
 			err = t.release(history.Never)
@@ -68,7 +69,7 @@ func (t *tightener) see(e *history.Event) error {
 		if _, overlaps := t.idle[op.Process]; overlaps {
 			return history.ErrNoStream
 		}
-		heap.Push(&t.held, *e)
+		t.held.Push(*e)
 		t.idle[op.Process] = *e
 		return nil
 	case e.Done || op.Call < t.tick:
@@ -92,8 +93,8 @@ func (t *tightener) see(e *history.Event) error {
 
 // release passes on the completions before a time.
 func (t *tightener) release(before int64) error {
-	for len(t.held) > 0 && t.held[0].Op.Return < before {
-		e := heap.Pop(&t.held).(history.Event)
+	for len(t.held.Items) > 0 && t.held.Items[0].Op.Return < before {
+		e := t.held.Pop()
 		if held, ok := t.idle[e.Op.Process]; !ok || held.ID != e.ID {
 			continue // its process went on
 		}
