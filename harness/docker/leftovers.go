@@ -10,7 +10,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -72,12 +72,7 @@ func Cleanup(ctx context.Context, dry bool) (dead []Leftover, alive int, err err
 func (e *engine) removeRuns(ctx context.Context, dead []Leftover) error {
 	http := e.http()
 	defer http.CloseIdleConnections()
-	errs := make([]error, len(dead))
-	var wg sync.WaitGroup
-	for i, l := range dead {
-		wg.Go(func() { errs[i] = agent.Sweep(ctx, http, l.Run, "") })
-	}
-	wg.Wait()
+	errs := parallel.All(len(dead), func(i int) error { return agent.Sweep(ctx, http, dead[i].Run, "") })
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("docker: %w", err)
 	}

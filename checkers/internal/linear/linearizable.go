@@ -35,6 +35,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
@@ -97,7 +98,7 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 // byIntervals decides each part of a history, taking equal timestamps for concurrent.
 func (j *judgement) byIntervals(h *history.History) []part {
 	parts := split(h, j.m)
-	view.InParallel(len(parts), runtime.GOMAXPROCS(0), func(i int) {
+	parallel.For(len(parts), runtime.GOMAXPROCS(0), func(i int) {
 		p := &parts[i]
 		p.Ruling = DecideDirectly(h, p.View, j.m, j.opts)
 		p.byZones = p.Verdict != verdict.Unknown
@@ -222,7 +223,7 @@ func searchParts(h *history.History, m *models.Model, opts verdict.Options, part
 	if b.Memory > 0 && len(open) > 1 {
 		share.Memory = max(b.Memory/view.Shares, 1)
 	}
-	view.InParallel(len(open), min(view.Shares, runtime.GOMAXPROCS(0)), func(i int) {
+	parallel.For(len(open), min(view.Shares, runtime.GOMAXPROCS(0)), func(i int) {
 		open[i].search(h, m, opts, deadline, share)
 	})
 	if share == b {

@@ -37,9 +37,7 @@ func BankWith(opts BankOptions, reading verdict.Options) verdict.Checker {
 		if why := unfitForBanks(h); why != "" {
 			return view.Unsuitable(verdict.Conserved, why)
 		}
-		keys := view.ByKey(h.Ops)
-		found := make([]tally, len(keys))
-		view.InParallel(len(found), view.Shares, func(i int) { found[i] = bank(h, keys[i], opts, reading) })
+		found := tallyKeys(h, func(h *history.History, k view.KeyView) tally { return bank(h, k, opts, reading) })
 		return together(h, verdict.Conserved, found, "read", "all with the same total", "no balances were read")
 	}
 }

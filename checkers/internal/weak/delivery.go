@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // What people ask of brokers, in whatever order they deliver: nothing that nobody sent,
@@ -24,9 +25,7 @@ func delivers(h *history.History) bool {
 // tallyKeys judges each key by itself.
 func tallyKeys(h *history.History, judge func(*history.History, view.KeyView) tally) []tally {
 	keys := view.ByKey(h.Ops)
-	found := make([]tally, len(keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = judge(h, keys[i]) })
-	return found
+	return parallel.Map(len(keys), view.Shares, func(i int) tally { return judge(h, keys[i]) })
 }
 
 // eachDelivery calls f for each value that was removed, polled or generated. op is a place

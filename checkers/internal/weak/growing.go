@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // What sessions see of sets and lists that grow, how soon, and what is left of
@@ -164,8 +165,7 @@ const recentAdds = 16
 // sees the element.
 func visibilityOfElements(h *history.History) []verdict.Visibility {
 	keys := view.ByKey(h.Ops)
-	found := make([][]sample, len(keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = elementSamples(h, keys[i]) })
+	found := parallel.Map(len(keys), view.Shares, func(i int) []sample { return elementSamples(h, keys[i]) })
 	return visibilityIn(found, nil)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // register indexes the operations of one key. A place is an index into its view.
@@ -86,7 +87,7 @@ func eachRegister(h *history.History, views []view.KeyView, opts verdict.Options
 	pool := sync.Pool{New: func() any {
 		return &indexer{h: h, opts: opts, ties: ties, processes: processes, sessions: make([]keySession, processes.N)}
 	}}
-	view.InParallel(len(views), view.Shares, func(i int) {
+	parallel.For(len(views), view.Shares, func(i int) {
 		x := pool.Get().(*indexer)
 		use(i, x.index(views[i]))
 		pool.Put(x)
@@ -95,9 +96,7 @@ func eachRegister(h *history.History, views []view.KeyView, opts verdict.Options
 
 // tally applies a rule to each key.
 func (x *registerIndex) tally(rule func(*register) tally) []tally {
-	found := make([]tally, len(x.keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = rule(&x.keys[i]) })
-	return found
+	return parallel.Map(len(x.keys), view.Shares, func(i int) tally { return rule(&x.keys[i]) })
 }
 
 // indexer indexes one key after another.

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -37,7 +38,7 @@ func SequentialWith(opts verdict.Options) verdict.Checker {
 			b.Memory = max(1, b.Memory/view.Shares)
 		}
 		left := slices.Repeat([]allowance{newAllowance(b)}, len(found))
-		view.InParallel(len(found), view.Shares, func(i int) { found[i] = sequential(&index.keys[i], opts, &left[i]) })
+		parallel.For(len(found), view.Shares, func(i int) { found[i] = sequential(&index.keys[i], opts, &left[i]) })
 		res = sequentially(index, found, res)
 		if res.Verdict == verdict.Unknown {
 			for i := range left {

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -295,9 +296,7 @@ func MeasureSets(h *history.History) SetElements { return gather(setsOf(h, false
 
 func setsOf(h *history.History, isList bool) []setFates {
 	keys := view.ByKey(h.Ops)
-	found := make([]setFates, len(keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = fatesOf(h, keys[i], isList) })
-	return found
+	return parallel.Map(len(keys), view.Shares, func(i int) setFates { return fatesOf(h, keys[i], isList) })
 }
 
 func gather(found []setFates) setFates {

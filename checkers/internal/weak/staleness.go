@@ -4,6 +4,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // How stale reads were: distributions, not verdicts.
@@ -41,9 +42,7 @@ func MeasureStaleness(h *history.History, opts verdict.Options) (Staleness, bool
 
 // allLags measures the reads of each key.
 func allLags(index *registerIndex) [][]lag {
-	found := make([][]lag, len(index.keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = lagsOf(&index.keys[i]) })
-	return found
+	return parallel.Map(len(index.keys), view.Shares, func(i int) []lag { return lagsOf(&index.keys[i]) })
 }
 
 func stalenessOf(lags [][]lag) Staleness {

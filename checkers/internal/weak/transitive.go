@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // A write depends on the acknowledged writes that its session made before it (monotonic-writes), or on
@@ -51,9 +52,8 @@ func (rule dependencyRule) checker(opts SessionOptions) verdict.Checker {
 		index := registersOf(in, opts.Options)
 		reads := newSessionReads(index)
 		return index.decide(opts.Order, b, func(attribute attributor) verdict.Result {
-			keys := make([]keyDependencies, len(index.keys))
-			view.InParallel(len(keys), view.Shares, func(i int) {
-				keys[i] = rule.index(&index.keys[i], attribute, opts.Order, reads.processes)
+			keys := parallel.Map(len(index.keys), view.Shares, func(i int) keyDependencies {
+				return rule.index(&index.keys[i], attribute, opts.Order, reads.processes)
 			})
 			return together(index.h, rule.claim, rule.checkSessions(keys, reads, opts.Order), "read",
 				rule.held, "no session read after observing a write")
@@ -78,7 +78,7 @@ func (rule dependencyRule) index(r *register, by attributor, order Order, proces
 func (rule dependencyRule) checkSessions(keys []keyDependencies, reads sessionReads, order Order) []tally {
 	sessions := reads.processes.N
 	found := make([]tally, min(4*view.Shares, sessions))
-	view.InParallel(len(found), view.Shares, func(part int) {
+	parallel.For(len(found), view.Shares, func(part int) {
 		r := reader{rule: rule, order: order, keys: keys, reads: reads, observed: make([]observation, sessions)}
 		for i := range r.observed {
 			r.observed[i].reader = none

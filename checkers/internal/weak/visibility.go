@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -47,8 +48,7 @@ type sample struct {
 }
 
 func visibilityOf(index *registerIndex, lags [][]lag, model *PBS) []verdict.Visibility {
-	found := make([][]sample, len(index.keys))
-	view.InParallel(len(found), view.Shares, func(i int) { found[i] = samplesOf(&index.keys[i], lags[i]) })
+	found := parallel.Map(len(index.keys), view.Shares, func(i int) []sample { return samplesOf(&index.keys[i], lags[i]) })
 	return visibilityIn(found, model)
 }
 

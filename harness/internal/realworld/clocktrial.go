@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // clockTrial caches the result of [clocks.tryClocks].
@@ -44,15 +46,7 @@ func (ck *clocks) tryClocks() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), trialTime)
 	defer cancel()
-	tasks := make([]func() error, ck.cfg.Nodes)
-	errs := make([]error, ck.cfg.Nodes)
-	for i := range tasks {
-		tasks[i] = func() error {
-			errs[i] = ck.tryClockOf(ctx, i)
-			return nil
-		}
-	}
-	_ = all(tasks...) // none returns an error
+	errs := parallel.All(ck.cfg.Nodes, func(i int) error { return ck.tryClockOf(ctx, i) })
 	// One error suffices, because the nodes usually run the same program.
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
 		t.err = fmt.Errorf("clock faults are not tested: the clock of node %d cannot be changed from outside: %w",

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -216,13 +216,7 @@ func lastBytes(b []byte, n int) []byte {
 
 // all runs tasks concurrently, and joins their errors in order.
 func all(tasks ...func() error) error {
-	errs := make([]error, len(tasks))
-	var wg sync.WaitGroup
-	for i, task := range tasks {
-		wg.Go(func() { errs[i] = task() })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return errors.Join(parallel.All(len(tasks), func(i int) error { return tasks[i]() })...)
 }
 
 // detached returns a context with a timeout of its own, which the end of ctx does not cancel.

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -186,27 +187,24 @@ func (ev *events) awaitEvents(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, eventsTimeout)
 	defer cancel()
-	tasks := make([]func() error, len(ev.nodes))
-	for i, n := range ev.nodes {
-		tasks[i] = func() error {
-			for {
-				status, _, err := ev.inspect(ctx, n)
-				if err != nil {
-					return err
-				}
-				ev.watcher.mu.Lock()
-				up := ev.watcher.of(i).up
-				ev.watcher.mu.Unlock()
-				if up == status.Up {
-					return nil
-				}
-				if err := ev.exec.Sleep(ctx, eventsPoll); err != nil {
-					return fmt.Errorf("the engine has not reported the exit of node %d: %w", i, err)
-				}
+	errs := parallel.All(len(ev.nodes), func(i int) error {
+		for {
+			status, _, err := ev.inspect(ctx, ev.nodes[i])
+			if err != nil {
+				return err
+			}
+			ev.watcher.mu.Lock()
+			up := ev.watcher.of(i).up
+			ev.watcher.mu.Unlock()
+			if up == status.Up {
+				return nil
+			}
+			if err := ev.exec.Sleep(ctx, eventsPoll); err != nil {
+				return fmt.Errorf("the engine has not reported the exit of node %d: %w", i, err)
 			}
 		}
-	}
-	return all(tasks...)
+	})
+	return errors.Join(errs...)
 }
 
 // tellDisconnected records a loss if a running container was disconnected from the cluster's network. An

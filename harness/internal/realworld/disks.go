@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/gobuild"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // disks are the file systems between the nodes and their volumes: see [Config.FaultyDisks].
@@ -134,21 +135,18 @@ func (ds *disks) SyncDisks(ctx context.Context) error {
 	if ds.agent == nil {
 		return nil
 	}
-	tasks := make([]func() error, len(ds.nodes))
-	for i := range tasks {
-		tasks[i] = func() error {
-			n, unlock, err := ds.lock(i)
-			if err != nil {
-				return err
-			}
-			defer unlock()
-			if err := ds.call(ctx, agent.OpSyncDisk, n, agent.DiskArgs{}, nil); err != nil {
-				return fmt.Errorf("sync the disk of node %d: %w", i, err)
-			}
-			return nil
+	errs := parallel.All(len(ds.nodes), func(i int) error {
+		n, unlock, err := ds.lock(i)
+		if err != nil {
+			return err
 		}
-	}
-	return all(tasks...)
+		defer unlock()
+		if err := ds.call(ctx, agent.OpSyncDisk, n, agent.DiskArgs{}, nil); err != nil {
+			return fmt.Errorf("sync the disk of node %d: %w", i, err)
+		}
+		return nil
+	})
+	return errors.Join(errs...)
 }
 
 // mountDisk makes a node's disk ready for its next process.

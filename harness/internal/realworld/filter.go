@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // Links are cut and counted by filters. Normally the only one is the host's agent, on the bridge.
@@ -60,20 +61,17 @@ func (nw *network) startFilters(ctx context.Context) (hello agent.HostHello, err
 		return hello, errors.New("adopted containers get new namespaces when they restart")
 	}
 	nw.filters = make([]*channel, len(nw.nodes))
-	hellos, errs := make([]agent.HostHello, len(nw.nodes)), make([]error, len(nw.nodes))
-	tasks := make([]func() error, len(nw.nodes))
-	for i, n := range nw.nodes {
-		tasks[i] = func() error {
-			l := nw.nodeLabels(agent.RoleFilter, n)
-			nw.filters[i], _, errs[i] = nw.agents.startAgent(ctx, backend.Spec{
-				Name: fmt.Sprintf("%s-filter%d", nw.shared, i), Image: nw.agents.image, Labels: l,
-				Env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: nw.bridge.Subnet.String()},
-				Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN"},
-			}, agent.RoleFilter, &hellos[i])
-			return nil
-		}
-	}
-	_ = all(tasks...)
+	hellos := make([]agent.HostHello, len(nw.nodes))
+	errs := parallel.All(len(nw.nodes), func(i int) (err error) {
+		n := nw.nodes[i]
+		l := nw.nodeLabels(agent.RoleFilter, n)
+		nw.filters[i], _, err = nw.agents.startAgent(ctx, backend.Spec{
+			Name: fmt.Sprintf("%s-filter%d", nw.shared, i), Image: nw.agents.image, Labels: l,
+			Env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: nw.bridge.Subnet.String()},
+			Network: backend.Namespace(nw.holderName(n)), Caps: []string{"NET_ADMIN"},
+		}, agent.RoleFilter, &hellos[i])
+		return err
+	})
 	if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
 		return hello, err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // linkAgents has one agent per node, which impairs the links to that node. They run in the holders'
@@ -46,12 +47,7 @@ func (nw *network) startLinks() error {
 		ctx, cancel := context.WithTimeout(context.Background(), nw.cfg.StartTimeout)
 		defer cancel()
 		l.wanted.Store(true)
-		errs := make([]error, len(nw.nodes))
-		var wg sync.WaitGroup
-		for i, n := range nw.nodes {
-			wg.Go(func() { errs[i] = nw.attachLink(ctx, n) })
-		}
-		wg.Wait()
+		errs := parallel.All(len(nw.nodes), func(i int) error { return nw.attachLink(ctx, nw.nodes[i]) })
 		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
 			l.err = fmt.Errorf("link faults are not supported here: %w", err)
 		}

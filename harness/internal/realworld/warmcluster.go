@@ -14,6 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/parallel"
 )
 
 // A warmCluster is the network and the agents that successive worlds use. Only one world has it at a time.
@@ -79,11 +80,7 @@ func (wc *warmCluster) add(a *lastingAgent) {
 func (wc *warmCluster) each(f func(*lastingAgent) error) error {
 	wc.mu.Lock()
 	defer wc.mu.Unlock()
-	var tasks []func() error
-	for _, a := range wc.agents {
-		tasks = append(tasks, func() error { return f(a) })
-	}
-	return all(tasks...)
+	return errors.Join(parallel.All(len(wc.agents), func(i int) error { return f(wc.agents[i]) })...)
 }
 
 // check returns an error if an agent was stopped or paused while the cluster was idle.
