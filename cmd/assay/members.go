@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/store/client"
@@ -214,9 +215,7 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 			fmt.Fprintln(os.Stderr, "assay:", text)
 			told = text
 		}
-		select {
-		case <-time.After(membersPoll):
-		case <-ctx.Done():
+		if !ctxwait.Sleep(ctx, membersPoll) {
 			return fmt.Errorf("members: the change is committed, but not complete after %s: %s", textfmt.Span(m.limit), told)
 		}
 	}

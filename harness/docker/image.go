@@ -22,6 +22,7 @@ import (
 	"github.com/docker/docker/api/types/image"
 
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/filelock"
 )
 
@@ -114,10 +115,8 @@ func lockImport(ctx context.Context, ref string) (unlock func(), err error) {
 		if !errors.Is(err, filelock.ErrHeld) {
 			return func() {}, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxwait.Sleep(ctx, 50*time.Millisecond) {
 			return nil, fmt.Errorf("wait for another run's import: %w", context.Cause(ctx))
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
@@ -44,9 +45,7 @@ func (e *engine) reserve(
 			awaited = owner
 		}
 		e.RemoveLeftovers(ctx, logf) // that run may be dead
-		select {
-		case <-time.After(reservePoll):
-		case <-ctx.Done():
+		if !ctxwait.Sleep(ctx, reservePoll) {
 			return before, fmt.Errorf("the run %s is still using it: %w", owner, context.Cause(ctx))
 		}
 	}

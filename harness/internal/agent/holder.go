@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 // probeMagic starts every probe packet, and distinguishes it from other traffic.
@@ -115,12 +117,8 @@ func (h *holder) send(ctx context.Context, a SendArgs) error {
 		return fmt.Errorf("probe to %s: %w", a.To, err)
 	}
 	for i := range a.Tries {
-		if i > 0 {
-			select {
-			case <-time.After(time.Duration(a.GapMS) * time.Millisecond):
-			case <-ctx.Done():
-				return ctx.Err()
-			}
+		if i > 0 && !ctxwait.Sleep(ctx, time.Duration(a.GapMS)*time.Millisecond) {
+			return ctx.Err()
 		}
 		if _, err := h.conn.WriteTo([]byte(probeMagic+a.Nonce), to); err != nil {
 			return fmt.Errorf("probe to %s: %w", a.To, err)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 // Sweep removes every container, network and volume that carries
@@ -37,10 +39,8 @@ func (s sweeper) sweep() error {
 		if err == nil && left == 0 {
 			return nil
 		}
-		select {
-		case <-s.ctx.Done():
+		if !ctxwait.Sleep(s.ctx, 20*time.Millisecond) {
 			return fmt.Errorf("remove run %s: some of its resources remain: %w", s.run, errors.Join(err, s.ctx.Err()))
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

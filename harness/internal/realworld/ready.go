@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -70,10 +71,7 @@ func (rd *readiness) awaitReady(ctx context.Context, n *member) error {
 					silent), n.portHint())
 			notice = nextNotice(waited)
 		}
-		select {
-		case <-time.After(pollInterval(time.Since(began))):
-		case <-ctx.Done():
-		}
+		ctxwait.Sleep(ctx, pollInterval(time.Since(began)))
 	}
 }
 

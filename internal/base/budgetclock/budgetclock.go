@@ -6,6 +6,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 var clock struct {
@@ -67,10 +69,7 @@ func WithDeadline(ctx context.Context, at time.Time) (context.Context, context.C
 	}
 	go func() {
 		for ctx.Err() == nil && Until(at) > 0 {
-			select {
-			case <-time.After(max(Until(at), time.Millisecond)):
-			case <-ctx.Done():
-			}
+			ctxwait.Sleep(ctx, max(Until(at), time.Millisecond))
 		}
 		cancel(context.DeadlineExceeded)
 	}()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 // A message is data on its way, or a new connection if it has none.
@@ -125,9 +126,7 @@ func (r *Relay) send(d *direction, data []byte) (m message, resets bool) {
 
 // deliver waits until a message is due and its link is open, and counts it. It reports false if ctx is done.
 func (r *Relay) deliver(ctx context.Context, d *direction, m message) bool {
-	select {
-	case <-time.After(time.Until(m.sent.Add(m.late))):
-	case <-ctx.Done():
+	if !ctxwait.Sleep(ctx, time.Until(m.sent.Add(m.late))) {
 		return false
 	}
 	r.mu.Lock()

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 func listenTCP(addr string) (*net.TCPListener, error) {
@@ -65,12 +67,7 @@ func (r *Relay) FollowNode() (down bool, err error) {
 
 // pollWhileDown detects a restart that no step of the script waits for.
 func (r *Relay) pollWhileDown() {
-	for {
-		select {
-		case <-r.ctx.Done():
-			return
-		case <-time.After(100 * time.Millisecond):
-		}
+	for ctxwait.Sleep(r.ctx, 100*time.Millisecond) {
 		if r.down.Load() {
 			_, _ = r.FollowNode() // The script's next fault or healing reports a lasting error.
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 // Setup implements [driver.Driver].
@@ -91,10 +92,8 @@ func await(ctx context.Context, try func() error) error {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxwait.Sleep(ctx, 50*time.Millisecond) {
 			return last
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/pin"
 )
 
@@ -132,10 +133,7 @@ func (e *goEnv) output(ctx context.Context, args ...string) ([]byte, error) {
 func interrupted(ctx context.Context, err error) error {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && !exit.Exited() { // a signal ended it
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Second):
-		}
+		ctxwait.Sleep(ctx, time.Second)
 	}
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err()
