@@ -4,6 +4,7 @@ package docker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -19,6 +20,8 @@ import (
 	"github.com/docker/docker/client"
 	"github.com/testcontainers/testcontainers-go"
 	tclog "github.com/testcontainers/testcontainers-go/log"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 )
 
 // engine implements [backend.Daemon] with two client libraries. Testcontainers creates and starts
@@ -166,19 +169,12 @@ func findProvider(ctx context.Context) (*testcontainers.DockerProvider, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout,
 		fmt.Errorf("the engine has not responded for %v and may need a restart", findTimeout))
 	defer cancel()
-	var provider *testcontainers.DockerProvider
-	found := make(chan error, 1)
-	go func() {
-		var err error
-		provider, err = newProvider()
-		found <- err
-	}()
-	select {
-	case err := <-found:
-		return provider, err
-	case <-ctx.Done():
+
+	provider, err := ctxwait.Run(ctx, newProvider)
+	if err != nil && errors.Is(err, ctx.Err()) {
 		return nil, context.Cause(ctx)
 	}
+	return provider, err
 }
 
 // newProvider lets testcontainers find the engine, without its banner.

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/program/internal/unwind"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/pin"
 	"github.com/assay-chaos/assay/internal/base/sources"
 )
@@ -70,19 +71,7 @@ type compiler func(ctx context.Context, file, cacheDir string) (*machine.Executa
 // untilDone returns as soon as ctx is done. Rewriting a large program takes many seconds and cannot be interrupted,
 // so it ends in the background.
 func (compile compiler) untilDone(ctx context.Context, file, cacheDir string) (*machine.Executable, error) {
-	var x *machine.Executable
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		x, err = compile(ctx, file, cacheDir)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return x, err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+	return ctxwait.Run(ctx, func() (*machine.Executable, error) { return compile(ctx, file, cacheDir) })
 }
 
 // buildNamed builds the clients, and the nodes' programs of the given names, which are sorted.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -66,12 +67,6 @@ func openRun(name string) (*results.Dir, bool) {
 
 // interruptible returns when the context ends, even if the work is blocked on input.
 func interruptible(ctx context.Context, work func() error) error {
-	done := make(chan error, 1)
-	go func() { done <- work() }()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	_, err := ctxwait.Run(ctx, func() (any, error) { return nil, work() })
+	return err
 }

@@ -17,3 +17,17 @@ func TestSleepEndsWithTheContext(t *testing.T) {
 		require.False(t, Sleep(ctx, time.Hour))
 	})
 }
+
+func TestRunAbandonsBlockedWork(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	result, err := Run(ctx, func() (int, error) { return 7, nil })
+	require.NoError(t, err)
+	require.Equal(t, 7, result)
+
+	_, err = Run(ctx, func() (int, error) {
+		cancel()
+		<-t.Context().Done()
+		return 7, nil
+	})
+	require.ErrorIs(t, err, context.Canceled)
+}
