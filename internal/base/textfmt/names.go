@@ -35,7 +35,7 @@ func Nearest(name string, known []string) string {
 	name = strings.ToLower(name)
 	best, least := "", max(1, len(name)/3)+1
 	for _, k := range known {
-		if d := slips(name, strings.ToLower(k)); d < least {
+		if d := Distance(name, strings.ToLower(k)); d < least {
 			best, least = k, d
 		}
 	}
@@ -47,9 +47,9 @@ func Nearest(name string, known []string) string {
 	return best
 }
 
-// slips returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and
+// Distance returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and
 // transpositions, with no position edited twice.
-func slips(a, b string) int {
+func Distance(a, b string) int {
 	var before []int
 	last := make([]int, len(b)+1)
 	for j := range last {

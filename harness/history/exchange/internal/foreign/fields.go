@@ -292,18 +292,5 @@ func suggested(name string, parts []string) (role, doubt) {
 
 // misspelt reports whether a word differs from another by one letter, or by a transposition.
 func misspelt(word, meant string) bool {
-	i := 0
-	for i < len(word) && i < len(meant) && word[i] == meant[i] {
-		i++
-	}
-	a, b := word[i:], meant[i:]
-	switch len(a) - len(b) {
-	case 0:
-		return len(a) > 0 && a[1:] == b[1:] || len(a) > 1 && a[0] == b[1] && a[1] == b[0] && a[2:] == b[2:]
-	case 1:
-		return a[1:] == b
-	case -1:
-		return a == b[1:]
-	}
-	return false
+	return textfmt.Distance(word, meant) == 1
 }
