@@ -6,6 +6,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
@@ -54,18 +55,12 @@ func (u untyped[S, I, O]) decode(input, output string) (*openmodel.Op, error) {
 
 func sumOf(op *openmodel.Op) uint64 { return xxhash.Sum64(contents([2]any{op.Input, op.Output})) }
 
-func (u untyped[S, I, O]) partition(ops []openmodel.Timed) (parts [][]int) {
-	places := make(map[string]int)
-	for i, op := range ops {
-		name := u.Partition(as[I](op.Input))
-		p, known := places[name]
-		if !known {
-			p = len(parts)
-			places[name], parts = p, append(parts, nil)
-		}
-		parts[p] = append(parts[p], i)
+func (u untyped[S, I, O]) partition(ops []openmodel.Timed) [][]int {
+	places := make([]int, len(ops))
+	for i := range places {
+		places[i] = i
 	}
-	return parts
+	return xslices.GroupBy(places, func(i int) string { return u.Partition(as[I](ops[i].Input)) })
 }
 
 func (u untyped[S, I, O]) initial() openmodel.State {

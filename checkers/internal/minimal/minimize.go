@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // MinimizeOptions bound the search for the smallest violation. Zero fields
@@ -373,21 +374,12 @@ func flat(groups []opSet) opSet {
 
 // groups divides a set, the parts in the order of their first operations.
 func (m *minimizer) groups(set opSet, group func(*history.Op) int64) []opSet {
-	var groups []opSet
-	place := make(map[int64]int)
-	for _, i := range set {
-		id := int64(i)
-		if group != nil {
-			id = group(&m.in.History.Ops[i])
+	return xslices.GroupBy(set, func(i int32) int64 {
+		if group == nil {
+			return int64(i)
 		}
-		p, known := place[id]
-		if !known {
-			p = len(groups)
-			place[id], groups = p, append(groups, nil)
-		}
-		groups[p] = append(groups[p], i)
-	}
-	return groups
+		return group(&m.in.History.Ops[i])
+	})
 }
 
 // broken judges a part.

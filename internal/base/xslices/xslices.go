@@ -82,7 +82,7 @@ func FindOrAppend[S ~[]E, E any](s *S, initial E, match func(E) bool) *E {
 }
 
 // GroupBy divides the elements into groups of equal keys. The groups are in the order of their first elements.
-func GroupBy[E any, K comparable](s []E, key func(E) K) (groups [][]E) {
+func GroupBy[S ~[]E, E any, K comparable](s S, key func(E) K) (groups []S) {
 	positions := map[K]int{}
 	for _, e := range s {
 		k := key(e)
