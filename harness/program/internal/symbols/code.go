@@ -1,6 +1,6 @@
 package symbols
 
-import "encoding/binary"
+import "slices"
 
 // Code describes a whole compiled function. It is empty for a function without symbols.
 type Code struct {
@@ -66,24 +66,14 @@ func (t *Table) Code(function int) Code {
 	return code
 }
 
-// allValues decodes a table into a value for each resume point; see [Table.value].
+// allValues decodes a table into a value for each resume point.
 func (t *Table) allValues(table uint32) (values []int) {
 	const maxResumePoints = 1 << 16
-	if table == 0 || uint64(table) >= uint64(len(t.values)) {
-		return nil
+	for value, points := range t.runs(table) {
+		if points > uint64(maxResumePoints-len(values)) {
+			break
+		}
+		values = append(values, slices.Repeat([]int{value}, int(points))...)
 	}
-	for b, value, first := t.values[table:], -1, true; ; first = false {
-		change, n := binary.Varint(b)
-		if n <= 0 || change == 0 && !first {
-			return values
-		}
-		points, m := binary.Uvarint(b[n:])
-		if m <= 0 || points > uint64(maxResumePoints-len(values)) {
-			return values
-		}
-		b, value = b[n+m:], value+int(change)
-		for range points {
-			values = append(values, value)
-		}
-	}
+	return values
 }

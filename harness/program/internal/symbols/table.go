@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"strings"
 )
 
@@ -194,24 +195,39 @@ func (t *Table) file(f record, resume int) string {
 	return "?"
 }
 
-// value looks up a resume point in a table. A table is a list of pairs: the change of the value, which
-// starts at -1, and the number of resume points that have the new value.
+// value looks up a resume point in a table.
 func (t *Table) value(table uint32, resume int) (value int, ok bool) {
-	if table == 0 || uint64(table) >= uint64(len(t.values)) {
-		return 0, false
-	}
-	value = -1
-	for b, end, first := t.values[table:], uint64(0), true; ; first = false {
-		change, n := binary.Varint(b)
-		if n <= 0 || change == 0 && !first {
-			return 0, false
-		}
-		points, m := binary.Uvarint(b[n:])
-		if m <= 0 {
-			return 0, false
-		}
-		if b, value, end = b[n+m:], value+int(change), end+points; uint64(resume) < end {
+	var end uint64
+	for value, points := range t.runs(table) {
+		end += points
+		if uint64(resume) < end {
 			return value, true
+		}
+	}
+	return 0, false
+}
+
+// runs yields each value of a table, with the number of consecutive resume points that have it. A table is a list of
+// pairs: the change of the value, which starts at -1, and that number.
+func (t *Table) runs(table uint32) iter.Seq2[int, uint64] {
+	return func(yield func(int, uint64) bool) {
+		if table == 0 || uint64(table) >= uint64(len(t.values)) {
+			return
+		}
+
+		value := -1
+		for b, first := t.values[table:], true; ; first = false {
+			change, n := binary.Varint(b)
+			if n <= 0 || (change == 0 && !first) {
+				return
+			}
+
+			value += int(change)
+			points, m := binary.Uvarint(b[n:])
+			if m <= 0 || !yield(value, points) {
+				return
+			}
+			b = b[n+m:]
 		}
 	}
 }
