@@ -292,5 +292,6 @@ func suggested(name string, parts []string) (role, doubt) {
 
 // misspelt reports whether a word differs from another by one letter, or by a transposition.
 func misspelt(word, meant string) bool {
-	return textfmt.Distance(word, meant) == 1
+	// The first test spares the computation for a very long word.
+	return len(word) <= len(meant)+1 && textfmt.Distance(word, meant) == 1
 }
