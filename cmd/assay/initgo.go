@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os/exec"
 	"path/filepath"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/gocmd"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/subject/subjectfile"
@@ -86,7 +86,7 @@ func initGo(ctx context.Context, out io.Writer, dir, server string) error {
 		return err
 	}
 	fmt.Fprintln(out, "Running go mod tidy, which may download modules")
-	if _, err := goOutput(ctx, dir, "mod", "tidy"); err != nil {
+	if _, err := (gocmd.Go{Dir: dir}).Output(ctx, "mod", "tidy"); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Next: put the server's arguments and API into %s, then: %s\n",
@@ -100,11 +100,11 @@ func findServer(ctx context.Context, dir string) (string, error) {
 	if dir == "" {
 		pattern = "./..."
 	}
-	listed, err := goOutput(ctx, dir, "list", "-e", "-find", "-f", `{{if eq .Name "main"}}{{.Dir}}{{end}}`, pattern)
+	listed, err := gocmd.Go{Dir: dir}.Output(ctx, "list", "-e", "-find", "-f", `{{if eq .Name "main"}}{{.Dir}}{{end}}`, pattern)
 	if err != nil {
 		return "", fmt.Errorf("looking for the server: run this command inside its module, or name its directory with --server: %w", err)
 	}
-	switch mains := strings.FieldsFunc(listed, func(r rune) bool { return r == '\n' || r == '\r' }); len(mains) {
+	switch mains := strings.FieldsFunc(string(listed), func(r rune) bool { return r == '\n' || r == '\r' }); len(mains) {
 	case 0:
 		return "", fmt.Errorf("there is no main package in %s: name the server's directory with --server", cmp.Or(dir, "the current directory or below it"))
 	case 1:
@@ -112,15 +112,4 @@ func findServer(ctx context.Context, dir string) (string, error) {
 	default:
 		return "", fmt.Errorf("there are several main packages: choose the server with --server: %s", strings.Join(mains, ", "))
 	}
-}
-
-func goOutput(ctx context.Context, dir string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	var stderr strings.Builder
-	cmd.Dir, cmd.Stderr = dir, &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("go %s: %w\n%s", args[0], err, strings.TrimSpace(stderr.String()))
-	}
-	return string(out), nil
 }

@@ -8,14 +8,11 @@
 package pin
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,6 +20,8 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
+
+	"github.com/assay-chaos/assay/internal/base/gocmd"
 )
 
 // ErrNotRequired means that go.mod does not list a chosen module.
@@ -74,7 +73,7 @@ func Versions(ctx context.Context, b Build, versions []string, work string) (Pin
 	// systems, and every world must get the same versions.
 	for _, target := range [][]string{{"GOOS=linux", "GOARCH=amd64"}, {"GOOS=wasip1", "GOARCH=wasm"}} {
 		b.Env = slices.Concat(b.Env, target)
-		if _, err := b.run(ctx, append([]string{"list", "-modfile=" + pinned.GoMod, "-mod=mod", "-e", "-deps"}, b.Args...)...); err != nil {
+		if _, err := b.command().Output(ctx, append([]string{"list", "-modfile=" + pinned.GoMod, "-mod=mod", "-e", "-deps"}, b.Args...)...); err != nil {
 			return Pinned{}, fmt.Errorf("use %s: %w", strings.Join(versions, ", "), err)
 		}
 	}
@@ -101,7 +100,7 @@ func parse(versions []string) (all []module.Version, err error) {
 // goMod returns the name of the build's go.mod.
 func (b Build) goMod(ctx context.Context) (string, error) {
 	var env struct{ GOMOD, GOWORK string }
-	switch err := b.decode(ctx, &env, "env", "-json", "GOMOD", "GOWORK"); {
+	switch err := b.command().Decode(ctx, &env, "env", "-json", "GOMOD", "GOWORK"); {
 	case err != nil:
 		return "", err
 	case env.GOWORK != "" && env.GOWORK != "off":
@@ -164,7 +163,7 @@ func (b Build) requirements(ctx context.Context, pinned Pinned, query string) (m
 		args = []string{"mod", "download"} // Unlike go list, it always fetches go.mod.
 	}
 	var m struct{ GoMod string }
-	if err := b.decode(ctx, &m, append(args, "-modfile="+pinned.GoMod, "-json", query)...); err != nil || m.GoMod == "" {
+	if err := b.command().Decode(ctx, &m, append(args, "-modfile="+pinned.GoMod, "-json", query)...); err != nil || m.GoMod == "" {
 		return nil, err
 	}
 	file, err := read(m.GoMod, modfile.ParseLax)
@@ -186,31 +185,4 @@ func read(name string, parse func(string, []byte, modfile.VersionFixer) (*modfil
 	return parse(name, content, nil)
 }
 
-// decode runs a go command that prints JSON.
-func (b Build) decode(ctx context.Context, into any, args ...string) error {
-	out, err := b.run(ctx, args...)
-	if err == nil {
-		return json.Unmarshal(out, into)
-	}
-	var failure struct{ Error string } // go mod download reports the cause only here
-	if json.Unmarshal(out, &failure) == nil && failure.Error != "" {
-		return errors.New(failure.Error)
-	}
-	return err
-}
-
-func (b Build) run(ctx context.Context, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = b.Dir
-	cmd.Env = append(cmd.Environ(), b.Env...)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	switch {
-	case err == nil:
-		return out, nil
-	case ctx.Err() != nil:
-		return nil, ctx.Err()
-	}
-	return out, fmt.Errorf("go %s: %w\n%s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
-}
+func (b Build) command() gocmd.Go { return gocmd.Go{Dir: b.Dir, Env: b.Env} }

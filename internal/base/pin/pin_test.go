@@ -15,7 +15,7 @@ import (
 
 func TestVersions(t *testing.T) {
 	b := Build{Dir: modproxy.Program(t), Args: []string{"."}}
-	_, err := b.run(t.Context(), "mod", "vendor")
+	_, err := b.command().Output(t.Context(), "mod", "vendor")
 	require.NoError(t, err)
 	files := func() (all []string) {
 		for _, name := range []string{"go.mod", "go.sum"} {
@@ -59,7 +59,7 @@ func TestInvalidVersions(t *testing.T) {
 	} {
 		require.ErrorContains(t, pin(versions), want, versions)
 	}
-	_, err := b.run(t.Context(), "work", "init", ".")
+	_, err := b.command().Output(t.Context(), "work", "init", ".")
 	require.NoError(t, err)
 	require.ErrorContains(t, pin("example.org/lib@v1.0.0"), "set GOWORK=off")
 	b.Dir = t.TempDir()

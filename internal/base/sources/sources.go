@@ -5,7 +5,6 @@ package sources
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -16,6 +15,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/semver"
+
+	"github.com/assay-chaos/assay/internal/base/gocmd"
 )
 
 // Module is the path of assay's module.
@@ -107,17 +108,11 @@ func download(ctx context.Context, module string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(empty)
-	cmd := exec.CommandContext(ctx, "go", "mod", "download", "-json", module)
-	cmd.Dir, cmd.Env = empty, append(os.Environ(), "GOWORK=off")
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	out, runErr := cmd.Output()
-	var result struct{ Dir, Error string }
-	if err := json.Unmarshal(out, &result); err != nil || runErr != nil {
-		if why := cmp.Or(result.Error, strings.TrimSpace(stderr.String())); why != "" {
-			return "", fmt.Errorf("downloading the sources of %s: %s", module, why)
-		}
-		return "", fmt.Errorf("downloading the sources of %s: %w", module, cmp.Or(runErr, err))
+
+	var result struct{ Dir string }
+	outside := gocmd.Go{Dir: empty, Env: []string{"GOWORK=off"}}
+	if err := outside.Decode(ctx, &result, "mod", "download", "-json", module); err != nil {
+		return "", fmt.Errorf("downloading the sources of %s: %w", module, err)
 	}
 	return result.Dir, nil
 }

@@ -11,11 +11,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/gocmd"
 )
 
 //go:embed _guest/undo_linux.go
@@ -30,11 +30,9 @@ var undoHooks = []struct{ function, call string }{
 
 // undoOverlay writes into dir the overlay for a build in the directory from, and returns its name.
 func undoOverlay(ctx context.Context, from, dir string) (string, error) {
-	cmd := exec.CommandContext(ctx, "go", "env", "GOROOT", "GOFLAGS")
-	cmd.Dir = from
-	env, err := cmd.Output()
+	env, err := gocmd.Go{Dir: from}.Output(ctx, "env", "GOROOT", "GOFLAGS")
 	if err != nil {
-		return "", fmt.Errorf("go env: %w", err)
+		return "", err
 	}
 	root, flags, _ := strings.Cut(string(env), "\n")
 	if strings.Contains(flags, "-overlay") {
