@@ -11,10 +11,10 @@ import (
 	"os/exec"
 	"runtime"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/tailbuf"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -26,7 +26,7 @@ const exitGrace = time.Second
 type process struct {
 	name          string
 	stdin, stdout *os.File
-	stderr        tail
+	stderr        tailbuf.Buffer
 	lastID        int
 
 	lines   chan []byte // closed at the end of the output
@@ -39,7 +39,12 @@ type process struct {
 
 // start starts the client program.
 func (d Driver) start() (*process, error) {
-	p := &process{name: d.name(), lines: make(chan []byte), exited: make(chan struct{})}
+	p := &process{
+		name:   d.name(),
+		lines:  make(chan []byte),
+		exited: make(chan struct{}),
+		stderr: tailbuf.Buffer{Size: tailSize},
+	}
 	p.alive, p.cancel = context.WithCancel(context.Background())
 	cmd := exec.CommandContext(p.alive, d.Command[0], d.Command[1:]...)
 	cmd.Dir = d.Dir
@@ -202,7 +207,7 @@ func (p *process) whyEnded(op string) error {
 func (p *process) abort(what error) error {
 	p.kill()
 	p.awaitExit() // for the rest of the standard error
-	text := p.stderr.String()
+	text := strings.TrimSpace(strings.ToValidUTF8(string(p.stderr.Bytes()), ""))
 	switch i := strings.LastIndexByte(text, '\n'); {
 	case text == "":
 		return fmt.Errorf("the client %s %w", p.name, what)
@@ -213,24 +218,5 @@ func (p *process) abort(what error) error {
 	}
 }
 
-// tail keeps the end of what is written to it.
-type tail struct {
-	mu   sync.Mutex
-	text []byte
-}
-
+// tailSize is how many bytes of a client's standard error are kept.
 const tailSize = 1500
-
-func (t *tail) Write(b []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.text = append(t.text, b...)
-	t.text = t.text[max(len(t.text)-tailSize, 0):]
-	return len(b), nil
-}
-
-func (t *tail) String() string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return strings.TrimSpace(strings.ToValidUTF8(string(t.text), ""))
-}

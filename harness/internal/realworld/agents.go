@@ -200,5 +200,5 @@ func (ag *agents) endOf(ctx context.Context, c *channel) string {
 	case s.Running:
 		return "the connection to it was lost"
 	}
-	return "it " + ending(s) + c.stderr.note()
+	return "it " + ending(s) + c.stderrNote()
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/harness/internal/tailbuf"
 )
 
 // A channel sends the requests of one world to one agent.
@@ -37,7 +38,7 @@ type stream struct {
 	next    uint64
 	pending map[uint64]chan agent.Response
 	closed  chan struct{} // when the agent's output has ended
-	stderr  tail
+	stderr  tailbuf.Buffer
 
 	parted atomic.Bool // it has said farewell
 }
@@ -48,7 +49,13 @@ func (ag *agents) openChannel(ctx context.Context, name, id string) (*channel, e
 	if err != nil {
 		return nil, fmt.Errorf("attach to %s: %w", name, err)
 	}
-	c := &stream{name: name, conn: conn, closed: make(chan struct{}), greeting: make(chan agent.Response, 1)}
+	c := &stream{
+		name:     name,
+		conn:     conn,
+		stderr:   tailbuf.Buffer{Size: tailSize},
+		closed:   make(chan struct{}),
+		greeting: make(chan agent.Response, 1),
+	}
 	c.pending = map[uint64]chan agent.Response{0: c.greeting}
 	lines, out := io.Pipe()
 	go func() { out.CloseWithError(copyOutputs(out, &c.stderr)) }()
@@ -111,7 +118,7 @@ func (c *channel) call(ctx context.Context, op string, args, into any) error {
 		return fmt.Errorf("agent %s: %s: %w", c.name, op, err)
 	}
 	if err := c.send(append(line, '\n')); err != nil {
-		return fmt.Errorf("agent %s: %s: %w: %w%s", c.name, op, errAgentGone, err, c.stderr.note())
+		return fmt.Errorf("agent %s: %s: %w: %w%s", c.name, op, errAgentGone, err, c.stderrNote())
 	}
 	return c.await(ctx, op, answer, into)
 }
@@ -148,7 +155,7 @@ func (c *stream) await(ctx context.Context, op string, answer <-chan agent.Respo
 		select {
 		case r = <-answer:
 		default:
-			return fmt.Errorf("agent %s: %s: %w%s", c.name, op, errAgentGone, c.stderr.note())
+			return fmt.Errorf("agent %s: %s: %w%s", c.name, op, errAgentGone, c.stderrNote())
 		}
 	case <-ctx.Done():
 		return fmt.Errorf("agent %s: %s: %w", c.name, op, ctx.Err())
@@ -183,29 +190,12 @@ func (c *channel) close() {
 // hangUp closes the agent's input, which makes the agent undo its faults and exit.
 func (c *stream) hangUp() error { return errors.Join(c.conn.CloseWrite(), c.conn.Close()) }
 
-// tail keeps the last bytes written to it.
-type tail struct {
-	mu  sync.Mutex
-	buf []byte
-}
-
+// tailSize is how many bytes of a process's output are kept for error messages.
 const tailSize = 4096
 
-func (t *tail) Write(p []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.buf = append(t.buf, p...)
-	if over := len(t.buf) - tailSize; over > 0 {
-		t.buf = append(t.buf[:0], t.buf[over:]...)
-	}
-	return len(p), nil
-}
-
-// note formats the tail as the suffix of an error message.
-func (t *tail) note() string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	text := bytes.TrimSpace(t.buf)
+// stderrNote formats the end of the agent's standard error as the suffix of an error message.
+func (c *stream) stderrNote() string {
+	text := bytes.TrimSpace(c.stderr.Bytes())
 	if len(text) == 0 {
 		return ""
 	}

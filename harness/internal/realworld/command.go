@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/harness/internal/tailbuf"
 )
 
 // maxOutput bounds the standard output of a command, in bytes.
@@ -45,7 +46,7 @@ func (ps *processes) runCommand(ctx context.Context, n *member, argv []string) (
 		return "", errors.New("the node is paused")
 	}
 	var stdout boundedOutput
-	var stderr tail
+	stderr := tailbuf.Buffer{Size: tailSize}
 	status, err := ps.runtime.Exec(ctx, n.id(), argv, &stdout, &stderr)
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -56,7 +57,7 @@ func (ps *processes) runCommand(ctx context.Context, n *member, argv []string) (
 		return "", fmt.Errorf("its output exceeds %d MiB", maxOutput>>20)
 	}
 	if err != nil {
-		for _, text := range [][]byte{stdout.text, stderr.buf} {
+		for _, text := range [][]byte{stdout.text, stderr.Bytes()} {
 			if text = bytes.TrimSpace(text); len(text) > 0 {
 				err = fmt.Errorf("%w: %s", err, lastBytes(text, 1000))
 			}
