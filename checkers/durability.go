@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // NeedsDurability reports whether a claim forbids the loss of acknowledged writes, directly or by [ImpliesDurability].
@@ -133,10 +134,7 @@ func explainByLoss(h *history.History, r *Result, l weak.Losses) {
 	case len(others) == 0:
 		*r = decidedBy(r, l.Result)
 	default:
-		names := make([]string, len(others))
-		for i, a := range others {
-			names[i] = string(a.Name)
-		}
+		names := xslices.Map(others, func(a Anomaly) string { return string(a.Name) })
 		isolation := *r.Isolation
 		isolation.Anomalies = others
 		r.Isolation, r.Key, r.Ops, r.Lost = &isolation, -1, others[0].Ops, l.Lost

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
@@ -136,10 +137,10 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 		if word != everyClaim {
 			c, known := named(word)
 			if !known || c == Tested {
-				if meant := textfmt.Nearest(word, claimNames(Claims())); meant != "" {
+				if meant := textfmt.Nearest(word, xslices.Strings(Claims())); meant != "" {
 					return nil, fmt.Errorf("unknown claim %q: did you mean %s? See assay help claims", word, meant)
 				}
-				return nil, textfmt.Unknown("claim", word, append(claimNames(Claims()), everyClaim))
+				return nil, textfmt.Unknown("claim", word, append(xslices.Strings(Claims()), everyClaim))
 			}
 			found = []Claim{c}
 		}
@@ -166,15 +167,7 @@ func named(name string) (Claim, bool) {
 }
 
 // ListClaims formats claims as a list of names.
-func ListClaims(cs []Claim) string { return strings.Join(claimNames(cs), ", ") }
-
-func claimNames(cs []Claim) []string {
-	names := make([]string, len(cs))
-	for i, c := range cs {
-		names[i] = string(c)
-	}
-	return names
-}
+func ListClaims(cs []Claim) string { return strings.Join(xslices.Strings(cs), ", ") }
 
 // Judgeable returns the claims that can be checked for an input.
 func (o JudgeOptions) Judgeable(in Input) []Claim {

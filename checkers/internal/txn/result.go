@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // answer judges one claim.
@@ -115,11 +116,7 @@ func standing(i *verdict.Isolation) (s string) {
 }
 
 func list[S ~string](names []S) string {
-	all := make([]string, len(names))
-	for i, name := range names {
-		all[i] = string(name)
-	}
-	return textfmt.List(all)
+	return textfmt.List(xslices.Strings(names))
 }
 
 // anomalies returns the smallest example of each anomaly that breaks a level, the smallest first.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/zonelist"
 	"github.com/assay-chaos/assay/results"
 )
@@ -141,13 +142,7 @@ func (c *claimList) Set(list string) (err error) {
 // claimNames is the flag for a plain list of claims.
 type claimNames []checkers.Claim
 
-func (c *claimNames) String() string {
-	names := make([]string, len(*c))
-	for i, claim := range *c {
-		names[i] = string(claim)
-	}
-	return strings.Join(names, ",")
-}
+func (c *claimNames) String() string { return strings.Join(xslices.Strings(*c), ",") }
 
 func (*claimNames) Type() string { return "list" }
 

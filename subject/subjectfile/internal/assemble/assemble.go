@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
 	"github.com/assay-chaos/assay/workloads"
@@ -335,11 +336,7 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 func checkClaim(claim checkers.Claim, info driver.Info) error {
 	switch _, known := checkers.Define(claim); {
 	case !known:
-		var names []string
-		for _, c := range checkers.Claims() {
-			names = append(names, string(c))
-		}
-		if meant := textfmt.Nearest(string(claim), names); meant != "" {
+		if meant := textfmt.Nearest(string(claim), xslices.Strings(checkers.Claims())); meant != "" {
 			return fmt.Errorf("unknown claim %q: did you mean %s? See assay help claims", claim, meant)
 		}
 		return fmt.Errorf("unknown claim %q: see assay help claims", claim)
