@@ -144,11 +144,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 			}
 			found = []Claim{c}
 		}
-		for _, c := range found {
-			if !slices.Contains(out, c) {
-				out = append(out, c)
-			}
-		}
+		out = xslices.AppendNew(out, found...)
 	}
 	if len(out) == 0 {
 		return nil, fmt.Errorf("no claim given: use at least one of %s", ListClaims(Claims()))

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/dissect"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // tracer attributes the programs' messages to operations.
@@ -134,9 +135,7 @@ func union(a, b []int) []int {
 	if len(b) == 0 {
 		return a
 	}
-	all := slices.Concat(a, b)
-	slices.Sort(all)
-	return slices.Compact(all)
+	return xslices.SortedSet(a, b)
 }
 
 // Fault implements [machine.Observer].

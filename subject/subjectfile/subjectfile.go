@@ -18,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/refusal"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -105,11 +106,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 		used, assembled = append(used, r.Used...), append(assembled, r)
 		s.Settings, s.Deletes = append(s.Settings, r.Setting), s.Deletes && r.Driver.Deletes
 		s.ExplicitDeletes = s.ExplicitDeletes && !r.Driver.AssumesDeletes
-		for _, w := range r.Driver.Workloads {
-			if !slices.Contains(s.Workloads, w) {
-				s.Workloads = append(s.Workloads, w)
-			}
-		}
+		s.Workloads = xslices.AppendNew(s.Workloads, r.Driver.Workloads...)
 	}
 	if err := refusal.OfNewRuns(l.doc.CheckVars(used)); refusal.Applies(err, l.folder.isCopy()) {
 		return nil, err

@@ -222,9 +222,7 @@ func (m *minimizer) pin(key int32, all opSet) {
 }
 
 func union(a, b opSet) opSet {
-	u := slices.Concat(a, b)
-	slices.Sort(u)
-	return slices.Compact(u)
+	return xslices.SortedSet(a, b)
 }
 
 // start finds a broken part to begin with: at best what the result names with

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Excerpt is [Project] of a stored history, whose operations are numbered as by [CheckStream]. It
@@ -64,11 +65,6 @@ func Excerpt(read func(history.Sink) (cut, err error), ops []int) (*history.Hist
 	return Project(h, places), nil
 }
 
-func writesTo(keys map[int32]bool, mops history.Txn) (writes history.Txn) {
-	for _, m := range mops {
-		if keys[m.Key] && !m.F.ReadOnly() {
-			writes = append(writes, m)
-		}
-	}
-	return writes
+func writesTo(keys map[int32]bool, mops history.Txn) history.Txn {
+	return xslices.Filter(mops, func(m history.Mop) bool { return keys[m.Key] && !m.F.ReadOnly() })
 }

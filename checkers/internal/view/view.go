@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
@@ -22,13 +23,7 @@ type ValueAt struct {
 
 // Unread counts the replicas that could not be read.
 func Unread[T any](rows [][]T) int {
-	n := 0
-	for _, row := range rows {
-		if row == nil {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(rows, func(row []T) bool { return row == nil })
 }
 
 // Writes returns the value that an operation may have left in the register.

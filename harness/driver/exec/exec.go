@@ -20,6 +20,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Driver holds the options. Command is required.
@@ -95,7 +96,7 @@ func (d Driver) check() error {
 }
 
 // workloads returns the native workloads, and then those that are built on get and put.
-func (d Driver) workloads() (names []string) {
+func (d Driver) workloads() []string {
 	if d.supports("siblings") {
 		return []string{"siblings"}
 	}
@@ -103,12 +104,7 @@ func (d Driver) workloads() (names []string) {
 	if d.storesValues() {
 		all = slices.Concat(all, kvdriver.Workloads(d.supports("cas"), d.supports("txn")))
 	}
-	for _, name := range all {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
+	return xslices.AppendNew([]string(nil), all...)
 }
 
 // storesValues reports whether the client implements get and put.

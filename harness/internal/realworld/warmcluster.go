@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/base/parallel"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // A warmCluster is the network and the agents that successive worlds use. Only one world has it at a time.
@@ -59,12 +60,7 @@ func (wc *warmCluster) find(name string) *lastingAgent {
 
 	wc.mu.Lock()
 	defer wc.mu.Unlock()
-	for _, a := range wc.agents {
-		if a.name == name {
-			return a
-		}
-	}
-	return nil
+	return xslices.Find(wc.agents, func(a *lastingAgent) bool { return a.name == name })
 }
 
 func (wc *warmCluster) add(a *lastingAgent) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // IDs are the system's own identifiers of a node and of its leader; see harness.LeaderIDs.
@@ -51,19 +52,10 @@ func (a Answer) String() string {
 // Count returns the nodes that name themselves and have a majority, and the number of votes. The answers are indexed by
 // node. Several nodes qualify only if they report the same identifier.
 func Count(answers []Answer) (elected []int, votes int) {
-	for _, a := range answers {
-		if a.Err == nil {
-			votes++
-		}
-	}
+	votes = xslices.Count(answers, func(a Answer) bool { return a.Err == nil })
 
 	for node, candidate := range answers {
-		support := 0
-		for _, a := range answers {
-			if a.Names(node, candidate) {
-				support++
-			}
-		}
+		support := xslices.Count(answers, func(a Answer) bool { return a.Names(node, candidate) })
 		if candidate.Names(node, candidate) && 2*support > votes {
 			elected = append(elected, node)
 		}

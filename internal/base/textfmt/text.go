@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // longestName is the maximum length of a name in bytes. Several must fit in a file name.
@@ -159,11 +161,7 @@ func unit(word string) bool {
 
 // Command writes a command, quoted for a shell.
 func Command(args []string) string {
-	quoted := make([]string, len(args))
-	for i, w := range args {
-		quoted[i] = shellQuote(w)
-	}
-	return strings.Join(quoted, " ")
+	return strings.Join(xslices.Map(args, shellQuote), " ")
 }
 
 // shellQuote leaves plain words alone and puts others between single quotes.

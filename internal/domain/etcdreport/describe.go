@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
 )
 
@@ -84,9 +85,5 @@ func (v Value) String() string {
 }
 
 func join[T fmt.Stringer](all []T, between string) string {
-	parts := make([]string, len(all))
-	for i, x := range all {
-		parts[i] = x.String()
-	}
-	return strings.Join(parts, between)
+	return strings.Join(xslices.Map(all, T.String), between)
 }

@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // maxInline is the size of the largest file whose content is written into the roles.
@@ -137,11 +138,8 @@ func literal(text string) string {
 	return text
 }
 
-func literals(texts []string) (templates []string) {
-	for _, text := range texts {
-		templates = append(templates, literal(text))
-	}
-	return templates
+func literals(texts []string) []string {
+	return xslices.Map(texts, literal)
 }
 
 func literalValues(texts map[string]string) map[string]string {

@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 const (
@@ -211,10 +212,7 @@ func (d *decoder) fields(n *yaml.Node, v reflect.Value, what string) {
 	if !d.isMapping(n, what) {
 		return
 	}
-	keys := make([]string, len(fields))
-	for i, f := range fields {
-		keys[i] = Key(f)
-	}
+	keys := xslices.Map(fields, Key)
 	for _, p := range d.pairs(n, 0) {
 		if i := slices.Index(keys, p.key.Value); i >= 0 {
 			d.value(p.value, v.FieldByIndex(fields[i].Index), p.key.Value, fields[i].Tag.Get("enum"))
@@ -313,10 +311,7 @@ func (m *Named[T]) decodeEntries(d *decoder, n *yaml.Node, what string) {
 func (d *decoder) driver(n *yaml.Node, into *Driver) {
 	v := reflect.ValueOf(into).Elem()
 	fields := Fields(v.Type())
-	var names []string
-	for _, f := range fields {
-		names = append(names, Key(f))
-	}
+	names := xslices.Map(fields, Key)
 	chosen := []pair{{key: n}}
 	if n.Kind == yaml.MappingNode {
 		chosen = d.pairs(n, 0)
