@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -322,15 +323,7 @@ func lastBefore(forward []int32, all []Cluster, near int, t int64) int {
 			hi = probe
 		}
 	}
-	for lo < hi {
-		mid := int(uint(lo+hi) / 2)
-		if starts(mid) {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	return lo - 1
+	return lo - 1 + sort.Search(hi-lo, func(i int) bool { return !starts(lo + i) })
 }
 
 // First records a violation; only the first one is told in words.

@@ -1,5 +1,7 @@
 package weak
 
+import "slices"
+
 // shortCycle returns a cycle of a graph, nil if there is none: the shortest one
 // through the node at which a search first came back. edges is by node. O(n + m).
 func shortCycle(edges [][]seqEdge) []seqEdge {
@@ -64,9 +66,7 @@ func shortestBack(edges [][]seqEdge, node int32) []seqEdge {
 			for back := node; len(cycle) == 0 || back != node; back = came[back].from {
 				cycle = append(cycle, came[back].edge)
 			}
-			for i, k := 0, len(cycle)-1; i < k; i, k = i+1, k-1 {
-				cycle[i], cycle[k] = cycle[k], cycle[i]
-			}
+			slices.Reverse(cycle)
 			return cycle
 		}
 	}

@@ -161,10 +161,8 @@ func groupBy[T any](items []T, n int, groupOf func(i int) int32) (sorted []T, st
 
 // sortByTime is a stable sort that is fast on sorted input.
 func sortByTime[T any](items []T, time func(T) int64) {
-	for i := 1; i < len(items); i++ {
-		if time(items[i]) < time(items[i-1]) {
-			slices.SortStableFunc(items, func(a, b T) int { return cmp.Compare(time(a), time(b)) })
-			return
-		}
+	byTime := func(a, b T) int { return cmp.Compare(time(a), time(b)) }
+	if !slices.IsSortedFunc(items, byTime) {
+		slices.SortStableFunc(items, byTime)
 	}
 }

@@ -87,10 +87,5 @@ func InFile(path string, err error) error {
 
 // First returns the first error of several checks.
 func First(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(errs...)
 }
