@@ -119,7 +119,7 @@ func (c *counter) collect(k view.KeyView) bool {
 				return false
 			}
 			total += max(delta, -delta)
-			c.adds, c.unit = append(c.adds, addition{k.Index(i), delta}), gcd(c.unit, delta)
+			c.adds, c.unit = append(c.adds, addition{k.Index(i), delta}), models.GCD(c.unit, delta)
 		}
 	}
 	return true

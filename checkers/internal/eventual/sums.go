@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/models"
 )
 
 // subsetSums decides whether some of a growing list of additions, of either sign, have a given sum.
@@ -56,7 +58,7 @@ func Reachable(from, to int64, additions []int64) Answer {
 			return Undecided
 		}
 		total += max(delta, -delta)
-		unit = gcd(unit, delta)
+		unit = models.GCD(unit, delta)
 	}
 	sums := newSubsetSums(unit, time.Time{})
 	for _, delta := range additions {
@@ -125,11 +127,4 @@ func (s *subsetSums) merge(by int64) {
 		}
 	}
 	s.runs, s.spare = merged, old
-}
-
-func gcd(a, b int64) int64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return max(a, -a)
 }

@@ -3,6 +3,7 @@ package eventual
 import (
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -40,7 +41,7 @@ func NewWindow(k view.KeyView, initial history.Value, deadline time.Time) (*Wind
 		total += max(delta, -delta)
 		largest = max(largest, delta, -delta)
 		if unit != 1 {
-			unit = gcd(unit, delta)
+			unit = models.GCD(unit, delta)
 		}
 	}
 	return &Window{key: k, uniform: unit == largest, indeterminate: newSubsetSums(unit, deadline)}, true

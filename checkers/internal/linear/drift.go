@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -78,7 +79,7 @@ func (s *strides) add(o *history.Op, v history.Value) {
 func (s *strides) run() {
 	slices.SortStableFunc(s.unknown, func(a, b prefixSum) int { return cmp.Compare(a.at, b.at) })
 	for i := 1; i < len(s.unknown); i++ {
-		s.unknown[i].sum = divisor(s.unknown[i].sum, s.unknown[i-1].sum)
+		s.unknown[i].sum = models.GCD(s.unknown[i].sum, s.unknown[i-1].sum)
 	}
 	slices.SortStableFunc(s.known, func(a, b stride) int { return cmp.Compare(a.end, b.end) })
 	first := history.Never
@@ -91,14 +92,14 @@ func (s *strides) run() {
 // of returns the greatest common divisor of all that a read may have seen or not; 0:
 // there is nothing of that kind.
 func (s *strides) of(read *history.Op) history.Value {
-	g := divisor(until(s.unknown, read.Return), 0)
+	g := models.GCD(until(s.unknown, read.Return), 0)
 	from := sort.Search(len(s.known), func(i int) bool { return s.known[i].end >= read.Call })
 	for _, k := range s.known[from:] {
 		if g == 1 || k.first > read.Return {
 			break
 		}
 		if k.call <= read.Return {
-			g = divisor(g, k.size)
+			g = models.GCD(g, k.size)
 		}
 	}
 	return g
@@ -113,7 +114,7 @@ type remainder struct {
 
 // see takes in another one, and is false where the two cannot both be true.
 func (r *remainder) see(other remainder) bool {
-	switch g := divisor(r.modulus, other.modulus); {
+	switch g := models.GCD(r.modulus, other.modulus); {
 	case g == 0 && r.rest != other.rest, g != 0 && (r.rest-other.rest)%g != 0:
 		return false
 	case r.modulus != 0 && (other.modulus == 0 || other.modulus > r.modulus):
@@ -132,12 +133,4 @@ func (s *Sums) parity(reads []seenSum, begins remainder) (other, read int32, fou
 		}
 	}
 	return NoOp, NoOp, false
-}
-
-// divisor is the greatest common one; that of 0 and x is x.
-func divisor(a, b history.Value) history.Value {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return max(a, -a)
 }
