@@ -482,16 +482,6 @@ var firstEffort = effort{width: 2, patience: 1000}
 // wider is by how much the next sweep keeps more.
 const wider = 8
 
-// ordered decides whether steps can be ordered. A zero deadline and a zero limit
-// mean none.
-func ordered(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64) outcome {
-	return orderedWithin(m, steps, initial, deadline, limit, firstEffort)
-}
-
-func orderedWithin(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64, e effort) outcome {
-	return (&allowance{deadline: deadline, memory: limit}).order(m, steps, initial, e)
-}
-
 // order decides whether steps can be ordered, within what is allowed.
 func (a *allowance) order(m *models.Model, steps []models.Step, initial any, e effort) outcome {
 	if need := uint64(len(steps)) * heapPerStep; a.memory > 0 && need > a.memory {

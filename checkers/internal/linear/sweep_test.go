@@ -13,6 +13,16 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
+// ordered decides whether steps can be ordered. A zero deadline and a zero limit
+// mean none.
+func ordered(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64) outcome {
+	return orderedWithin(m, steps, initial, deadline, limit, firstEffort)
+}
+
+func orderedWithin(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64, e effort) outcome {
+	return (&allowance{deadline: deadline, memory: limit}).order(m, steps, initial, e)
+}
+
 // The search and Porcupine agree on the other models.
 func TestSearchAgreesOnOtherModels(t *testing.T) {
 	r := checktest.Small{Rand: rand.New(rand.NewPCG(41, 1)), MaxOps: 8, Repeat: true}
