@@ -89,23 +89,17 @@ var errSilent = errors.New("no answer")
 func (rd *readiness) askReady(ctx context.Context, n *member, limit time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
-	answer := make(chan error, 1)
-	go func() {
+
+	_, err := ctxwait.Run(ctx, func() (any, error) {
 		if system, ok := rd.cfg.declared().(harness.NodeReadier); ok {
-			answer <- system.NodeReady(ctx, rd.world, n.number)
-		} else {
-			answer <- rd.cfg.System.Ready(ctx, n.first())
+			return nil, system.NodeReady(ctx, rd.world, n.number)
 		}
-	}()
-	select {
-	case err := <-answer:
-		if err != nil && context.Cause(ctx) == errSilent {
-			return errSilent
-		}
-		return err
-	case <-ctx.Done():
+		return nil, rd.cfg.System.Ready(ctx, n.first())
+	})
+	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
+	return err
 }
 
 func (rd *readiness) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {

@@ -1,7 +1,12 @@
 // Package deadline bounds the wait for work that does not watch the clock itself.
 package deadline
 
-import "time"
+import (
+	"context"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
+)
 
 // Passed reports whether a deadline has passed. The zero time never does.
 func Passed(at time.Time) bool { return !at.IsZero() && !time.Now().Before(at) }
@@ -15,14 +20,9 @@ func Run[T any](at time.Time, work func() T) (result T, ok bool) {
 	case Passed(at):
 		return result, false
 	}
-	done := make(chan T, 1)
-	go func() { done <- work() }()
-	timer := time.NewTimer(time.Until(at))
-	defer timer.Stop()
-	select {
-	case result = <-done:
-		return result, true
-	case <-timer.C:
-		return result, false
-	}
+
+	ctx, cancel := context.WithDeadline(context.Background(), at)
+	defer cancel()
+	result, err := ctxwait.Run(ctx, func() (T, error) { return work(), nil })
+	return result, err == nil
 }
