@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/minheap"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -240,14 +241,14 @@ func (s *sweep) settle(x int, now, done *front) string {
 	seen := s.seen
 	seen.reset()
 	done.reset()
-	next := &agenda{}
+	next := &agenda{all: minheap.Heap[todo]{Less: (*todo).before}}
 	push := func(c *config) {
 		if c = seen.add(c); c != nil {
 			next.add(c, s.away(c))
 		}
 	}
 	now.each(push)
-	for tried := 0; len(next.all) > 0; tried++ {
+	for tried := 0; len(next.all.Items) > 0; tried++ {
 		if tried > s.patience*now.width {
 			done.lossy, done.cut = true, true
 			break
@@ -480,16 +481,6 @@ var firstEffort = effort{width: 2, patience: 1000}
 
 // wider is by how much the next sweep keeps more.
 const wider = 8
-
-// ordered decides whether steps can be ordered. A zero deadline and a zero limit
-// mean none.
-func ordered(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64) outcome {
-	return orderedWithin(m, steps, initial, deadline, limit, firstEffort)
-}
-
-func orderedWithin(m *models.Model, steps []models.Step, initial any, deadline time.Time, limit uint64, e effort) outcome {
-	return (&allowance{deadline: deadline, memory: limit}).order(m, steps, initial, e)
-}
 
 // order decides whether steps can be ordered, within what is allowed.
 func (a *allowance) order(m *models.Model, steps []models.Step, initial any, e effort) outcome {
