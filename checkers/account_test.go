@@ -89,10 +89,10 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 				}
 			}
 		}, TestedOptions{Kinds: []history.F{history.Read}}, "only 0 operations overlapped another client's"},
-		{"one process does two things", func(in *Input) { in.History.Ops[0].Return += 50e6 }, TestedOptions{}, "process 0 has overlapping operations"},
+		{"one process does two things", func(in *Input) { in.History.Ops[0].Return += 50e6 }, TestedOptions{}, "client 0 has overlapping operations"},
 		{"a process goes on after an unknown outcome", func(in *Input) {
 			in.History.Ops[0].Outcome = history.Info // its client gave up
-		}, TestedOptions{}, "process 0 has overlapping operations"},
+		}, TestedOptions{}, "client 0 has overlapping operations"},
 		{"a harness that slept", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.Call > 1_300_000_000 && o.Call < 1_700_000_000 })
 		}, TestedOptions{}, `no operation was in flight for 396 ms of the 1 s of phase "faults"`},

@@ -63,7 +63,7 @@ func isolationLevels() (all []Definition) {
 	} {
 		name := string(d.Claim)
 		session := Definition{Claim: d.Claim.Session(), Aliases: []string{"strong-session-" + name}, FormOf: d.Claim,
-			Meaning: name + ", respecting the order of each process", Implies: []Claim{d.Claim}}
+			Meaning: name + ", respecting the order of each client", Implies: []Claim{d.Claim}}
 		strict := Definition{Claim: d.Claim.Strict(), Aliases: []string{"strong-" + name}, FormOf: d.Claim,
 			Meaning: name + ", respecting real-time order", Implies: []Claim{session.Claim}}
 		for _, weaker := range d.Implies {

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// missedAppend has an append of process 0, and after it a read of the empty list.
+// missedAppend has an append of client 0, and after it a read of the empty list.
 func missedAppend(reader int32) *history.History {
 	return &history.History{Keys: []string{"x"},
 		Txns: []history.Txn{{{F: history.Append, Value: 1}}, {{F: history.ReadAll, Value: history.Nil}}},

@@ -93,7 +93,7 @@ func (o JudgeOptions) withProgramOrder(check Checker) Checker {
 		}
 		if !decided {
 			res.Verdict, res.Code = Unknown, code.NoEvidence
-			res.Reason = "the verdict depends on the order of several processes' operations with equal timestamps; " +
+			res.Reason = "the verdict depends on the order of several clients' operations with equal timestamps; " +
 				"in the order of the history, " + tight.Reason
 		}
 		return res

@@ -98,7 +98,7 @@ func (e Edge) Explain(h *history.History, name func(op int) string) string {
 	}
 	switch {
 	case e.Kind == EdgeProcess:
-		return fmt.Sprintf("one process ran %s and then %s", from, to)
+		return fmt.Sprintf("one client ran %s and then %s", from, to)
 	case e.Kind == EdgeRealTime:
 		return fmt.Sprintf("%s had ended before %s began", from, to)
 	case e.Kind == EdgeWR:

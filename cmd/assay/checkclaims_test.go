@@ -28,12 +28,12 @@ func TestCheckClaims(t *testing.T) {
 	stdout, stderr, code := assay(t, dir, "check", "--claims", "no-lost-element,no-duplicate", "-v", "set.jsonl")
 	require.Equal(t, results.ExitBroken, code, stderr)
 	require.Equal(t, `set.jsonl: broken
-  no-lost-element     broken   Lost write: process 1 read [], but 1 had been added 3 ns earlier.
+  no-lost-element     broken   Lost write: client 1 read [], but 1 had been added 3 ns earlier.
                                lost after: p50 1e-06, p95 1e-06, p99 1e-06, max 1e-06 ms, of 1
   no-duplicate        held     1 element, none listed more often than it was added
   Why no-lost-element is broken, on key s
-    1. 1–2 ns  process 0 added 1
-    2. 5–6 ns  process 1 read [], although 1 had been added 3 ns earlier
+    1. 1–2 ns  client 0 added 1
+    2. 5–6 ns  client 1 read [], although 1 had been added 3 ns earlier
 `, stdout)
 
 	write("register.jsonl", `{"type":"invoke","process":0,"f":"write","key":"x","value":3,"time":1000}

@@ -140,7 +140,7 @@ var forms = []form{
 
 	// JSON.
 	{"array.json", "--model register", broken, []string{"read 4, which"}, ""},
-	{"processes-by-name.jsonl", "--model register", broken, []string{"process 1 read 3, which"}, ""},
+	{"processes-by-name.jsonl", "--model register", broken, []string{"client 1 read 3, which"}, ""},
 	{"begins-with-zero.jsonl", "--model register", broken, []string{"use --initial 0"}, ""},
 	{"begins-with-zero.jsonl", "--model register --initial 0", held, nil, "--initial"},
 	{"half-surrogates.jsonl", "--model register", refused, []string{":1: a string with an unpaired surrogate"}, ""},
@@ -189,7 +189,7 @@ var forms = []form{
 	{"maelstrom-broadcast.edn", "--model set", broken, nil, ""},
 
 	// Operations of Porcupine.
-	{"porcupine-kv.json", "--model kv", broken, []string{`process 1 appended "b"`}, ""},
+	{"porcupine-kv.json", "--model kv", broken, []string{`client 1 appended "b"`}, ""},
 	{"porcupine-kv.json", "", refused, []string{"fit --model kv"}, ""},
 	{"etcd-robustness.json", "--model register", refused, []string{"try --model etcd"}, ""},
 	{"etcd-robustness.json", "", broken, []string{"the revision went back from 7 to 6"}, ""},

@@ -29,7 +29,7 @@ func TestLogs(t *testing.T) {
 	out, notes := logs(0)
 	require.Contains(t, notes, "around the violation of linearizable")
 	require.NotContains(t, out, "the load ends")
-	steps := regexp.MustCompile(`(?m)^  (\d)\. ([\d.]+)–([\d.]+) s  (process \d+)`).FindAllStringSubmatch(report, -1)
+	steps := regexp.MustCompile(`(?m)^  (\d)\. ([\d.]+)–([\d.]+) s  (client \d+)`).FindAllStringSubmatch(report, -1)
 	require.NotEmpty(t, steps)
 	for _, s := range steps {
 		require.Contains(t, out, " "+s[2]+" step    * step "+s[1]+" begins: "+s[4])

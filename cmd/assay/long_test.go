@@ -52,7 +52,7 @@ func TestLongHistory(t *testing.T) {
 	require.Equal(t, checkers.Broken, r.Verdict)
 	require.LessOrEqual(t, len(r.Ops), 6, "few operations show it")
 	require.Greater(t, r.Ops[len(r.Ops)-1], l.Stale-1000)
-	require.Contains(t, r.Reason, "saw a replaced value: process ")
+	require.Contains(t, r.Reason, "saw a replaced value: client ")
 
 	require.NoError(t, os.Truncate(path, info.Size()/10*9))
 	r = checkInChild(t, path, results.ExitUnknown)

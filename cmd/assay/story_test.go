@@ -28,10 +28,10 @@ func TestCheckTellsTheSmallestViolation(t *testing.T) {
 		tells string
 		ops   int
 	}{
-		"etcd/etcd_000.log":            {"--model cas-register --failed-cas observed", "process 11 read 2, although 1 had been acknowledged some time earlier", 3},
+		"etcd/etcd_000.log":            {"--model cas-register --failed-cas observed", "client 11 read 2, although 1 had been acknowledged some time earlier", 3},
 		"etcd/etcd_001.log":            {"--model cas-register --failed-cas observed", "no order of these operations explains their results", 8},
 		"etcd/etcd_099.log":            {"--model cas-register --failed-cas observed", "step 4 saw what step 1 wrote, which step 3 replaced after step 2 had seen it", 4},
-		"knossos/bad/bad-analysis.edn": {"--model cas-register --initial 0 --nil-read any", "process 22 read 3, which no operation had written", 1},
+		"knossos/bad/bad-analysis.edn": {"--model cas-register --initial 0 --nil-read any", "client 22 read 3, which no operation had written", 1},
 		"kv/c10-bad.txt":               {"--model kv", "although \"x 7 6 y\" had been appended", 5},
 	} {
 		args := append([]string{"check", "--out", "kept"}, strings.Fields(c.flags)...)

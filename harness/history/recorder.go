@@ -180,7 +180,7 @@ func (r *Recorder) Invoke(op Op) (id int) {
 	}
 	op.Return, op.Out, op.Outcome, op.Err = Never, Nil, Info, 0
 	if err := r.tables.validInvoke(&op); err != nil {
-		r.misuse("process %d invokes %v: %v", op.Process, op.F, err)
+		r.misuse("client %d invokes %v: %v", op.Process, op.F, err)
 		return -1
 	}
 	id = r.enc.next

@@ -22,7 +22,7 @@ func claimHelp() string {
 		b.WriteByte('\n')
 	}
 	b.WriteString("\nEach isolation level has two stronger forms. For example, session-serializable\n" +
-		"adds the order of each process, and strict-serializable adds real-time order.\n")
+		"adds the order of each client, and strict-serializable adds real-time order.\n")
 	b.WriteString("The command check also accepts Elle's names, such as consistent-view or PL-3.\n")
 	return b.String()
 }

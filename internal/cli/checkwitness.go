@@ -107,7 +107,7 @@ func (w *witness) tell(b *strings.Builder, width int) {
 	}
 	b.WriteString(textfmt.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: index in the history):", w.Claim)))
 	for _, s := range w.Order {
-		text := fmt.Sprintf("process %d %s", s.Process, s.Text)
+		text := fmt.Sprintf("client %d %s", s.Process, s.Text)
 		if s.Key != "" {
 			text = fmt.Sprintf("key %q: %s", s.Key, text)
 		}

@@ -17,7 +17,7 @@ func (rep *report) againstTime() *monitor.Ruling {
 	for _, r := range rep.answered {
 		switch at := r.out.Revision; {
 		case r.reads() > at || r.reads() < 1:
-			return broken(code.FutureRead, []*request{r}, "process %d saw revision %d of a store at revision %d", r.Process, r.reads(), at)
+			return broken(code.FutureRead, []*request{r}, "client %d saw revision %d of a store at revision %d", r.Process, r.reads(), at)
 		case r.writes && rep.writers[at] != r:
 			return broken(code.DuplicateID, []*request{r, rep.writers[at]}, "two changes were both acknowledged as revision %d", at)
 		case r.Return < latest.Call && latest.out.Revision == at:

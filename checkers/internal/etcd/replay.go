@@ -56,7 +56,7 @@ func (p *replay) decide() monitor.Ruling {
 	}
 	why := fmt.Sprintf("no request explains revision %d", p.furthest+1)
 	if r := p.stuck; r != nil {
-		why = fmt.Sprintf("the requests up to revision %d do not explain the response to process %d's %v", p.furthest, r.Process, r.in)
+		why = fmt.Sprintf("the requests up to revision %d do not explain the response to client %d's %v", p.furthest, r.Process, r.in)
 	}
 	writers, certain := p.writersOf(2, p.furthest)
 	switch {

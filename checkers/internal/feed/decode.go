@@ -185,4 +185,4 @@ func (a *analysis) stream(id int) *stream {
 func (a *analysis) began(w *write, by int) bool { return a.h.Ops[w.op].Call <= a.h.Ops[by].Return }
 
 // process names the process of an operation.
-func (a *analysis) process(op int) string { return fmt.Sprint("process ", a.h.Ops[op].Process) }
+func (a *analysis) process(op int) string { return fmt.Sprint("client ", a.h.Ops[op].Process) }

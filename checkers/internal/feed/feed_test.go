@@ -67,7 +67,7 @@ func TestViolations(t *testing.T) {
 		{"watch 1; got a=1@1; write a=1 ?", checkers.WatchNoPhantoms, "phantom-event", []int{1, 2}, "but that write had not begun"},
 		{three + "watch 4; got b=2@4", checkers.WatchNoPhantoms, "phantom-event", []int{2, 4}, "but that write was acknowledged with revision 3"},
 		{"write a= ?; watch 1; got a=@1; got a=@2", checkers.WatchNoPhantoms, "phantom-event", []int{0, 2, 3}, "is needed for another revision, such as 1"},
-		{three + "write a=3 @3", checkers.MonotonicRevisions, "reused-revision", []int{2, 3}, "writes of process 2 and process 3 both got revision 3"},
+		{three + "write a=3 @3", checkers.MonotonicRevisions, "reused-revision", []int{2, 3}, "writes of client 2 and client 3 both got revision 3"},
 		{"watch 0; notice 5; write a=1 @5", checkers.MonotonicRevisions, "revision-regression", []int{1, 2}, "had seen revision 5 before it began"},
 		{three + "read a=1@2", checkers.RevisionReads, "wrong-revision-read", []int{0, 1, 3},
 			"read 1 from a at revision 2, but the last change until then was delete a at revision 2"},

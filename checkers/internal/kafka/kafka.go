@@ -206,10 +206,10 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 	return res
 }
 
-// did says what an operation did: "process 0 sent 21 to offset 1".
+// did says what an operation did: "client 0 sent 21 to offset 1".
 func (a *analysis) did(op int) string {
 	o := &a.h.Ops[op]
-	return fmt.Sprintf("process %d %s", o.Process, optext.Did(a.h, o))
+	return fmt.Sprintf("client %d %s", o.Process, optext.Did(a.h, o))
 }
 
 // Evidence returns the operations of a violation and what it takes to judge them by themselves:

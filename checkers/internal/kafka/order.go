@@ -22,7 +22,7 @@ func (l *partition) checkSendOrder() {
 		if previous != nil && l.txnOf[previous.send] == l.txnOf[send] && previous.offset > r.offset {
 			l.found[nonmonotonicSendInside].add(l.key, func() ([]int, string) {
 				return l.withProof(previous.send, previous.source, send, r.source),
-					fmt.Sprintf("process %d sent %s and then %s in one transaction", l.h.Ops[send].Process, l.text(previous), l.text(r))
+					fmt.Sprintf("client %d sent %s and then %s in one transaction", l.h.Ops[send].Process, l.text(previous), l.text(r))
 			})
 		}
 		previous = r
@@ -39,7 +39,7 @@ func (l *partition) checkSendOrder() {
 		if later != nil {
 			l.found[nonmonotonicSend].add(l.key, func() ([]int, string) {
 				ops := append(l.withRivals(later), by, r.source)
-				return l.withProof(ops...), fmt.Sprintf("%s, but the later send of process %d appended %s",
+				return l.withProof(ops...), fmt.Sprintf("%s, but the later send of client %d appended %s",
 					l.did(by), l.h.Ops[later.send].Process, l.text(later))
 			})
 		}
@@ -229,7 +229,7 @@ func (a *analysis) describe(reads []read) (ops []int, text string) {
 	for i, r := range reads {
 		ops = append(ops, r.send, r.poll)
 		if send := &a.h.Ops[r.send]; i < most {
-			parts = append(parts, fmt.Sprintf("process %d polled %s of %s from process %d", a.h.Ops[r.poll].Process, a.value(send.Arg), view.KeyText(a.h, send.Key), send.Process))
+			parts = append(parts, fmt.Sprintf("client %d polled %s of %s from client %d", a.h.Ops[r.poll].Process, a.value(send.Arg), view.KeyText(a.h, send.Key), send.Process))
 		} else if i == most {
 			parts = append(parts, "…")
 		}

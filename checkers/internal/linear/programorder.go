@@ -115,7 +115,7 @@ func (j *judgement) rule(h *history.History, ties *view.Ties, p *part, of []part
 		p.Code, p.Violations, p.Proof = code.NotLinearizable, 1, []int{op}
 		p.Why = fmt.Sprintf("no order of the operations preserves program order where timestamps are equal; every order fails at %s", view.Describe(h, op))
 	case verdict.Unknown:
-		p.Why = "several processes have consecutive operations with equal timestamps, and while searching for their order " + out.Why
+		p.Why = "several clients have consecutive operations with equal timestamps, and while searching for their order " + out.Why
 	}
 }
 

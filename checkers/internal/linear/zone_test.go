@@ -104,12 +104,12 @@ func TestZonesKnowTheInitialValue(t *testing.T) {
 
 func TestReasonsAreSentences(t *testing.T) {
 	for _, c := range []struct{ history, want string }{
-		{"w1@1-2 w2@3-4 r1@5-6", `key "k0": process 2's read of 1 (5 ns to 6 ns) saw a replaced value: process 1's write of 2 (3 ns to 4 ns) had already completed`},
-		{"w1@1-2 rnil@3-4", `key "k0": process 1's read of nil (3 ns to 4 ns) saw a replaced value: process 0's write of 1 (1 ns to 2 ns) had already completed`},
-		{"w1@1-2 w2@3-10 r2@4-5 r1@6-7", `key "k0": process 3's read of 1 (6 ns to 7 ns) saw a replaced value: process 2's read of 2 (4 ns to 5 ns) had already completed`},
-		{"w2@1-2! r2@3-4", `key "k0": process 1's read of 2 (3 ns to 4 ns) saw a value that was never written: process 0's failed write of 2 (1 ns to 2 ns) was reported as failed`},
+		{"w1@1-2 w2@3-4 r1@5-6", `key "k0": client 2's read of 1 (5 ns to 6 ns) saw a replaced value: client 1's write of 2 (3 ns to 4 ns) had already completed`},
+		{"w1@1-2 rnil@3-4", `key "k0": client 1's read of nil (3 ns to 4 ns) saw a replaced value: client 0's write of 1 (1 ns to 2 ns) had already completed`},
+		{"w1@1-2 w2@3-10 r2@4-5 r1@6-7", `key "k0": client 3's read of 1 (6 ns to 7 ns) saw a replaced value: client 2's read of 2 (4 ns to 5 ns) had already completed`},
+		{"w2@1-2! r2@3-4", `key "k0": client 1's read of 2 (3 ns to 4 ns) saw a value that was never written: client 0's failed write of 2 (1 ns to 2 ns) was reported as failed`},
 		{"w1@1-2 r1@3-4", `2 operations on 1 key`},
-		{"w1@1-2 w2@3-4 w1@5-6 w2@7-8 r1@9-10", `key "k0": no order of the operations explains process 4's read of 1 (9 ns to 10 ns); the history up to that point is valid without it`},
+		{"w1@1-2 w2@3-4 w1@5-6 w2@7-8 r1@9-10", `key "k0": no order of the operations explains client 4's read of 1 (9 ns to 10 ns); the history up to that point is valid without it`},
 	} {
 		r := CheckModel(checktest.Parse(t, c.history), "", verdict.Options{}, verdict.Budget{})
 		require.Equal(t, c.want, r.Reason)

@@ -1,4 +1,4 @@
-// focusOn names Porcupine's lanes after their processes, keeps the names in sight, and scrolls to the violation,
+// focusOn names Porcupine's lanes after their clients, keeps the names in sight, and scrolls to the violation,
 // whose operations are the first annotations.
 function focusOn(processes, operations) {
   const svg = document.querySelector("#canvas svg");
@@ -6,7 +6,7 @@ function focusOn(processes, operations) {
   const names = svg.appendChild(document.createElementNS(svg.namespaceURI, "g"));
   svg.style.overflow = document.querySelector("#legend svg").style.overflow = "visible";
   names.append(...labels);
-  processes.forEach((process, lane) => { labels[lane].textContent = "process " + process; });
+  processes.forEach((process, lane) => { labels[lane].textContent = "client " + process; });
   const box = names.getBBox();
   svg.style.marginLeft = Math.max(0, -box.x) + "px";
   names.insertAdjacentHTML("afterbegin",

@@ -96,7 +96,7 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 	for i := range drawn {
 		o := &h.Ops[shown[i].Op]
 		drawn[i].ClientId = lanes[o.Process]
-		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("operation %d, process %d, node %s", number(shown[i].Op), o.Process, h.NodeName(int(o.Node))))
+		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("operation %d, client %d, node %s", number(shown[i].Op), o.Process, h.NodeName(int(o.Node))))
 	}
 	_, info := porcupine.CheckOperationsVerbose(guarded, drawn, opts.Time)
 	info.AddAnnotations(annotations(h, shown, ops, all, fromUnknown))

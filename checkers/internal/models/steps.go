@@ -43,7 +43,7 @@ func Prepare(h *history.History, v view.View, m *Model, opts verdict.Options) ([
 		o := v.At(i)
 		s, ok, err := m.Convert(h, o, opts)
 		if err != nil {
-			return nil, fmt.Errorf("operation %d of process %d at %s: %w", v.Index(i), o.Process, view.Clock(h.RecordedTime(o.Call)), err)
+			return nil, fmt.Errorf("operation %d of client %d at %s: %w", v.Index(i), o.Process, view.Clock(h.RecordedTime(o.Call)), err)
 		}
 		if !ok {
 			continue

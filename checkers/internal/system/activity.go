@@ -233,7 +233,7 @@ func atOnce(h *history.History) string {
 		o := &h.Ops[i]
 		p := &last[number.Of(o.Process)]
 		if *p > 0 && o.Call < h.Ops[*p-1].End() {
-			return fmt.Sprintf("process %d has overlapping operations: %s began before %s had ended", o.Process, view.Describe(h, i), view.Describe(h, *p-1))
+			return fmt.Sprintf("client %d has overlapping operations: %s began before %s had ended", o.Process, view.Describe(h, i), view.Describe(h, *p-1))
 		}
 		*p = i + 1
 	}

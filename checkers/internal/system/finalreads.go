@@ -149,9 +149,9 @@ func (k *finalState) missingEvidence(reads []finalRead) string {
 		switch {
 		case replicas[r.reader.replica()]:
 		case r.answered:
-			return fmt.Sprintf("was written during or after the final read of process %d", r.reader.process)
+			return fmt.Sprintf("was written during or after the final read of client %d", r.reader.process)
 		default:
-			return fmt.Sprintf("has a final read by process %d that returned no readable value", r.reader.process)
+			return fmt.Sprintf("has a final read by client %d that returned no readable value", r.reader.process)
 		}
 	}
 	neverWritten := func(v history.Value) bool { return !k.elements[v] }
@@ -159,7 +159,7 @@ func (k *finalState) missingEvidence(reads []finalRead) string {
 	case len(replicas) == 0:
 		return "was written, but has no final read"
 	case len(replicas) == 1:
-		return "has final reads from only one process or node, so there is nothing to compare"
+		return "has final reads from only one client or node, so there is nothing to compare"
 	case reads[0].collection && len(k.elements) > 0 && slices.ContainsFunc(reads[0].values, neverWritten):
 		return "has final reads that agree on an element that was never added"
 	}
@@ -181,7 +181,7 @@ func oneSidedElement(h *history.History, a, b finalRead) string {
 		other := slices.Sorted(slices.Values(pair[1].values))
 		for _, v := range pair[0].values {
 			if _, found := slices.BinarySearch(other, v); !found {
-				return fmt.Sprintf(", and that of process %d lacks %s", pair[1].reader.process, h.ValueText(v))
+				return fmt.Sprintf(", and that of client %d lacks %s", pair[1].reader.process, h.ValueText(v))
 			}
 		}
 	}

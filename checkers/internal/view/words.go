@@ -71,7 +71,7 @@ func Clock(t int64) string {
 // Span prints a length of time.
 func Span(ns int64) string { return textfmt.Span(time.Duration(ns)) }
 
-// Describe names one operation with its time: "process 3's read of 7 (1.204000 s to
+// Describe names one operation with its time: "client 3's read of 7 (1.204000 s to
 // 1.206000 s)".
 func Describe(h *history.History, i int) string {
 	o := &h.Ops[i]
@@ -84,11 +84,11 @@ func Describe(h *history.History, i int) string {
 	}
 	switch o.Outcome {
 	case history.Info:
-		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, at(o.Call))
+		return fmt.Sprintf("client %d's %s called at %s, outcome unknown", o.Process, what, at(o.Call))
 	case history.Fail:
-		return fmt.Sprintf("process %d's failed %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
+		return fmt.Sprintf("client %d's failed %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
 	}
-	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
+	return fmt.Sprintf("client %d's %s (%s to %s)", o.Process, what, at(o.Call), at(o.Return))
 }
 
 // UnknownDurations returns why the times of a history cannot be compared with a bound, or "" if they can.

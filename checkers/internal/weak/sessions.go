@@ -122,7 +122,7 @@ func sessionsOverlap(h *history.History) string {
 		o := &h.Ops[i]
 		p := &ends[number.Of(o.Process)]
 		if o.Call < p.end && h.RecordedTime(o.Call) < h.RecordedTime(p.end) {
-			return fmt.Sprintf("operations %s and %s belong to one process and overlap, "+
+			return fmt.Sprintf("operations %s and %s belong to one client and overlap, "+
 				"so its session order is undefined", textfmt.Count(p.op), textfmt.Count(i))
 		}
 		end := o.Return

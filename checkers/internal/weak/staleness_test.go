@@ -61,7 +61,7 @@ func TestBoundedStaleness(t *testing.T) {
 	r = check(StalenessOptions{Age: 9, Versions: 1})
 	require.Equal(t, verdict.Broken, r.Verdict)
 	require.Equal(t, []int{0, 1, 3}, r.Ops)
-	require.Contains(t, r.Reason, "saw a value that was out of date for 5 ns, 2 versions behind: process 1's write of 2 (3 ns to 4 ns) had replaced it")
+	require.Contains(t, r.Reason, "saw a value that was out of date for 5 ns, 2 versions behind: client 1's write of 2 (3 ns to 4 ns) had replaced it")
 }
 
 func TestVisibility(t *testing.T) {

@@ -18,7 +18,7 @@ runs: 4
 fixed-args: [--setting, abd]
 claim: linearizable
 evidence:
-  log: 'process [0-9]'
+  log: 'client [0-9]'
   report: ['linearizable +broken', 'BROKEN']
 reason: Only a clock is faulty.
 tags: [disk]
@@ -56,9 +56,9 @@ func TestMistakesInARow(t *testing.T) {
 		{"--rate, 100", "--seed=3", "sets --seed itself"},
 		{"runs: 4", "runs: 4\naffected: v1\nfixed: v2", "exclude each other"},
 		{"fixed-args: [--setting, abd]", "affected: v1\nfixed: v1", "different release"},
-		{"'process [0-9]'", "'clock ('", "line 11: error parsing regexp"},
-		{"'process [0-9]'", "'clock|'", "matches an empty text"},
-		{"  log: 'process [0-9]'\n  report: ['linearizable +broken', 'BROKEN']\n", "", "evidence is missing"},
+		{"'client [0-9]'", "'clock ('", "line 11: error parsing regexp"},
+		{"'client [0-9]'", "'clock|'", "matches an empty text"},
+		{"  log: 'client [0-9]'\n  report: ['linearizable +broken', 'BROKEN']\n", "", "evidence is missing"},
 		{"runs: 4\nfixed-args: [--setting, abd]\nclaim: linearizable\nevidence:", "runs: 4\nfile: a.yaml\nclaim: x\nevidence:\n  explain: f", "needs a simulated world"},
 	} {
 		_, err := parseRow([]byte(edited(t, storeRow, c.old, c.new)))

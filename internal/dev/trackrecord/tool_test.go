@@ -92,7 +92,7 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 	t.Parallel()
 	s := newScratch(t, map[string]string{
 		"found":        storeRow,
-		"other-reason": edited(t, storeRow, "process [0-9]", "partition #0"),
+		"other-reason": edited(t, storeRow, "client [0-9]", "partition #0"),
 		"other-claim":  edited(t, storeRow, "claim: linearizable", "claim: converges"),
 		"fix-broken":   edited(t, storeRow, "--setting, abd", "--setting, majority-lww"),
 		"fix-unknown":  edited(t, storeRow, "--setting, abd", "--setting, abd, --rate, 1"),
@@ -144,7 +144,7 @@ func TestMeasuringTheReferenceStore(t *testing.T) {
 func TestCheckStopsAtAFindAndWritesNothing(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
-	s := newScratch(t, map[string]string{"found": storeRow, "other-reason": edited(t, storeRow, "process [0-9]", "partition #0", "runs: 4", "runs: 1")})
+	s := newScratch(t, map[string]string{"found": storeRow, "other-reason": edited(t, storeRow, "client [0-9]", "partition #0", "runs: 4", "runs: 1")})
 	out := s.call(exitRowFailed, "--check", "--out", t.TempDir())
 	require.Contains(t, out, "found: found in 1 of ")
 	require.Contains(t, out, "other-reason: no find in 3 runs")

@@ -183,7 +183,7 @@ func (c *Case) followWrite(nodes []*node) *rundir.Life {
 		return cmp.Or(compareBool(a.Faults != nil, b.Faults != nil), compareBool(c.shows(a.Node), c.shows(b.Node)),
 			compareBool(a.Fate != rundir.NeverWritten, b.Fate != rundir.NeverWritten))
 	})
-	describe := func(o *history.Op) string { return fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, "")) }
+	describe := func(o *history.Op) string { return fmt.Sprintf("client %d %s", o.Process, optext.DidAt(h, o, "")) }
 	best.Write = &rundir.FollowedWrite{Op: c.write, Found: found, Text: describe(op)}
 	if c.write != c.missed {
 		best.Write.Supersedes = describe(&h.Ops[c.missed])

@@ -12,7 +12,7 @@ import (
 
 // ByProgramOrder qualifies a violation that timestamps alone do not show. A checker appends it to
 // its reason, and a report that replaces the reason repeats it.
-const ByProgramOrder = "; operations of one process with equal timestamps are taken in program order"
+const ByProgramOrder = "; operations of one client with equal timestamps are taken in program order"
 
 // forms are the grammatical forms of an operation's description. past applies to successful operations.
 type forms struct{ noun, past, infinitive, brief string }

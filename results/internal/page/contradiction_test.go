@@ -36,33 +36,33 @@ func TestWhatIsWrong(t *testing.T) {
 		},
 		"a compare-and-set of an old value": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Write(2, 2, 3, history.OK), cas(1, 3, 9, 10)}},
-			want: "process 2 changed from 1 to 3, although 2 had been acknowledged 6 ms earlier",
+			want: "client 2 changed from 1 to 3, although 2 had been acknowledged 6 ms earlier",
 			because: []string{"step 2 had ended 6 ms before step 3 began",
 				"step 3 saw what step 1 wrote, which step 2 replaced, so step 3 is before step 2"},
 		},
 		"a compare-and-set from nowhere": {
 			h:    history.History{Ops: []history.Op{cas(7, 8, 0, 1)}},
-			want: "process 0 changed from 7 to 8, although no operation had written 7",
+			want: "client 0 changed from 7 to 8, although no operation had written 7",
 		},
 		"a compare-and-set of its own value": {
 			h:       history.History{Ops: []history.Op{cas(7, 7, 0, 1)}},
-			want:    "process 0 changed from 7 to 7, although no other operation had written 7",
+			want:    "client 0 changed from 7 to 7, although no other operation had written 7",
 			because: []string{"step 1 saw a value that only it wrote"},
 		},
 		"two values in force at one time": {
 			h: history.History{Ops: []history.Op{sample.Write(1, 0, 9, history.OK), sample.Write(2, 0, 9, history.OK),
 				sample.Read(1, 10, 11), sample.Read(2, 10, 12), sample.Read(1, 14, 15), sample.Read(2, 14, 15)}},
-			want:    "process 5 read 2, 3 ms after process 2 had read 1",
+			want:    "client 5 read 2, 3 ms after client 2 had read 1",
 			because: []string{"step 1, which comes after step 2, saw what step 2 wrote"},
 		},
 		"a deleted value comes back": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Op(history.Delete, none, none, none, 2, 3), sample.Read(1, 7, 8)}},
-			want: "process 2 read 1, although it had been deleted 4 ms earlier",
+			want: "client 2 read 1, although it had been deleted 4 ms earlier",
 		},
 		"the initial value is no value from nowhere": {
 			h:       history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Read(0, 4, 5)}},
 			reading: checkers.Options{Initial: new(history.Value)},
-			want:    "process 1 read 0, although 1 had been acknowledged 3 ms earlier",
+			want:    "client 1 read 0, although 1 had been acknowledged 3 ms earlier",
 			because: []string{"step 1 had ended 3 ms before step 2 began",
 				"step 2 saw the initial value, which step 1 replaced, so step 2 is before step 1"},
 		},
@@ -73,33 +73,33 @@ func TestWhatIsWrong(t *testing.T) {
 		},
 		"written since": {
 			h:    history.History{Ops: []history.Op{sample.Write(1, 0, 1, history.OK), sample.Read(1, 2, 3), sample.Write(2, 4, 9, history.OK), sample.Read(2, 6, 7)}},
-			want: "process 3 read 2",
+			want: "client 3 read 2",
 		},
 		"a mutex held twice": {
 			h:    history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1), sample.Op(history.Acquire, none, none, none, 3, 4)}},
-			want: "process 1 acquired, although process 0 had done so 2 ms earlier and no process had released it since",
+			want: "client 1 acquired, although client 0 had done so 2 ms earlier and no client had released it since",
 			because: []string{"step 1 had ended 2 ms before step 2 began",
 				"step 2 saw the initial value, which step 1 replaced, so step 2 is before step 1"},
 		},
 		"a mutex let go twice": {
 			h: history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1),
 				sample.Op(history.Release, none, none, none, 2, 3), sample.Op(history.Release, none, none, none, 5, 6)}},
-			want: "process 2 released, although process 1 had done so 2 ms earlier and no process had acquired it since",
+			want: "client 2 released, although client 1 had done so 2 ms earlier and no client had acquired it since",
 		},
 		"an append is missing": {
 			h: history.History{Texts: []string{"a", "b"}, Ops: []history.Op{sample.Op(history.Append, 0, none, none, 0, 1),
 				sample.Op(history.Append, 1, none, none, 2, 3), sample.Op(history.Read, none, none, 0, 5, 6)}},
 			reading: checkers.Options{Model: checkers.ModelKV},
-			want:    `process 2 read "a", although "b" had been appended 2 ms earlier`,
+			want:    `client 2 read "a", although "b" had been appended 2 ms earlier`,
 		},
 		"an element is missing": {
 			h: history.History{Lists: []history.List{{1}}, Ops: []history.Op{sample.Op(history.Add, 1, none, none, 0, 1),
 				sample.Op(history.Add, 2, none, none, 2, 3), sample.Op(history.ReadAll, none, none, 0, 5, 6)}},
-			want: "process 2 read [1], although 2 had been added 2 ms earlier",
+			want: "client 2 read [1], although 2 had been added 2 ms earlier",
 		},
 		"an element from nowhere": {
 			h:    history.History{Lists: []history.List{{1, 3}}, Ops: []history.Op{sample.Op(history.Add, 1, none, none, 0, 1), sample.Op(history.ReadAll, none, none, 0, 5, 6)}},
-			want: "process 1 read [1 3], although no operation had added 3",
+			want: "client 1 read [1 3], although no operation had added 3",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -141,7 +141,7 @@ func TestLongViolations(t *testing.T) {
 		ops = append(ops, s.Op)
 	}
 	require.Equal(t, []int{20, 21, 41}, ops)
-	require.Equal(t, "process 41 read 20, although 21 had been acknowledged 689 ms earlier", got.Steps[2].Text)
+	require.Equal(t, "client 41 read 20, although 21 had been acknowledged 689 ms earlier", got.Steps[2].Text)
 	require.Equal(t, []string{"step 2 had ended 689 ms before step 3 began",
 		"step 3 saw what step 1 wrote, which step 2 replaced, so step 3 is before step 2"}, got.Because)
 	text := story.Story(run)

@@ -325,7 +325,7 @@ func TestDiagram(t *testing.T) {
 	require.Len(t, all(d, hasClass("bar", "write", "info")), 1)
 	title, desc := text(all(d, isTag("title"))[0]), text(all(d, isTag("desc"))[0])
 	require.Equal(t, "The 4 operations of the violation of linearizable", title)
-	for _, s := range []string{"4 bars in 4 lanes", "2: process 1 tried to write 2, outcome unknown", "4: process 3 read 1, 2 ms after process 2 had read 2",
+	for _, s := range []string{"4 bars in 4 lanes", "2: client 1 tried to write 2, outcome unknown", "4: client 3 read 1, 2 ms after client 2 had read 2",
 		"step 3 saw what step 2 wrote, so step 2 is before step 3; step 3 had ended 2 ms before step 4 began; " +
 			"step 4 saw what step 1 wrote, which step 2 replaced, so step 4 is before step 2"} {
 		require.Contains(t, desc, s)

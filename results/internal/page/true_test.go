@@ -27,7 +27,7 @@ func number(t *testing.T, n *html.Node, name string) float64 {
 
 var (
 	timesOf   = regexp.MustCompile(`(\d+\.(\d+))–(\d+\.\d+) s`)
-	processOf = regexp.MustCompile(`process \d+`)
+	processOf = regexp.MustCompile(`client \d+`)
 )
 
 // Whatever says in its title when it was stands there on the axis of its picture, and whatever

@@ -21,7 +21,7 @@ func TestTheAnswerPrecedesEveryPicture(t *testing.T) {
 	doc, err := html.Parse(strings.NewReader(top))
 	require.NoError(t, err)
 	for _, want := range []string{"✗ broken", "Unexpected, because quorums overlap.", run.Test.ReplayCommand(),
-		"step 4 16.047–16.048 s process 18 read 6193", "Preceded by partition #1", "During clock #4"} {
+		"step 4 16.047–16.048 s client 18 read 6193", "Preceded by partition #1", "During clock #4"} {
 		require.Contains(t, text(doc), want)
 	}
 }

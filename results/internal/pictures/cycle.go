@@ -87,7 +87,7 @@ func edgeClass(k verdict.EdgeKind) string {
 // drawTxn draws the transaction between two edges.
 func drawTxn(h *history.History, in, out verdict.Edge, top float64) txnBox {
 	o := &h.Ops[out.From]
-	b := txnBox{X: cycleLeft, Y: top, W: 280, Name: story.TxnName(out.From), Who: fmt.Sprintf("process %d", o.Process)}
+	b := txnBox{X: cycleLeft, Y: top, W: 280, Name: story.TxnName(out.From), Who: fmt.Sprintf("client %d", o.Process)}
 	if o.Outcome == history.Info {
 		b.Who += ", outcome unknown"
 	}

@@ -202,7 +202,7 @@ func (d *Diagram) drawLanes(h *history.History, ops []int) map[int32]float64 {
 		if _, known := y[p]; known {
 			continue
 		}
-		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("process %d", p),
+		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("client %d", p),
 			Odd: len(d.Lanes)%2 == 1})
 		y[p] = top
 		top += diagramLane
@@ -224,7 +224,7 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 	b := bar{X: plot.Round1(x0), Y: y + (diagramLane-diagramBar)/2, W: plot.Round1(x1 - x0), H: diagramBar, Number: number,
 		Class: functionClass(o.F) + " " + o.Outcome.String(), Outcome: o.Outcome.String(), Label: label}
 	b.LabelX, b.LabelY = plot.Round1(b.X+7), b.Y+16
-	b.Title = fmt.Sprintf("%s: process %d %s\n%s–%s s", story.StepName(number),
+	b.Title = fmt.Sprintf("%s: client %d %s\n%s–%s s", story.StepName(number),
 		o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
 	return b
 }

@@ -213,17 +213,17 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	e.HasKey = key >= 0
 	e.drawFaults(run, s)
 	shown, seen := pickOps(h, s, involved, key, e.only)
-	// Each process normally has its own lane. A user's window may contain any number of them, so there they share
-	// their client's lane.
-	name, clients := "process", 0
-	if e.only != nil && clientsOf(run) > 0 {
-		name, clients = "client", clientsOf(run)
+	// Each client normally has its own lane. A user's window may contain any number of them, so there a client that
+	// replaces another after an unknown outcome shares that one's lane.
+	clients := 0
+	if e.only != nil {
+		clients = clientsOf(run)
 	}
 	lanes := pickLanes(h, shown, involved, clients)
 	y := map[int32]float64{}
 	top := e.Top
 	for i, l := range lanes {
-		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("%s %d", name, l.id),
+		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("client %d", l.id),
 			Involved: l.involved, Odd: i%2 == 1})
 		y[l.id] = top
 		top += laneHeight

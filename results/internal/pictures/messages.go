@@ -95,7 +95,7 @@ func (p *Spacetime) drawCall(h *history.History, e *rundir.TraceEvent) {
 	process := h.Ops[e.Ops[0]].Process
 	client, node := p.lanes[process]+barHeight/2, p.nodes[e.Node]-2
 	label, short := p.labelOf(e)
-	title := fmt.Sprintf("%s: process %d and node %d\n%s–%s", label, process, e.Node, story.Stamp(from.At, 6), instant(e.At))
+	title := fmt.Sprintf("%s: client %d and node %d\n%s–%s", label, process, e.Node, story.Stamp(from.At, 6), instant(e.At))
 	if e.Kind == "request" {
 		p.arrow("client", p.scale.X(from.At), client, p.scale.X(e.At), node, title, from.Stack)
 		if strings.Contains(e.Label, "/") || e.Version != "" { // the operation's bar says no path and no version

@@ -158,7 +158,7 @@ func (p *Spacetime) drawLines(run *rundir.Run, steps []story.Step) {
 		process := h.Ops[st.Op].Process
 		if _, known := p.lanes[process]; !known {
 			p.lanes[process] = y + spaceLane/2
-			p.Lines = append(p.Lines, spaceLine{Y: y + spaceLane/2, Label: fmt.Sprintf("process %d", process)})
+			p.Lines = append(p.Lines, spaceLine{Y: y + spaceLane/2, Label: fmt.Sprintf("client %d", process)})
 			y += spaceLane
 		}
 	}

@@ -44,7 +44,7 @@ func TestSpacetime(t *testing.T) {
 	}
 	require.Equal(t, []string{
 		"node 1 holds 4 @8.000 s from 8.000000 s",
-		"put 7: process 0 and node 0, 10.000000–11.000000 s",
+		"put 7: client 0 and node 0, 10.000000–11.000000 s",
 		"store 7 @3.000 s from node 0 to node 1, 11.000000–13.000000 s (2 s)",
 		"node 1 keeps 4 @8.000 s at 13.000000 s: the received version is older",
 		"store 7 from node 0 to node 1, 11.000000–14.000000 s (3 s), lost: it is cut off",

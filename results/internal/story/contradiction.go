@@ -281,7 +281,7 @@ func who(p, o *history.Op) string {
 	if p.Process == o.Process {
 		return "it"
 	}
-	return fmt.Sprintf("process %d", p.Process)
+	return fmt.Sprintf("client %d", p.Process)
 }
 
 // lock describes a mutex that was acquired or released twice.
@@ -301,7 +301,7 @@ func (c *clauses) lock(o *history.Op) string {
 	if o.F == history.Release {
 		undone = "acquired it since"
 	}
-	return fmt.Sprintf(", although %s had done so %s earlier and no process had %s", who(before, o), ago, undone)
+	return fmt.Sprintf(", although %s had done so %s earlier and no client had %s", who(before, o), ago, undone)
 }
 
 // text describes a read that lacks an earlier append.
@@ -414,7 +414,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 			return fmt.Sprintf("the start is before %s", name(o.After))
 		}
 		if h.Ops[o.After].Call == h.Ops[o.Before].Return {
-			return fmt.Sprintf("process %d completed %s before it began %s", h.Ops[o.After].Process, name(o.Before), name(o.After))
+			return fmt.Sprintf("client %d completed %s before it began %s", h.Ops[o.After].Process, name(o.Before), name(o.After))
 		}
 		gap := elapsed(h, h.Ops[o.After].Call-h.Ops[o.Before].Return)
 		return fmt.Sprintf("%s had ended %s before %s began", name(o.Before), gap, name(o.After))

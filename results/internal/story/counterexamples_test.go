@@ -21,12 +21,12 @@ func TestCounterexamplesShowTheContradiction(t *testing.T) {
 		operations, want string
 	}{
 		{"register", checkers.MonotonicWrites, "0 write 1 :key 1; 0 write 1 :key 2; 1 read 1 :key 2; 1 read nil :key 1",
-			"process 1 read 1 on key 2"},
+			"client 1 read 1 on key 2"},
 		{"queue", checkers.NoLostElements, "0 enqueue 2; 0 enqueue 2; 0 enqueue 2; 1 dequeue 2; 2 drain [2]",
 			"2 had been inserted 3 times and removed at most 2 times"},
 		{"queue", checkers.NoLostElements, "0 enqueue 1; 0 enqueue 2; 0 enqueue 3; 1 drain [2 3]",
 			"dequeued nothing after draining [2 3]"},
-		{"counter", checkers.Counted, "0 add 1; 1 read 1; 1 read nil", "process 0 added 1"},
+		{"counter", checkers.Counted, "0 add 1; 1 read 1; 1 read nil", "client 0 added 1"},
 	} {
 		var edn strings.Builder
 		for operation := range strings.SplitSeq(c.operations, "; ") {

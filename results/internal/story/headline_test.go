@@ -18,7 +18,7 @@ func TestHeadline(t *testing.T) {
 	}}}
 	run.History.Ops[2].Process = 3
 	r := checkers.CheckModel(run.History, checkers.ModelRegister, checkers.Options{}, checkers.Budget{})
-	require.Equal(t, "Stale read: process 3 read 1, but 2 had been acknowledged 41 ms earlier.", Headline(run, &r))
+	require.Equal(t, "Stale read: client 3 read 1, but 2 had been acknowledged 41 ms earlier.", Headline(run, &r))
 	require.Equal(t, "Stale read: "+r.Reason+".", Headline(&rundir.Run{}, &r), "without a history")
 	r.Code = ""
 	require.Equal(t, r.Reason, Headline(run, &r), "stored without a code")
@@ -31,7 +31,7 @@ func TestHeadlineOfLostWrite(t *testing.T) {
 	}
 	run.History.Ops[0].Process = 3
 	r := checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken, Code: "lost-write", Ops: []int{0}, Lost: 1, Reason: "the details"}
-	require.Equal(t, "Lost write: process 3 wrote 2, but the write is missing at the end. 1 acknowledged write lost.", Headline(run, &r))
+	require.Equal(t, "Lost write: client 3 wrote 2, but the write is missing at the end. 1 acknowledged write lost.", Headline(run, &r))
 	run.Replicas = nil
 	require.Equal(t, "Lost write: the details.", Headline(run, &r), "without final states, only the reason explains the loss")
 }

@@ -351,7 +351,7 @@ func elsewhere(h *history.History) []string {
 	}
 	n := tallyOf(h)
 	lines := []string{fmt.Sprintf("%s by %s on %s: %s.", textfmt.Plural(len(h.Ops), "operation"),
-		textfmt.Counted(len(processes), "process", "processes"), textfmt.Plural(usedKeys(h), "key"), &n.Tally)}
+		textfmt.Plural(len(processes), "client"), textfmt.Plural(usedKeys(h), "key"), &n.Tally)}
 	if len(h.Faults) > 0 {
 		lines = append(lines, n.faults(len(h.Faults), false, false))
 	}

@@ -71,37 +71,37 @@ func TestContradictions(t *testing.T) {
 	}{
 		"older than an acknowledged write": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Write(2, 2, 3, ok), sample.Read(1, 44, 45)},
-			"process 2 read 1, although 2 had been acknowledged 41 ms earlier"},
+			"client 2 read 1, although 2 had been acknowledged 41 ms earlier"},
 		"the writes were concurrent, so their order is open": {
 			[]history.Op{sample.Write(1, 0, 10, ok), sample.Write(2, 2, 3, ok), sample.Read(1, 44, 45)},
-			"process 2 read 1"},
+			"client 2 read 1"},
 		"absent after a write": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Read(history.Nil, 4, 5)},
-			"process 1 read nothing, although 1 had been acknowledged 3 ms earlier"},
+			"client 1 read nothing, although 1 had been acknowledged 3 ms earlier"},
 		"new then old, while the write is in flight": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Write(2, 2, 50, ok), sample.Read(2, 3, 4), sample.Read(1, 6, 7)},
-			"process 3 read 1, 2 ms after process 2 had read 2"},
+			"client 3 read 1, 2 ms after client 2 had read 2"},
 		"from nowhere": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Read(7, 4, 5)},
-			"process 1 read 7, which no operation had written"},
+			"client 1 read 7, which no operation had written"},
 		"from a failed write": {
 			[]history.Op{sample.Write(1, 0, 1, fail), sample.Read(1, 4, 5)},
-			"process 1 read 1, although writing it had failed"},
+			"client 1 read 1, although writing it had failed"},
 		"from the future": {
 			[]history.Op{sample.Read(1, 0, 1), sample.Write(1, 4, 5, ok)},
-			"process 1 wrote 1"},
+			"client 1 wrote 1"},
 		"the write may still come": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Write(2, 2, 3, info), sample.Read(1, 44, 45)},
-			"process 2 read 1"},
+			"client 2 read 1"},
 		"an unknown write of the old value may have come late": {
 			[]history.Op{sample.Write(1, 0, 1, info), sample.Write(2, 2, 3, ok), sample.Read(1, 44, 45)},
-			"process 2 read 1"},
+			"client 2 read 1"},
 		"touching intervals are concurrent": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Write(2, 2, 3, ok), sample.Read(1, 3, 5)},
-			"process 2 read 1"},
+			"client 2 read 1"},
 		"a value written twice says nothing": {
 			[]history.Op{sample.Write(1, 0, 1, ok), sample.Write(2, 2, 3, ok), sample.Write(1, 2, 60, ok), sample.Read(1, 44, 45)},
-			"process 3 read 1"},
+			"client 3 read 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := told(&history.History{Ops: c.ops})
@@ -109,7 +109,7 @@ func TestContradictions(t *testing.T) {
 		})
 	}
 	got := told(&history.History{Ops: []history.Op{sample.Read(1, 0, 1), sample.Write(1, 4, 5, ok)}})
-	require.Equal(t, "process 0 read 1, 3 ms before any write of it began", got[0])
+	require.Equal(t, "client 0 read 1, 3 ms before any write of it began", got[0])
 }
 
 func TestEndStates(t *testing.T) {

@@ -25,9 +25,9 @@ func (c *clauses) structure(o *history.Op) string {
 			return p.F == history.Raise && p.Arg > o.Out || p.F == history.Read && p.Out > o.Out
 		})
 	case o.F.Removes() && c.removedTooOften(o), o.F == history.Generate:
-		return c.twin(o, ", as did process %d")
+		return c.twin(o, ", as did client %d")
 	case o.F == history.Send:
-		return c.twin(o, ", an offset that process %d also got")
+		return c.twin(o, ", an offset that client %d also got")
 	}
 	return ""
 }

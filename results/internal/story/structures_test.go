@@ -19,16 +19,16 @@ func TestStoriesOfStructures(t *testing.T) {
 		last string
 	}{
 		{checkers.Options{Model: "queue"}, ops{{F: history.Enqueue, Arg: 7}, {F: history.Dequeue, Out: history.Nil}},
-			"process 1 dequeued nothing, although process 0 had already enqueued 7"},
+			"client 1 dequeued nothing, although client 0 had already enqueued 7"},
 		{checkers.Options{Model: "stack"}, ops{{F: history.Push, Arg: 7}, {F: history.Pop, Out: 7}, {F: history.Pop, Out: 7}},
-			"process 2 popped 7, as did process 1"},
+			"client 2 popped 7, as did client 1"},
 		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Send, Arg: 8}},
-			"process 1 sent 8 to offset 0, an offset that process 0 also got"},
+			"client 1 sent 8 to offset 0, an offset that client 0 also got"},
 		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Poll, Arg2: 5, Out: history.Nil}},
-			"process 1 polled [] from offset 0, although process 0 had already sent 7 to offset 0"},
+			"client 1 polled [] from offset 0, although client 0 had already sent 7 to offset 0"},
 		{checkers.Options{Model: "max-register"}, ops{{F: history.Raise, Arg: 8}, {F: history.Raise, Arg: 7}, {F: history.Read, Out: 7}},
-			"process 2 read 7, although process 0 had already raised it to 8"},
-		{checkers.Options{Model: "semaphore", Permits: 2}, ops{acquire, release, acquire, acquire, acquire}, "process 4 acquired"},
+			"client 2 read 7, although client 0 had already raised it to 8"},
+		{checkers.Options{Model: "semaphore", Permits: 2}, ops{acquire, release, acquire, acquire, acquire}, "client 4 acquired"},
 	} {
 		for i := range c.ops {
 			o := &c.ops[i]

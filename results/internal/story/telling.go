@@ -58,7 +58,7 @@ type Telling struct {
 type Step struct {
 	Op   int    `json:"op"`   // place in History.Ops
 	When string `json:"when"` // "1.204–1.209 s"
-	Text string `json:"text"` // "process 3 read 7 through node 1, although …"
+	Text string `json:"text"` // "client 3 read 7 through node 1, although …"
 }
 
 // StepName is how text and pictures refer to step n, counted from 1. A bare number could be a process or a value.
@@ -134,7 +134,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		if clause := why.clause(&h.Ops[i]); clause != "" && t.Anomaly == nil {
 			s.Text += clause
 			t.Plain = true
-			t.summary = fmt.Sprintf("process %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""),
+			t.summary = fmt.Sprintf("client %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""),
 				strings.Replace(clause, ", although ", ", but ", 1))
 		}
 		t.Steps = append(t.Steps, s)
@@ -182,7 +182,7 @@ func (t *Telling) summaryOfAll(h *history.History, ops []int) string {
 	if r.Lost > 0 && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) {
 		last = &h.Ops[r.Ops[0]]
 	}
-	did := fmt.Sprintf("process %d %s", last.Process, optext.DidAt(h, last, ""))
+	did := fmt.Sprintf("client %d %s", last.Process, optext.DidAt(h, last, ""))
 	switch {
 	case r.Lost > 0 && t.Ending != "" && len(r.Ops) == 1 && (last.F == history.Write || last.F == history.Delete):
 		return did + ", but the write is missing at the end"
@@ -246,7 +246,7 @@ func tellStep(h *history.History, i int, decimals int, withKey bool) Step {
 	if o.Node >= 0 {
 		place += " through node " + textfmt.Printable(h.NodeName(int(o.Node)))
 	}
-	s.Text = fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, place))
+	s.Text = fmt.Sprintf("client %d %s", o.Process, optext.DidAt(h, o, place))
 	if node, known := o.Server(); known && node != int(o.Node) {
 		s.Text += ", served by node " + textfmt.Printable(h.NodeName(node))
 	}

@@ -31,7 +31,7 @@ func TestLoadIsWhatItSays(t *testing.T) {
 			require.Equal(t, checkers.Held, r.Verdict, r.Reason)
 		} else {
 			require.Equal(t, checkers.Broken, r.Verdict)
-			require.Contains(t, r.Reason, "saw a replaced value: process ")
+			require.Contains(t, r.Reason, "saw a replaced value: client ")
 		}
 	}
 }
