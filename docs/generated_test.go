@@ -27,6 +27,7 @@ var generators = map[string]func(*testing.T) [][]string{
 	"claims":    claimRows,
 	"datatypes": datatypeRows,
 	"workloads": workloadRows,
+	"scenarios": scenarioRows,
 }
 
 var generatedBlock = regexp.MustCompile(`(?ms)^(<!-- generated: (\S+) -->\n).*?^(<!-- end generated -->)$`)

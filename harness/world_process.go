@@ -109,7 +109,7 @@ type MomentKiller interface {
 }
 
 // ErrNoMoments is the error of worlds that lack [CanChooseMoment].
-var ErrNoMoments = errors.New("only a simulator can observe the steps of a node: use the sim or the program world, " +
+var ErrNoMoments = errors.New("only a simulator can observe the steps of a node: use --world sim or --world program, " +
 	"or the fault kill:quick or power:unsynced")
 
 // A BootInterruption ends a node's first process after one step of its start, and starts it again in

@@ -91,7 +91,7 @@ func (p SitePattern) CheckFiles() error {
 	if slices.ContainsFunc(filePoints, p.MayMatch) {
 		return nil
 	}
-	return fmt.Errorf("only the program world observes the site %s: use that world, "+
+	return fmt.Errorf("only the simulator (--world program) observes the site %s: use that world, "+
 		"or a file operation such as after-write/*", p)
 }
 
@@ -163,7 +163,7 @@ type SiteWorld interface {
 }
 
 // ErrNoSites is the error of worlds that lack [CanAimAtSites] or [CanDelayFailpoints].
-var ErrNoSites = errors.New("only the program world observes all sites that a node passes: " +
+var ErrNoSites = errors.New("only the simulator (--world program) observes all sites that a node passes: " +
 	"use that world, or a fault at a random time")
 
 // isUnreached returns [PlannedFault.Unreached] for the result of [Triggered.Await].

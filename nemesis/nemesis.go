@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // Spares returns the number of spare nodes that a cluster of the given size needs for a schedule.
@@ -237,7 +238,7 @@ func Check(w harness.World, episodes []harness.Episode) error {
 		}
 		if s := SpecOf(e.Fault); s.Needs() != "" {
 			if err := w.Supports(s.Needs()); err != nil {
-				return fmt.Errorf("the %s world does not support the fault %s: %w", w.Name(), s, err)
+				return fmt.Errorf("%s does not support the fault %s: %w", label.World(w.Name()), s, err)
 			}
 		}
 		if e.Aim != nil {

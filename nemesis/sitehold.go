@@ -27,7 +27,7 @@ func (c *SiteCrash) checkHoldable() error {
 		return nil
 	}
 	if c.Pass != 0 || c.Seed != 0 || c.Corrupt != "" || (c.Again != nil && c.Again.Power) {
-		return errors.New("only the program world can reproduce a crash point of a hunt: use that world")
+		return errors.New("only the simulator can reproduce a crash point of a hunt: use --world program")
 	}
 	return cmp.Or(c.Site.CheckFiles(), c.Again.checkHoldable())
 }

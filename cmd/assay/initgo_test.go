@@ -60,7 +60,7 @@ func TestInitGo(t *testing.T) {
 
 	stdout, stderr, code := assay(t, dir, "run", "-f", "assaytest/assay.yaml", "--seed", "1")
 	require.Zero(t, code, "without faults the server is correct:\n%s%s", stdout, stderr)
-	require.Contains(t, stdout, "(program, seed 1)")
+	require.Contains(t, stdout, "(simulator, seed 1)")
 
 	after, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	require.NoError(t, err)

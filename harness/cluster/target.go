@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // Target is the node on which a [Step] acts.
@@ -55,8 +56,8 @@ func (t Target) Query(ctx context.Context, request string) (string, error) {
 func (t Target) Run(ctx context.Context, argv ...string) (string, error) {
 	w, ok := t.World.(harness.CommandRunner)
 	if !ok {
-		return "", fmt.Errorf("commands cannot run inside a node in the %s world: use a query, "+
-			"or the docker or local world", t.World.Name())
+		return "", fmt.Errorf("commands cannot run inside a node in %s: use a query, "+
+			"or the docker or local world", label.World(t.World.Name()))
 	}
 	return w.RunCommand(ctx, t.Node, argv)
 }
@@ -141,7 +142,7 @@ func (t Target) Start(ctx context.Context, variant string) error {
 	}
 	w, ok := t.World.(harness.VariantStarter)
 	if !ok {
-		return errors.New("nodes cannot be started with a variant in the " + t.World.Name() + " world")
+		return errors.New("nodes cannot be started with a variant in " + label.World(t.World.Name()))
 	}
 	return w.StartVariant(ctx, t.Node, variant)
 }

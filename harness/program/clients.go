@@ -65,7 +65,7 @@ func withLifecycle(c clients) harness.System {
 
 type clients struct{ System }
 
-var errWorld = errors.New("program: these clients work only in the program world")
+var errWorld = errors.New("program: these clients work only in the simulator (--world program)")
 
 func (clients) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
 	p, ok := w.(*World)

@@ -21,7 +21,7 @@ import (
 
 const explainHelp = `Find when the failure of a simulated run was decided, and the code involved.
 
-In the program world it first follows the bytes behind a lost write, a stale
+In the simulator it first follows the bytes behind a lost write, a stale
 value after a restart, or a node that does not start again: the writes, syncs,
 renames and truncations, the fault, and the reads of recovery, each with its
 call site. With --runs 1 it does little else.

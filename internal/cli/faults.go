@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
@@ -103,8 +104,8 @@ func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) err
 	}
 	possible := slices.DeleteFunc(slices.Clone(all), func(a experiment.Ability) bool { return a.Refusal != nil })
 	text.WriteString(textfmt.Wrap(width, "", "  ",
-		fmt.Sprintf("%d of %s can be injected into %s in the %s world. List them in --nemesis as KIND or KIND:VARIANT.",
-			len(possible), textfmt.Plural(len(all), "fault"), s.Setting, s.World)))
+		fmt.Sprintf("%d of %s can be injected into %s in %s. List them in --nemesis as KIND or KIND:VARIANT.",
+			len(possible), textfmt.Plural(len(all), "fault"), label.Setting(s.Subject.Name, s.Setting), label.World(s.World))))
 	return show(out, text.String())
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-const inspectHelp = `Replay a run of the program world, and show its nodes at one instant: whether
+const inspectHelp = `Replay a run of the simulator, and show its nodes at one instant: whether
 they are up, their active faults, and their files or goroutine stacks.
 
 Times are those of the report. Negative times reach back to the boot. The

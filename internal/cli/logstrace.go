@@ -20,7 +20,7 @@ import (
 
 const traceHelp = `
 
---trace replays a run of the program world, and adds the calls of the functions
+--trace replays a run of the simulator, and adds the calls of the functions
 whose names match. Names are those of stack traces, as in main.(*server).put.
 The server's dependencies can be traced, and the standard library cannot.
 Use the program and the directory that recorded the run. Runs of go test with a
@@ -107,7 +107,7 @@ func (f *tracing) addCalls(ctx context.Context, t *timeline.Timeline, run *resul
 func (f *tracing) spec(run *results.Run) (spec experiment.Spec, err error) {
 	switch test := &run.Test; {
 	case !experiment.WorldNamed(test.World).Compiled:
-		return spec, fmt.Errorf("%s ran in the %s world, and calls can be traced only in the %s world",
+		return spec, fmt.Errorf("%s ran in the %s world, and calls can be traced only with --world %s",
 			run.Path, test.World, experiment.Program)
 	case run.Verdicts == nil || run.Verdicts.HistoryHash == "":
 		return spec, fmt.Errorf("%s was not finished, so a replay cannot be compared with it", run.Path)

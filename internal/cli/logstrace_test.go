@@ -112,7 +112,7 @@ func TestLogsTrace(t *testing.T) {
 		"the value is empty":               {dir, "--trace="},
 		"it must be from 1":                {dir, "--trace", "put", "--trace-limit", "0"},
 		"needs --trace":                    {dir, "--trace-limit", "5"},
-		"traced only in the program world": {record("--subject other"), "--trace", "put"},
+		"traced only with --world program": {record("--subject other"), "--trace", "put"},
 	} {
 		_, _, err := logs(args...)
 		require.ErrorContains(t, err, want)

@@ -21,7 +21,7 @@ const replayHelp = `Repeat a simulated run from its directory, and compare the h
 
 One build of assay always produces the same history. A different build may not,
 because the store, the simulator or a workload may have changed. Replay then
-reports the difference and checks the new history. In the program world, the
+reports the difference and checks the new history. In the simulator, the
 build that recorded the run rejects programs that have changed since. A stored
 history that was truncated or edited is an error.
 

@@ -28,7 +28,7 @@ The runs keep the stored faults and load, and use the seeds after the stored
 one. A recurrence breaks the same claim with the same code. The first one is
 saved with the changes, for example to read its debug logs.
 
-The rate is compared with the rate without the changes. In the program world,
+The rate is compared with the rate without the changes. In the simulator,
 edited source is detected, and the old programs come from the build cache.
 Elsewhere, run this command once before you edit: it stores the rate in DIR.
 To test an edited subject file, name it with -f.

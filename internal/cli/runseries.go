@@ -27,10 +27,11 @@ func (f *runFlags) checkSingle(flags *pflag.FlagSet) error {
 	if err := experiment.Workers.Check(f.series.Jobs); err != nil {
 		return err
 	}
-	for _, name := range []string{"keep-going", "jobs"} {
-		if flags.Changed(name) {
-			return fmt.Errorf("--%s applies to a series of runs: add --runs", name)
-		}
+	if flags.Changed("keep-going") {
+		return errors.New("--keep-going applies to a series of runs: add --runs")
+	}
+	if f.series.Jobs > 1 { // A single run is one job.
+		return errors.New("--jobs applies to a series of runs: add --runs")
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ const shrinkHelp = `Search for a smaller run that breaks the same claim.
 
 The search removes faults, nodes, operations, keys, clients and time, and keeps
 each change after which the claim is still broken. If the run stays large, it
-also tries other seeds. In the program world it tries each change with several
+also tries other seeds. In the simulator it tries each change with several
 seeds. A crash or an assertion must stay the same, but the code of a violation
 may change, as from a stale read to a lost write. The smallest run gets its own
 directory, and the last line of its report repeats it.
@@ -52,7 +52,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&k.claim, "claims", "", "the one `claim` that must stay broken (default: the most serious)")
 	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search; 10m in docker and local")
-	f.IntVar(&k.jobs, "jobs", 0, "runs at a time in the program world (default: one per processor, at most 4)")
+	f.IntVar(&k.jobs, "jobs", 0, "runs at a time with --world program (default: one per processor, at most 4)")
 	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")
 	outputFlags(f, &k.asJSON, &k.quiet, "the verdicts")
 	return c

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -148,7 +149,7 @@ func (k *test) knownCases() (ran int) {
 			continue
 		}
 		if !experiment.Simulated(s.World) && experiment.Simulated(k.base.World) {
-			k.Logf("skipped, because it needs the %s world: %s", s.World, c.File)
+			k.Logf("skipped, because it needs %s: %s", label.World(s.World), c.File)
 			continue
 		}
 		s.Checker = k.base.Checker

@@ -81,8 +81,10 @@ var sameFlag = regexp.MustCompile(
 
 // advice returns an error's text, with the command's flags replaced by those of go test.
 func advice(err error) string {
-	return textfmt.Terminal(sameFlag.ReplaceAllString(err.Error(), "-assay.$1"))
+	return textfmt.Terminal(withTestFlags(err.Error()))
 }
+
+func withTestFlags(text string) string { return sameFlag.ReplaceAllString(text, "-assay.$1") }
 
 // artifacts reports whether go test keeps what a test puts into its ArtifactDir.
 func (f *flags) artifacts() bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -38,11 +39,11 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	k.progress.set("hunting in the %s world", worlds[0])
+	k.progress.set("hunting in %s", label.World(worlds[0]))
 	runs := 0
 	cfg.Progress = func(*hunt.Report) {
 		runs++
-		k.progress.set("hunting in the %s world, %s done", worlds[0], textfmt.Plural(runs, "run"))
+		k.progress.set("hunting in %s, %s done", label.World(worlds[0]), textfmt.Plural(runs, "run"))
 		if runs < cfg.Seeds && !k.deadline.admits(campaign.NominalTime(&k.base)) {
 			stop()
 		}

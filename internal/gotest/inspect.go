@@ -18,7 +18,7 @@ type inspectFlags struct {
 
 func (i *inspectFlags) define(f *flag.FlagSet) {
 	f.StringVar(&i.dir, "assay.inspect", "",
-		"instead of testing, replay this run `directory` of the program world and show its nodes at one instant")
+		"instead of testing, replay this run `directory` of the simulator and show its nodes at one instant")
 	f.Func("assay.at", "the `time` for -assay.inspect (default: the violation)", i.SetAt)
 	f.Func("assay.node", "the `nodes` for -assay.inspect, by number or role (default: all)", func(text string) error {
 		i.Nodes = append(i.Nodes, strings.Split(text, ",")...)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // The silence after which a test prints its activity. It grows with the age of the test, to keep a long log short.
@@ -61,7 +62,7 @@ func (p *progress) startRun(run *planner.Run) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.runs++
-	p.activity = fmt.Sprintf("run %d, in the %s world: %s", p.runs, run.Spec.World, name)
+	p.activity = fmt.Sprintf("run %d, in %s: %s", p.runs, label.World(run.Spec.World), name)
 }
 
 // print prints a line at once.

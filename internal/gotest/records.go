@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/results"
@@ -74,8 +75,8 @@ func (k *scriptTest) reportRecords(r *scriptRun) {
 	k.Helper()
 	text := wrapEach(append([]string{r.records.Sentence}, report.Numbered(r.records.Steps)...)) + "\nScript\n" + r.calls
 	if k.opts.breaks != checkers.Linearizable {
-		k.Fatalf("linearizable is broken by the recorded calls, with seed %d in the %s world\n%s\nRun it again: %s",
-			r.Spec.Seed, r.Spec.World, text, textfmt.Command(k.command(&r.Spec)))
+		k.Fatalf("linearizable is broken by the recorded calls, with seed %d in %s\n%s\nRun it again: %s",
+			r.Spec.Seed, label.World(r.Spec.World), text, textfmt.Command(k.command(&r.Spec)))
 	}
 	k.logExpected(r.records.Code, text)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/gotest/script"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -91,7 +93,7 @@ func (k *scriptTest) prepareScript(world, workload string) error {
 func (k *scriptTest) runSeeds() {
 	k.Helper()
 	var all series
-	var l ledger.Ledger
+	l := ledger.Ledger{Subject: k.base.Subject.Name}
 	var last scriptRun
 	for i := 0; i < k.runs || k.searchesOn(0); i++ {
 		if !k.deadline.admits(0) { // only its steps know how long a script takes
@@ -99,7 +101,7 @@ func (k *scriptTest) runSeeds() {
 		}
 		s := k.base
 		s.Seed += uint64(i)
-		k.progress.set("running the script with seed %d in the %s world", s.Seed, s.World)
+		k.progress.set("running the script with seed %d in %s", s.Seed, label.World(s.World))
 		began := time.Now()
 		last = k.runScript(s)
 		if i > 0 { // The first run includes the builds.
@@ -135,8 +137,9 @@ func (k *scriptTest) runSeeds() {
 	}
 	if l.Status() != tally.Held && all.undecided != nil && all.undecided.Untested != "" && !k.flags.details {
 		k.undecidedReport(all.undecided) // It saves the run.
+		remedy := "Remedy: " + withTestFlags(strings.Join(l.Remedies(), " "))
 		k.Fatalf("the test could not be decided (for the whole report, add -assay.details)\n%s\nScript\n%s",
-			wrapEach([]string{all.undecided.Untested}), last.calls)
+			wrapEach([]string{all.undecided.Untested, remedy}), last.calls)
 	}
 	k.requireHeld(&l, &all)
 	k.reportCut()
@@ -144,7 +147,7 @@ func (k *scriptTest) runSeeds() {
 		k.summarize(&l, &all)
 		return
 	}
-	runs := fmt.Sprintf("%s in the %s world", textfmt.Plural(l.Total().Runs, "run"), k.base.World)
+	runs := fmt.Sprintf("%s in %s", textfmt.Plural(l.Total().Runs, "run"), label.World(k.base.World))
 	line := fmt.Sprintf("held: %s, %s (%s)", runs, textfmt.Plural(all.faults, "fault"),
 		textfmt.Clip(cmp.Or(last.Spec.Nemesis, "none"), 24))
 	if last.records != nil {
@@ -162,7 +165,7 @@ func (k *scriptTest) runSeeds() {
 // logExpected reports the violation that a script is meant to show.
 func (k *scriptTest) logExpected(kind checkers.Code, details string) {
 	k.Helper()
-	k.Logf("as expected, %s is broken in the %s world: %s", k.opts.breaks, k.base.World, kind.Name())
+	k.Logf("as expected, %s is broken in %s: %s", k.opts.breaks, label.World(k.base.World), kind.Name())
 	if k.flags.details {
 		k.Log("\n" + details)
 	}
@@ -229,7 +232,7 @@ func (k *scriptTest) checkDeterminism(s experiment.Spec, first *scriptRun) {
 // reportScript fails the test, unless the run's only failure is the violation that it expects.
 func (k *scriptTest) reportScript(r *scriptRun) {
 	k.Helper()
-	where := fmt.Sprintf("with seed %d in the %s world", r.Spec.Seed, r.Spec.World)
+	where := fmt.Sprintf("with seed %d in %s", r.Spec.Seed, label.World(r.Spec.World))
 	var headline string
 	switch {
 	case r.failure != nil:

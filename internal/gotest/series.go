@@ -20,6 +20,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -91,7 +92,7 @@ func (k *test) runAll() {
 
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
 	runs.Add(request)
-	k.progress.set("building the store for the %s world, and checking its client", k.base.World)
+	k.progress.set("building the store for %s, and checking its client", label.World(k.base.World))
 	runs.Run(k.Context())
 	runs.Conclude(k.Context())
 	if all.failing != nil {

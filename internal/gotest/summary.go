@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -36,7 +37,7 @@ func (k *test) ordinaryRuns(l *ledger.Ledger) ledger.Count {
 // describeRuns counts the runs of a test.
 func (k *test) describeRuns(l *ledger.Ledger, all *series) string {
 	runs := k.ordinaryRuns(l).Runs
-	text := fmt.Sprintf("%s in the %s world", textfmt.Plural(runs, "run"), k.base.World)
+	text := fmt.Sprintf("%s in %s", textfmt.Plural(runs, "run"), label.World(k.base.World))
 	if runs > 1 {
 		text += fmt.Sprintf(", seeds %d to %d", k.base.Seed, k.base.Seed+uint64(runs)-1)
 	}
@@ -50,8 +51,8 @@ func (k *test) describeRuns(l *ledger.Ledger, all *series) string {
 func (k *test) requireHeld(l *ledger.Ledger, all *series) {
 	k.Helper()
 	total := k.ordinaryRuns(l)
-	runs := textfmt.Plural(total.Runs, "run")
-	evidence := strings.TrimSpace(l.GridText(lineWidth) + wrapEach(l.Remarks()))
+	runs := textfmt.Plural(total.Runs+all.aimed, "run")
+	evidence := strings.TrimSpace(l.GridText(lineWidth) + wrapEach(xslices.Map(l.Remarks(), withTestFlags)))
 	if k.opts.breaks != "" {
 		k.Fatalf("none of %s broke %s, which was expected\n%s; %d undecided\n%s",
 			runs, k.opts.breaks, k.describeRuns(l, all), total.Undecided, evidence)

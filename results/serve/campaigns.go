@@ -61,7 +61,7 @@ func (s *Server) readNights(nights []report, log *triage.Log) {
 			n.Verdict, n.About = damaged, err.Error()
 			continue
 		}
-		n.When, n.Verdict, n.About = summary.Started, summary.Word(), summary.Headline()+untested(summary.Ledger)
+		n.When, n.Verdict, n.About = summary.Started, summary.Word(), about(summary.Headline(), summary.Ledger)
 		for world, x := range nightly.Scopes(summary) {
 			n.addScope(world, x.Setting, quorum.Sizes{N: x.N, R: x.R, W: x.W})
 		}
@@ -84,7 +84,7 @@ func (s *Server) readHunts(hunts []report, log *triage.Log) {
 			h.Verdict, h.About = damaged, err.Error()
 			continue
 		}
-		h.Verdict, h.About = r.Word(), describeHunt(r)+untested(r.Ledger())
+		h.Verdict, h.About = r.Word(), about(describeHunt(r), r.Ledger())
 		for _, q := range append(r.Total().Quorums, r.Quorums) {
 			h.addScope(r.World, r.Setting, q)
 		}
@@ -98,12 +98,23 @@ func (s *Server) readHunts(hunts []report, log *triage.Log) {
 	}
 }
 
-// untested returns a sentence on what a campaign that held does not cover, or "". The ledger may be nil.
-func untested(l *ledger.Ledger) string {
-	if l == nil || l.Status() != tally.Held || len(l.Omissions()) == 0 {
-		return ""
+// about returns the description of a campaign: its store, its headline, and either what it does not cover although it
+// held, or why it is unknown. The ledger may be nil.
+func about(headline string, l *ledger.Ledger) string {
+	if l == nil {
+		return headline
 	}
-	return " Not tested: " + ledger.Largest(l.Untested(), 200) + "."
+	if l.Subject != "" {
+		headline = l.Subject + ": " + headline
+	}
+
+	switch status := l.Status(); {
+	case status == tally.Unknown:
+		return strings.Join(append([]string{headline, "Undecided: " + l.Doubts()[0] + "."}, l.Remedies()...), " ")
+	case status == tally.Held && len(l.Omissions()) > 0:
+		return headline + " Not tested: " + ledger.Largest(l.Untested(), 200) + "."
+	}
+	return headline
 }
 
 func describeHunt(r *hunt.Report) string {
@@ -172,7 +183,7 @@ func (r *report) readMatrix(file string) error {
 		}
 	}
 	r.Verdict = tally.Word(m.Exit)
-	r.About = fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "verdict"))
-	r.About += untested(m.Ledger)
+	headline := fmt.Sprintf("%s of %s broke a promise.", textfmt.Count(broken), textfmt.Plural(len(m.Cells), "verdict"))
+	r.About = about(headline, m.Ledger)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
@@ -73,7 +74,7 @@ func newCard(f *triage.Failure, q query) *card {
 			}
 		}
 		for _, r := range matching {
-			places, claims = append(places, r.label()+" ("+r.Test.World+")"), append(claims, r.Broken...)
+			places, claims = append(places, r.label()+" ("+label.WorldTag(r.Test.World)+")"), append(claims, r.Broken...)
 		}
 		faults = append(faults, strings.Split(results.FaultSummary(o.Test), ",")...)
 		if o.Code() != "" && title(o) != c.Title {
@@ -88,8 +89,9 @@ func newCard(f *triage.Failure, q query) *card {
 	if c == nil {
 		return nil
 	}
-	if c.Where = fewNames(places); f.Occurrences[0].Test.Subject != "" {
-		c.Where = f.Occurrences[0].Test.Subject + ": " + c.Where
+	c.Where = fewNames(places)
+	if t := f.Occurrences[0].Test; t.Subject != "" && t.Setting != label.Unnamed { // Otherwise the places name the subject.
+		c.Where = t.Subject + ": " + c.Where
 	}
 	first, last := minute(f.Occurrences[0].When), minute(f.Occurrences[len(f.Occurrences)-1].When)
 	if c.Facts = textfmt.Plural(c.runs, "run") + "; first seen " + first; last != first {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
@@ -253,6 +254,8 @@ func unbroken(text string) template.HTML {
 }
 
 // label returns the run's setting with its N, R and W.
-func (f *found) label() string { return f.quorums().Label(f.Test.Setting) }
+func (f *found) label() string {
+	return f.quorums().Label(label.Setting(f.Test.Subject, f.Test.Setting))
+}
 
 func (f *found) quorums() quorum.Sizes { return quorum.Sizes{N: f.Test.N, R: f.Test.R, W: f.Test.W} }

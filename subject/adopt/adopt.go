@@ -82,7 +82,7 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 		return nil, err
 	}
 	if linked.Docker == nil {
-		return nil, errors.New("containers cannot be adopted in the program world")
+		return nil, errors.New("containers cannot be adopted in the simulator")
 	}
 	adopted, err := linked.Docker.Examine(ctx, ids, port)
 	if err != nil {

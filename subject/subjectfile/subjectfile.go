@@ -18,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/refusal"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
@@ -78,7 +79,7 @@ type loader struct {
 func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 	settings := l.doc.Settings
 	if len(settings) == 0 {
-		settings = format.Named[format.System]{{Name: "default"}}
+		settings = format.Named[format.System]{{Name: label.Unnamed}}
 	}
 	s := &subject.Subject{Name: l.doc.Name, Doc: l.doc.Doc, Deletes: true, ExplicitDeletes: true}
 	var used []string

@@ -18,6 +18,7 @@ import (
 var (
 	requestPattern = regexp.MustCompile(`(?s)^(?:([A-Z]+)\s+)?(/\S*)\s*(.*)$`)
 	firstElement   = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
+	etcdRange      = regexp.MustCompile(`^\$?\.?kvs[.\[]0\]?\.value$`)
 	anyKey         = regexp.MustCompile(`\{key(64|64url|uuid)?\}`)
 	headerPattern  = regexp.MustCompile("^[-0-9A-Za-z!#$%&'*+.^_`|~]+$")
 )

@@ -180,7 +180,8 @@ func (d Driver) Describe() (driver.Info, error) {
 		info.Workloads = []string{"siblings"}
 		info.WholeContexts = true
 	}
-	if d.Siblings == "" && firstElement.MatchString(d.Value) {
+	// A key with a compare-and-set has one value, and so has each key in the reply to a range request of etcd.
+	if d.Siblings == "" && d.CAS == "" && firstElement.MatchString(d.Value) && !etcdRange.MatchString(d.Value) {
 		info.Warning = fmt.Sprintf("driver.%[1]s.value (%[2]s) reads only the first element of an array, so assay "+
 			"cannot detect a lost sibling: set driver.%[1]s.siblings to the path of all values, or to none", d.name(), d.Value)
 	}

@@ -116,7 +116,7 @@ type procedureKey struct{}
 func (c control) send(ctx context.Context) (result, error) {
 	p, ok := ctx.Value(procedureKey{}).(*procedure)
 	if !ok {
-		return result{}, fmt.Errorf("in the program world, a system can use World.%s only in Setup, "+
+		return result{}, fmt.Errorf("in the simulator, a system can use World.%s only in Setup, "+
 			"Act or Reconfigure, with that method's context: %w", c.Do, errors.ErrUnsupported)
 	}
 	select {
@@ -181,6 +181,6 @@ func (Controls) SyncDisks(ctx context.Context) error {
 }
 
 // ErrNoCommands is the error of RunCommand on both sides of the line.
-var ErrNoCommands = fmt.Errorf("commands cannot run inside a node in the program world, "+
+var ErrNoCommands = fmt.Errorf("commands cannot run inside a node in the simulator, "+
 	"where a machine runs one program: send the node a request instead, or use the docker or local world: %w",
 	errors.ErrUnsupported)

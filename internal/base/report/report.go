@@ -98,7 +98,12 @@ type Table struct {
 	Caption string
 	Rows    [][]string
 	Names   int
+	// Verdicts colours some cells of a page, by their indices in Rows. Their text must say the same.
+	Verdicts map[[2]int]Verdict
 }
+
+// VerdictAt returns the verdict of a cell, or "".
+func (t Table) VerdictAt(row, column int) Verdict { return t.Verdicts[[2]int{row, column}] }
 
 // Embedded is content with a layout of its own, such as a chart. Text is not wrapped, and Markdown omits
 // the block.

@@ -17,18 +17,18 @@ func Colored(terminal bool) bool {
 	return terminal && os.Getenv("TERM") != "dumb"
 }
 
-// verdict matches the mark of a claim, or an upper-case verdict at the start of a line.
-var verdict = regexp.MustCompile(`(?m)^  [✓✗?] |^(HELD|BROKEN|UNKNOWN|INTERRUPTED|RUN FAILED)\b`)
+// verdict matches the mark of a claim, an upper-case verdict at the start of a line, or a broken cell of a table.
+var verdict = regexp.MustCompile(`(?m)^  [✓✗?] |^(HELD|BROKEN|UNKNOWN|INTERRUPTED|RUN FAILED)\b|  broken in [\d,]+ of [\d,]+`)
 
 // Color highlights the verdicts in a text with ANSI colors.
 func Color(text string) string {
 	return verdict.ReplaceAllStringFunc(text, func(s string) string {
-		color := "33"
+		color := "31"
 		switch s {
 		case "  ✓ ", "HELD":
 			color = "32"
-		case "  ✗ ", "BROKEN":
-			color = "31"
+		case "  ? ", "UNKNOWN", "INTERRUPTED", "RUN FAILED":
+			color = "33"
 		}
 		return "\x1b[1;" + color + "m" + s + "\x1b[0m"
 	})

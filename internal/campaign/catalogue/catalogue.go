@@ -51,8 +51,10 @@ import (
 type Entry struct {
 	Name     string
 	Formerly string
-	Doc      string
-	Claims   []checkers.Claim // the key exposes
+	// Situation is a short noun phrase for reports, such as "a crash during a compaction". A user's scenario may have none.
+	Situation string
+	Doc       string
+	Claims    []checkers.Claim // the key exposes
 
 	Steps  []Step
 	Walks  int

@@ -38,6 +38,7 @@ func (e *Entry) decode(given mapping) (f faultTexts, err error) {
 	weight, repeat := "0", "1"
 	fields := map[string]field{
 		"name":       {&e.Name, "one word"},
+		"situation":  {&e.Situation, "a text"},
 		"doc":        {&e.Doc, "a text"},
 		"faults":     {&f.rows, "rows of faults; quote a value that has braces"},
 		"tracks":     {&f.tracks, "rows of patterns; quote one that has braces or several faults"},

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // Text returns the whole report, in lines of a width.
@@ -22,10 +23,12 @@ func (r *Report) describe(p *Page) *view.Hunt {
 	if r.Shard.Of > 1 {
 		part = fmt.Sprintf(", shard %d/%d", r.Shard.Index, r.Shard.Of)
 	}
+	setting := label.Setting(r.Subject, r.Setting)
 	v := &view.Hunt{
 		Verdict:   r.Word(),
 		Subject:   r.Subject,
-		Title:     fmt.Sprintf("%s (%s, seed %d%s)", r.Quorums.Label(r.Setting), r.World, r.Seed, part),
+		Setting:   setting,
+		Title:     fmt.Sprintf("%s (%s, seed %d%s)", r.Quorums.Label(setting), label.WorldTag(r.World), r.Seed, part),
 		Size:      textfmt.Plural(t.Runs, "run") + ", " + textfmt.Plural(t.Ops, "operation"),
 		Answer:    r.answer(t),
 		Doubts:    r.gaps(),
@@ -40,6 +43,7 @@ func (r *Report) describe(p *Page) *view.Hunt {
 	l := r.Ledger()
 	if t.Failures == nil {
 		v.Doubts = l.Doubts()
+		v.Remedies = l.Remedies()
 	}
 	v.Remarks = append(v.Remarks, standingText(l)...)
 	if r.evidence != nil {

@@ -29,6 +29,7 @@ func (r *Report) Ledger() *ledger.Ledger {
 	if l == nil {
 		l = r.releasedLedger(t)
 	}
+	l.Subject = r.Subject
 	for _, b := range r.Blocks {
 		if b.Ledger != nil {
 			l.Merge(b.Ledger)
@@ -70,7 +71,7 @@ func (r *Report) shortfalls(t *Tally, l *ledger.Ledger) (all []string) {
 			textfmt.Plural(t.Tested, "run"), textfmt.Plural(t.Episodes, "verified fault"),
 			fewestRealRuns, fewestEpisodes, fewestTested)}
 	default:
-		return []string{fmt.Sprintf("%s tested enough, and a hunt needs %d",
+		return []string{fmt.Sprintf("%s tested enough, and a hunt needs %d: allow more runs or more time",
 			textfmt.Plural(t.Tested, "run"), fewestTested)}
 	}
 	for _, c := range t.claims() {

@@ -143,7 +143,7 @@ func (l *Ledger) addToCell(r *Run) {
 }
 
 func (r *Run) once(reason string) Occurrences {
-	return Occurrences{1, Example{r.Number, r.Name, reason}, r.Seed, r.Command, r.Path}
+	return Occurrences{1, Example{Number: r.Number, Run: r.Name, Reason: reason}, r.Seed, r.Command, r.Path}
 }
 
 func (r *Run) verdicts(answers []Answer) map[checkers.Claim]Verdicts {

@@ -39,7 +39,7 @@ func Classify(e Ending) Run {
 	}
 	for i := range e.Results {
 		result := &e.Results[i]
-		a := Answer{result.Claim, result.Verdict, result.Reason, result.Code}
+		a := Answer{result.Claim, result.Verdict, result.Reason, result.Code, result.Remedy()}
 		if !e.counts(result) {
 			if e.Err == nil {
 				r.Uncounted = append(r.Uncounted, a)

@@ -39,6 +39,8 @@ type Example struct {
 	Number int    `json:"number"`
 	Run    string `json:"run"`
 	Reason string `json:"reason"`
+	// Remedy is that of an undecided run; see checkers.Result.Remedy.
+	Remedy string `json:"remedy,omitempty"`
 }
 
 func (e Example) compareRuns(other Example) int {
@@ -50,7 +52,7 @@ func (e Example) earlier(other Example) Example {
 	switch {
 	case other == Example{}:
 		return e
-	case e == Example{}, cmp.Or(other.compareRuns(e), cmp.Compare(other.Reason, e.Reason)) < 0:
+	case e == Example{}, cmp.Or(other.compareRuns(e), cmp.Compare(other.Reason, e.Reason), cmp.Compare(other.Remedy, e.Remedy)) < 0:
 		return other
 	}
 	return e

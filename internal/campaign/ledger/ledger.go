@@ -17,10 +17,13 @@ package ledger
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // Scope is what a run is evidence about. Setting includes the quorums, if a campaign compares several.
@@ -34,7 +37,10 @@ func (s Scope) compare(other Scope) int {
 }
 
 // String returns the scope as in "abd in docker".
-func (s Scope) String() string { return s.Setting + " in " + s.World }
+func (s Scope) String() string { return s.Setting + " in " + label.ShortWorld(s.World) }
+
+// Label returns a scope for a sentence. It names the subject in place of an unnamed setting.
+func (l *Ledger) Label(s Scope) Scope { return Scope{s.World, label.Setting(l.Subject, s.Setting)} }
 
 // Series identifies runs of which only a few may be undecided, such as those of one mix of faults.
 type Series struct {
@@ -47,6 +53,9 @@ type Series struct {
 	OneSided bool `json:"one_sided,omitempty"`
 	// Topic says what the name is a name of.
 	Topic Topic `json:"topic,omitempty"`
+	// Situation describes the runs of a scenario, and Step is the site or the options that they are aimed at, if any.
+	Situation string `json:"situation,omitempty"`
+	Step      string `json:"step,omitempty"`
 }
 
 func (s Series) compare(other Series) int {
@@ -59,6 +68,14 @@ func (s Series) String() string {
 		return s.Scope.String()
 	}
 	return s.Scope.String() + ", " + s.Name
+}
+
+// description returns what a series tests, for a reader who does not know the catalogue.
+func (s Series) description() string {
+	if action, ok := strings.CutPrefix(s.Name, actionPrefix); ok && s.Topic == Fault {
+		return "the action " + action
+	}
+	return cmp.Or(s.Situation, s.Name)
 }
 
 // Count counts the runs of a series.
@@ -83,6 +100,8 @@ func (c Count) merge(other Count) Count {
 // Ledger is the evidence of a campaign. The zero value is empty. It is not safe for concurrent use, and
 // is copied with [Ledger.Merge]. The fields are exported for JSON and for reading: only methods change them.
 type Ledger struct {
+	// Subject is the name of the store. It is only for sentences, so anyone may set it.
+	Subject  string                      `json:"subject,omitempty"`
 	Evidence Table[Obligation, Evidence] `json:"evidence,omitempty"`
 	Counts   Table[Series, Count]        `json:"series,omitempty"`
 	Failures Table[Key, Failure]         `json:"failures,omitempty"`
@@ -121,7 +140,7 @@ func (l *Ledger) Add(r Run) {
 		count.FirstUnexplained = Example{Number: r.Number, Run: r.Name, Reason: r.Unexplained}
 	}
 	if count.Undecided > 0 {
-		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason()}
+		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason(), Remedy: r.remedy()}
 	}
 	l.Counts.add(r.Series, count)
 	l.addToCell(&r)
@@ -136,7 +155,9 @@ func (l *Ledger) Add(r Run) {
 			continue
 		}
 		for _, fault := range r.Unverified {
-			missed := Answer{Verdict: checkers.Unknown, Reason: "the fault did not take effect"}
+			missed := Answer{
+				Verdict: checkers.Unknown, Reason: "the fault did not take effect", Remedy: verdict.UnverifiedFaults.Remedy(),
+			}
 			l.Evidence.add(Obligation{r.Series.Scope, a.Claim, fault}, r.evidence(missed, fault))
 		}
 	}
@@ -152,6 +173,7 @@ func (l *Ledger) Interrupt() { l.Interrupted = true }
 
 // Merge adds the entries of another ledger.
 func (l *Ledger) Merge(other *Ledger) {
+	l.Subject = max(l.Subject, other.Subject)
 	l.Evidence.addAll(other.Evidence)
 	l.Counts.addAll(other.Counts)
 	l.Failures.addAll(other.Failures)

@@ -5,10 +5,14 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 )
 
 // NoFault is the fault of a run that has none.
 const NoFault = "none"
+
+// actionPrefix begins the fault name of each action that a subject declares.
+const actionPrefix = harness.ActionKind + ":"
 
 // Obligation is a claim under a kind of fault; see [FaultName].
 type Obligation struct {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // Topic is the kind of thing that a series tests.
@@ -72,15 +73,32 @@ func (l *Ledger) Abort() {
 
 // An Omission is some series that lack evidence for the same reason.
 type Omission struct {
-	World           string
+	Subject, World  string
 	Settings, Names []string
-	Aimed           bool   // the names are those of aimed runs
-	Obstacle        string // see [Plan]
-	Undecided       bool   // they had runs, and Obstacle is why the first was undecided
+	Descriptions    []string // of the names
+	Aimed           bool     // the names are those of aimed runs
+	Obstacle        string   // see [Plan]
+	Undecided       bool     // they had runs, and Obstacle is why the first was undecided
 }
 
 // String returns a sentence such as "abd in docker: power, because node 2 has no data directory".
 func (o Omission) String() string {
+	o.Names = o.Descriptions
+	if o.Undecided { // All are listed, because the user can act on each.
+		o.Obstacle = "the attempts gave no evidence (" + o.Obstacle + ")"
+	} else if o.Aimed {
+		o.Names = []string{examples(o.Names, "situation", 3)}
+	}
+
+	return Omission{
+		World: label.ShortWorld(o.World), Names: o.Names, Obstacle: o.Obstacle,
+		Settings: xslices.Map(o.Settings, func(name string) string { return label.Setting(o.Subject, name) }),
+	}.stored()
+}
+
+// stored returns the sentence in JSON, which has the names of scenarios. Its wording cannot change, because
+// [Ledger.UnmarshalJSON] has to recognize it.
+func (o Omission) stored() string {
 	text := textfmt.List(o.Names)
 	switch {
 	case o.Undecided:
@@ -158,7 +176,7 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 			continue
 		}
 		o := Omission{
-			World: s.World, Settings: []string{s.Setting}, Names: []string{cmp.Or(s.Name, "further seeds")},
+			Subject: l.Subject, World: s.World, Settings: []string{s.Setting}, Names: []string{cmp.Or(s.Name, "further seeds")},
 			Aimed: s.Extra && s.Topic == Runs, Obstacle: c.Obstacle,
 		}
 		if len(unstarted) == 1 { // The campaign has no other scope.
@@ -171,6 +189,14 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 		}
 		if unstarted[s.Scope] && s.Topic == Runs {
 			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, aborted[s.Scope]
+		}
+		switch {
+		case o.Undecided && s.Step != "":
+			o.Descriptions = []string{s.description() + " (" + s.Step + ")"}
+		case o.Aimed, s.Topic == Fault:
+			o.Descriptions = []string{s.description()}
+		default:
+			o.Descriptions = o.Names
 		}
 		if l.Interrupted {
 			o.Obstacle = cmp.Or(o.Obstacle, "of the interruption")
@@ -189,6 +215,7 @@ func (o Omission) join(all []Omission, list func(Omission) []string) []Omission 
 		if x.World == o.World && x.Aimed == o.Aimed && x.Obstacle == o.Obstacle && slices.Equal(list(x), list(o)) {
 			all[i].Settings = union(x.Settings, o.Settings...)
 			all[i].Names = union(x.Names, o.Names...)
+			all[i].Descriptions = union(x.Descriptions, o.Descriptions...)
 			return all
 		}
 	}
@@ -205,13 +232,13 @@ type storedLedger Ledger
 
 // MarshalJSON implements json.Marshaler.
 func (l Ledger) MarshalJSON() ([]byte, error) {
-	l.Omitted = slices.Concat(l.Omitted, Sentences(l.Missing()))
+	l.Omitted = slices.Concat(l.Omitted, xslices.Map(l.Missing(), Omission.stored))
 	return json.Marshal(storedLedger(l))
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (l *Ledger) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, (*storedLedger)(l))
-	l.Omitted = union(xslices.Without(l.Omitted, Sentences(l.Missing())...))
+	l.Omitted = union(xslices.Without(l.Omitted, xslices.Map(l.Missing(), Omission.stored)...))
 	return err
 }

@@ -62,6 +62,7 @@ type Answer struct {
 	Verdict checkers.Verdict
 	Reason  string
 	Code    checkers.Code
+	Remedy  string
 }
 
 // Verdict returns the verdict on a claim, which is unknown if the claim did not count.
@@ -106,6 +107,11 @@ func (r *Run) Reason() string {
 	return ""
 }
 
+// remedy returns the remedy for the [Run.Reason] of an undecided run, or "".
+func (r *Run) remedy() string {
+	return cmp.Or(r.Cause.Remedy(), xslices.Find(r.Answers, func(a Answer) bool { return a.Remedy != "" }).Remedy)
+}
+
 func (r *Run) tally() tally.Tally {
 	t := tally.Tally{Runs: 1}
 	switch r.Status() {
@@ -123,11 +129,13 @@ func (r *Run) evidence(a Answer, fault string) Evidence {
 	switch a.Verdict {
 	case checkers.Held:
 		if slices.Contains(r.Masked, fault) {
-			return Evidence{Masked: 1, FirstUndecided: Example{r.Number, r.Name, "other faults masked it"}}
+			return Evidence{Masked: 1, FirstUndecided: Example{r.Number, r.Name, "other faults masked it", maskedRemedy}}
 		}
 		return Evidence{Held: 1}
 	case checkers.Broken:
 		return Evidence{Broken: 1}
 	}
-	return Evidence{Undecided: 1, FirstUndecided: Example{r.Number, r.Name, cmp.Or(r.Untested, a.Reason)}}
+	return Evidence{Undecided: 1, FirstUndecided: Example{
+		Number: r.Number, Run: r.Name, Reason: cmp.Or(r.Untested, a.Reason), Remedy: cmp.Or(r.Cause.Remedy(), a.Remedy),
+	}}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // A gapKind ranks what was not tested, the largest first.
@@ -19,6 +20,7 @@ const (
 	logGap
 	featureGap
 	promiseGap
+	actionGap
 	aimedGap
 	variantGap // of a kind of fault
 )
@@ -30,13 +32,20 @@ func (l *Ledger) Untested() (phrases []string) {
 		names[kind] = map[string][]string{}
 	}
 	add := func(kind gapKind, world, name string) { names[kind][world] = union(names[kind][world], name) }
+	addFault := func(kind gapKind, world, fault string) {
+		if strings.HasPrefix(fault, actionPrefix) {
+			add(actionGap, world, Series{Topic: Fault, Name: fault}.description())
+		} else {
+			add(kind, world, fault)
+		}
+	}
 	injected, unstarted := map[string][]string{}, l.unstarted()
 	for _, o := range l.obligations(Evidence.Decided) {
 		injected[o.World] = union(injected[o.World], o.Fault)
 	}
 	for _, o := range l.Unmet() {
 		if o.Fault != NoFault && !slices.Contains(injected[o.World], o.Fault) {
-			add(faultGap, o.World, o.Fault)
+			addFault(faultGap, o.World, o.Fault)
 		} else if !unstarted[o.Scope] {
 			add(promiseGap, o.World, faultText(o.Fault))
 		}
@@ -45,9 +54,9 @@ func (l *Ledger) Untested() (phrases []string) {
 		switch {
 		case !l.isMissing(s, c):
 		case unstarted[s.Scope]:
-			add(settingGap, s.World, s.Setting)
+			add(settingGap, s.World, label.Setting(l.Subject, s.Setting))
 		case s.Topic == Fault && strings.Contains(s.Name, ":"):
-			add(variantGap, s.World, s.Name)
+			addFault(variantGap, s.World, s.Name)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
 			add(faultGap, s.World, s.Name)
 		case s.Topic == Claim, s.Topic == Promise:
@@ -55,7 +64,7 @@ func (l *Ledger) Untested() (phrases []string) {
 		case s.Topic == LogPattern:
 			add(logGap, s.World, s.Name)
 		case s.Topic == Runs && s.Extra:
-			add(aimedGap, s.World, s.Name)
+			add(aimedGap, s.World, s.description())
 		case s.Topic == Runs:
 			add(featureGap, s.World, "further seeds")
 		default:
@@ -69,7 +78,7 @@ func (l *Ledger) Untested() (phrases []string) {
 		for _, world := range slices.Sorted(maps.Keys(byWorld)) {
 			phrase := gapKind(kind).phrase(byWorld[world])
 			if world != "" && len(l.Worlds()) > 1 {
-				phrase += " in " + world
+				phrase += " in " + label.ShortWorld(world)
 			}
 			phrases = append(phrases, phrase)
 		}
@@ -79,21 +88,32 @@ func (l *Ledger) Untested() (phrases []string) {
 
 func (k gapKind) phrase(names []string) string {
 	list := textfmt.List(names)
-	switch {
-	case k == faultGap:
+	switch k {
+	case faultGap:
 		return list + " faults"
-	case k == claimGap, k == featureGap:
+	case claimGap, featureGap:
 		return list
-	case k == promiseGap:
+	case promiseGap:
 		return "some promises under " + list
+	case actionGap:
+		return examples(names, "action", 1)
+	case aimedGap:
+		return examples(names, "situation", 1)
 	}
-	noun := map[gapKind]string{
-		settingGap: "setting", logGap: "log pattern", aimedGap: "aimed run", variantGap: "fault variant",
-	}[k]
+
+	noun := map[gapKind]string{settingGap: "setting", logGap: "log pattern", variantGap: "fault variant"}[k]
 	if len(names) > 2 {
-		return textfmt.Plural(len(names), noun) + " such as " + names[0]
+		return examples(names, noun, 1)
 	}
 	return textfmt.Plural(len(names), noun) + " (" + list + ")"
+}
+
+// examples counts some phrases and lists the first few. It lists all if only one would be left out.
+func examples(phrases []string, noun string, few int) string {
+	if len(phrases) <= few+1 {
+		return textfmt.List(phrases)
+	}
+	return textfmt.Plural(len(phrases), noun) + " such as " + textfmt.List(phrases[:few])
 }
 
 // Largest joins as many phrases of [Ledger.Untested] as fit a length, and counts the others.

@@ -34,15 +34,16 @@ func (l *Ledger) Doubts() []string {
 	all := slices.Clone(l.Gaps)
 	for _, s := range l.Counts.Keys() {
 		c := l.Counts[s]
-		if !s.Extra && !tally.Tolerated(c.Undecided, c.Runs) {
-			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", s, c.Tally, tally.Policy, c.FirstUndecided.Reason))
+		named := Series{Scope: l.Label(s.Scope), Name: s.description()}
+		if tooManyUndecided(s, c) {
+			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", named, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 		if seen := c.FirstUnexplained; seen.Reason != "" {
 			all = append(all, fmt.Sprintf("%s: the run %s had an anomaly (%s); if it is intended, exclude the faults "+
-				"of that run with except or not-applicable", s, seen.Run, seen.Reason))
+				"of that run with except or not-applicable", named, seen.Run, seen.Reason))
 		}
 		if s.Topic == Promise && c.Needed && !l.Covers(s) {
-			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", s.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))
+			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", named.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))
 		}
 	}
 	for _, o := range l.omissions(func(s Series, c Count) bool { return s.Topic != Promise && c.Needed && c.Runs == 0 }) {
@@ -51,9 +52,34 @@ func (l *Ledger) Doubts() []string {
 	all = append(all, l.describe(l.Blocking(), "decided")...)
 	met := l.obligations(func(e Evidence) bool { return e.Need > 0 && e.Decided() })
 	if len(all) == 0 && len(met) == 0 {
-		all = append(all, "no run decided a claim under the requested faults")
+		all = append(all, "no run decided a claim under the requested faults; choose other faults or claims")
 	}
 	return all
+}
+
+func tooManyUndecided(s Series, c Count) bool {
+	return !s.Extra && !tally.Tolerated(c.Undecided, c.Runs)
+}
+
+// The remedies for doubts that no result of a run explains.
+const (
+	timeRemedy   = "Allow more time or more runs."
+	maskedRemedy = "Give --nemesis only the fault that the others have masked."
+)
+
+// Remedies returns what resolves the [Ledger.Doubts], as sentences. A gap names its own remedy.
+func (l *Ledger) Remedies() (all []string) {
+	for s, c := range l.Counts {
+		if tooManyUndecided(s, c) {
+			all = union(all, c.FirstUndecided.Remedy)
+		} else if c.Needed && c.Runs == 0 && c.Obstacle == "" && !l.Covers(s) {
+			all = union(all, timeRemedy)
+		}
+	}
+	for _, o := range l.Blocking() {
+		all = union(all, cmp.Or(l.Evidence[o].FirstUndecided.Remedy, timeRemedy))
+	}
+	return xslices.Without(all, "")
 }
 
 // Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
@@ -72,7 +98,7 @@ func (l *Ledger) AlwaysBroken() (sentences []string, anyHeld bool) {
 	return l.describe(broken, "held"), len(held) > 0
 }
 
-// Remarks returns the doubts, accepted exits and omissions as the lines that are shown beside the verdict. There are
+// Remarks returns the doubts, remedies, accepted exits and omissions as the lines that are shown beside the verdict. There are
 // none after a failure or an interrupt, which explain why evidence is missing.
 func (l *Ledger) Remarks() (lines []string) {
 	if len(l.Failures) > 0 || l.Interrupted {
@@ -80,6 +106,9 @@ func (l *Ledger) Remarks() (lines []string) {
 	}
 	for _, doubt := range l.Doubts() {
 		lines = append(lines, "Undecided: "+doubt+".")
+	}
+	for _, remedy := range l.Remedies() {
+		lines = append(lines, "Remedy: "+remedy)
 	}
 	if len(l.Fences) > 0 {
 		lines = append(lines, "Accepted: a node stopped itself under a fault ("+textfmt.List(l.Fences)+
@@ -111,7 +140,7 @@ func (l *Ledger) describe(unmet []Obligation, verb string) (sentences []string) 
 		}
 
 		common := scopeAndFaults(group[0])
-		text := fmt.Sprintf("%s: no run %s %s under %s", common.Scope, verb, checkers.ListClaims(claims), common.Fault)
+		text := fmt.Sprintf("%s: no run %s %s under %s", l.Label(common.Scope), verb, checkers.ListClaims(claims), common.Fault)
 		if example.Reason != "" {
 			text += " (" + example.Reason + ")"
 		}

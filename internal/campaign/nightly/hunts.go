@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -37,7 +38,7 @@ func (n *night) huntIn(ctx context.Context, name, world string, settings []strin
 		switch {
 		case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		case err != nil:
-			n.ledger.Gap("the hunt of %s could not start: %v", setting, err)
+			n.ledger.Gap("the hunt of %s could not start: %v", label.Setting(n.cfg.Subject.Name, setting), err)
 		case !tooShort(report):
 			n.ledger.Plan(part(world, huntPart, setting), ledger.Plan{Delegated: true})
 			sum := report.Ledger().AllCells()

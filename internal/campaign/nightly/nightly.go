@@ -140,6 +140,7 @@ func newNight(cfg Config) *night {
 	n := &night{
 		cfg: cfg, start: cfg.now(), overhead: map[string]time.Duration{}, canaries: canaries{},
 		ordinary: map[string]int{}, names: map[string]bool{}, written: map[entryID]*entry{},
+		ledger: ledger.Ledger{Subject: cfg.Subject.Name},
 	}
 	simulated, _ := campaign.Defaults(cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
 	n.simulatedBase = cfg.withWaits(simulated)

@@ -39,7 +39,7 @@ func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 		trend = report.Titled(trendTitle, report.Embedded{HTML: blockTemplates.Lookup("trend"), Data: bars})
 	}
 	r := s.opening(nights)
-	r.Title, r.Verdict, r.Style = "Nightly run of "+s.Date, report.Verdict(s.Word()), pageStyle
+	r.Title, r.Verdict, r.Style = s.title(), report.Verdict(s.Word()), pageStyle
 	r.Body = s.details(true, trend)
 	if s.runs(matrixStage) > 0 {
 		r.Body = append(r.Body, report.Embedded{HTML: blockTemplates.Lookup("matrix")})

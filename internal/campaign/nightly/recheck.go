@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -43,7 +44,7 @@ func (n *night) replay(ctx context.Context, until time.Time) {
 		case err != nil:
 			n.ledger.Gap("the known failure of %s cannot be run again: %v", origin, err)
 		case !slices.Contains(n.cfg.Worlds, s.World):
-			n.ledger.Gap("the known failure of %s was not run again: it needs the %s world", origin, s.World)
+			n.ledger.Gap("the known failure of %s was not run again: it needs %s", origin, label.World(s.World))
 		case closed && !n.fits(&s, until):
 			n.expect(s.World, "the reproducers of some fixed failures", []string{s.Setting}, "")
 		case !n.fitsAtAll(&s):

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -91,8 +92,7 @@ func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Bl
 	}
 	blocks = append(blocks, trend)
 	for _, world := range s.evidence().Worlds() {
-		table := report.Table{Caption: ledger.Legend, Rows: s.evidence().GridIn(world), Names: 1}
-		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), table))
+		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), s.evidence().Grid(world)))
 	}
 	work := [][]string{{"work", "runs", "operations", "checks", "broken", "unknown", "failed", "time"}}
 	for _, st := range s.Stages {
@@ -135,7 +135,8 @@ func (f *Failure) where() string {
 	if f.Test.Setting == "" {
 		return f.Cell
 	}
-	return scopeOf(f.Test.Plan).cluster() + under + results.FaultSummary(&f.Test) + " (" + f.Test.World + ")"
+	return scopeOf(f.Test.Plan).of(f.Test.Subject).cluster() + under + results.FaultSummary(&f.Test) +
+		" (" + label.WorldTag(f.Test.World) + ")"
 }
 
 func (f *Failure) item() report.Item {
@@ -182,7 +183,7 @@ func (s *Summary) undecidedItems(tolerated bool) (items []report.Item) {
 				continue
 			}
 			for _, u := range st.undecidedOf(c) {
-				u.Cell += " (" + st.Name + ")"
+				u.Cell = c.scope().of(s.evidence().Subject).label() + " (" + label.WorldTag(st.Name) + ")"
 				undecided = append(undecided, u)
 			}
 		}

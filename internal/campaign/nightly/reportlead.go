@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -51,12 +52,29 @@ func Brief(s *Summary, nights []*Summary) *report.Report {
 // opening returns a report with the lines that every form begins with.
 func (s *Summary) opening(nights []*Summary) *report.Report {
 	return &report.Report{
-		Title: "Nightly run of " + s.Date + ": " + s.Word(),
+		Title: s.title() + ": " + s.Word(),
 		Lead: []report.Block{
 			report.Paragraph{Label: strings.ToUpper(s.Word()), Text: s.Headline()},
-			s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
+			s.remedyLine(), s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
 		},
 	}
+}
+
+// title names the store, which summaries of earlier releases do not record.
+func (s *Summary) title() string {
+	if subject := s.evidence().Subject; subject != "" {
+		return "Nightly run of " + subject + " on " + s.Date
+	}
+	return "Nightly run of " + s.Date
+}
+
+// remedyLine says how to decide an unknown verdict. After a failure, evidence may be missing because of it.
+func (s *Summary) remedyLine() report.Paragraph {
+	remedies := s.evidence().Remedies()
+	if s.ExitStatus() != tally.Unknown || len(remedies) == 0 {
+		return report.Paragraph{}
+	}
+	return report.Paragraph{Label: "Remedy", Text: strings.Join(remedies, " ")}
 }
 
 // Headline says in one sentence why the nightly run has its verdict.
@@ -153,7 +171,7 @@ func (s *Summary) testedLine() report.Paragraph {
 	var stages, settings, claims, faults []string
 	for _, st := range s.Stages {
 		if runs := st.total().Runs; runs > 0 {
-			stages = append(stages, textfmt.Plural(runs, st.Name+" run"))
+			stages = append(stages, textfmt.Plural(runs, label.WorldTag(st.Name)+" run"))
 		}
 	}
 	if stages == nil {

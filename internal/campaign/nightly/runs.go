@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -84,7 +85,8 @@ func (n *night) noteDropped(ctx context.Context, r *planner.Result) {
 		n.ledger.Gap("%s had not ended when the time was up; see %s, or %s", r.Cell.Name, r.Path, n.raiseFor(0))
 		return
 	case ctx.Err() == nil && r.Err != nil:
-		n.ledger.Gap("%s was not run %s: %v", r.Spec.Setting, experiment.Where(r.Spec.World), r.Err)
+		n.ledger.Gap("%s was not run %s: %v", label.Setting(n.cfg.Subject.Name, r.Spec.Setting),
+			experiment.Where(r.Spec.World), r.Err)
 	}
 	r.Discard()
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
@@ -50,6 +51,12 @@ func (c *Config) scopeOfRun(r *planner.Result) Scope {
 	plan := r.Spec.Plan
 	plan.N, plan.R, plan.W = d.N, d.R, d.W
 	return scopeOf(plan)
+}
+
+// of returns the scope for a report, which names the subject in place of an unnamed setting.
+func (s Scope) of(subject string) Scope {
+	s.Setting = label.Setting(subject, s.Setting)
+	return s
 }
 
 // cluster returns the label without the faults, such as "sloppy 3/2/2 on 5 nodes".

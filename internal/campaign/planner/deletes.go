@@ -55,7 +55,8 @@ func (p *prober) learnDeletes(r *Result) {
 
 	// Without the promise recovers, failing deletes break no claim. They are still no reason to pass.
 	if !slices.ContainsFunc(r.Outcome.Run.History.Ops, isDeletion) {
-		p.ledger.Gap("%s: no delete succeeded in a run without faults", p.scope())
+		p.ledger.Gap("%s: no delete succeeded in a run without faults; correct the driver's delete, or set it to none",
+			p.ledger.Label(p.scope()))
 	}
 }
 

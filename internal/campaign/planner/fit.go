@@ -124,7 +124,12 @@ func (r *Request) seriesOf(e *catalogue.Entry, step string) ledger.Series {
 		return r.Series
 	}
 
-	series := ledger.Part(r.scope(), ledger.Runs, e.Name)
+	return aimedSeries(r.scope(), e, step)
+}
+
+// aimedSeries returns the series that a scenario has to itself.
+func aimedSeries(scope ledger.Scope, e *catalogue.Entry, step string) ledger.Series {
+	series := ledger.Series{Scope: scope, Name: e.Name, Extra: true, Situation: e.Situation, Step: step}
 	if step != "" {
 		series.Name += " at " + step
 	}

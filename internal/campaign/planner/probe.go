@@ -34,14 +34,14 @@ type Abilities struct {
 const probeRate, probeOps = 60, 120
 
 var (
-	deleteProbe = probeEntry("delete-probe", "Clients write, delete and read one key, without faults.")
+	deleteProbe = probeEntry("delete-probe", "deletes", "Clients write, delete and read one key, without faults.")
 	// A store that was written for one size may copy each key to all nodes, and its quorums would then not overlap.
 	// It may even crash, so a failure on a size that nobody declared is no violation.
-	sizeProbe = probeEntry("size-probe", "The cluster has more nodes than N, and no faults.")
+	sizeProbe = probeEntry("size-probe", "a cluster with more nodes than N", "The cluster has more nodes than N, and no faults.")
 )
 
-func probeEntry(name, doc string) *catalogue.Entry {
-	return &catalogue.Entry{Name: name, Doc: doc}
+func probeEntry(name, situation, doc string) *catalogue.Entry {
+	return &catalogue.Entry{Name: name, Situation: situation, Doc: doc}
 }
 
 // A prober plans the probes of a request.
@@ -96,7 +96,9 @@ func (p *prober) add(run Run) {
 	run.Spec.Claims = checkers.SortClaims(append(a.claims(run.Entry, &mix{promised: promised}), checkers.NoCrash))
 	run.Spec.Sampled = true
 	run.Flags = "the load of " + run.Entry.Name
-	run.series = ledger.Series{Scope: p.scope(), Name: run.Entry.Name, Extra: true, OneSided: true}
+	run.series = ledger.Series{
+		Scope: p.scope(), Name: run.Entry.Name, Situation: run.Entry.Situation, Extra: true, OneSided: true,
+	}
 
 	if _, err := run.Spec.Resolve(); err != nil {
 		run.Learn(&Result{Err: err})

@@ -42,6 +42,7 @@ func (s *Series) Add(r Request) *Plan {
 	}
 	shared := cmp.Or(s.scopes[r.scope()], &scopeState{seen: map[runID]bool{}})
 	s.scopes[r.scope()] = shared
+	s.Ledger.Subject = r.Spec.Subject.Name
 	p := newPlan(s.Ledger, r, shared)
 	shared.plans = append(shared.plans, p)
 	s.plans = append(s.plans, p)
@@ -145,7 +146,8 @@ func (s *Series) enter(p *Plan, run *Run, r Result) (proceed bool) {
 	}
 	if (s.ended || r.Stopped) && !slices.ContainsFunc(r.Findings, isNew) {
 		if run.alone && run.Priority == Needed && !s.ended {
-			s.Ledger.Gap("%s: there was no time to repeat a run that overload had disturbed", run.series)
+			s.Ledger.Gap("%s: there was no time to repeat a run that overload had disturbed; "+
+				"stop other work, or allow more time", s.Ledger.Label(run.series.Scope))
 		}
 		p.Dropped(&r)
 		return false

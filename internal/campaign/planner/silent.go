@@ -20,7 +20,8 @@ func (s *Series) abandonIfSilent(p *Plan, run *Run, r *Result) {
 	}
 	const obstacle = "no operation succeeded in any run"
 	scope := p.scope()
-	s.Ledger.Gap("%s in %s: %s, so the remaining runs were not made", scope.Setting, scope.World, obstacle)
+	s.Ledger.Gap("%s: %s, so the remaining runs were not made; see the client errors and the nodes' logs of a run",
+		s.Ledger.Label(scope), obstacle)
 	s.Ledger.Obstruct(scope, obstacle)
 	s.Abandon(scope)
 }

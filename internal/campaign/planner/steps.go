@@ -65,10 +65,9 @@ func (p *prober) probeProcedure(of catalogue.Procedure, run experiment.Spec) {
 	}
 	s.CountSites = !experiment.Simulated(s.World)
 
-	name := string(of)
-	entry := probeEntry(name+"-probe", "The run records the file operations of "+of.WithArticle()+".")
+	feature := "crashes at each step of " + of.WithArticle()
+	entry := probeEntry(string(of)+"-probe", feature, "The run records the file operations of "+of.WithArticle()+".")
 	learn := func(r *Result) {
-		feature := "crashes at each step of " + of.WithArticle()
 		if !p.has(feature, r) {
 			return
 		}

@@ -105,7 +105,7 @@ func (p *prober) probeElection(w *Space) {
 	s.Nemesis = "partition:one:part=lead@0s-2ms@first=3-writes@until=serving"
 
 	run, _ := withPatience(Run{Spec: s})
-	run.Entry = probeEntry("election-probe", "The leader is cut off until another node serves.")
+	run.Entry = probeEntry("election-probe", "a failover", "The leader is cut off until another node serves.")
 	run.Learn = func(r *Result) {
 		if r.Outcome != nil {
 			p.can.failover = failoverIn(r.Outcome.Run.History)
@@ -152,7 +152,8 @@ func (p *prober) probeFiles(w *Space) {
 			p.can.fileClasses = classesInTurn(r.Outcome.Run.Account.Sites)
 		}
 	}
-	p.add(Run{Spec: s, Entry: probeEntry("file-probe", "The run records which files the nodes write."), Learn: learn})
+	p.add(Run{Spec: s, Learn: learn,
+		Entry: probeEntry("file-probe", "faults of single files", "The run records which files the nodes write.")})
 }
 
 // classesInTurn returns the classes of the written files in the order in which runs take them, the busiest first.

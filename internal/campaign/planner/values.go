@@ -37,7 +37,7 @@ func (p *prober) probeValues() {
 
 func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string) {
 	s.Values = string(form)
-	entry := probeEntry(s.Values+"-probe", "Clients write and read "+feature+", without faults.")
+	entry := probeEntry(s.Values+"-probe", feature, "Clients write and read "+feature+", without faults.")
 	learn := func(r *Result) {
 		if p.has(feature, r) {
 			p.can.values = append(p.can.values, s.Values)

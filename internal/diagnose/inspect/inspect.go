@@ -58,7 +58,7 @@ type Inspection struct {
 func Check(run *results.Run) error {
 	switch {
 	case run.Test.World != experiment.Program:
-		return fmt.Errorf("%s ran in the %s world, and only runs of the %s world can be inspected",
+		return fmt.Errorf("%s ran in the %s world, and only runs with --world %s can be inspected",
 			run.Path, textfmt.Printable(run.Test.World), experiment.Program)
 	case run.History == nil || run.Verdicts == nil || run.Verdicts.HistoryHash == "":
 		return fmt.Errorf("%s was not finished, so a replay cannot be compared with it", run.Path)

@@ -117,7 +117,7 @@ func TestDeadlockedServer(t *testing.T) {
 		}
 		inSim := *run
 		inSim.Test.World = experiment.Sim
-		require.ErrorContains(t, inspect.Check(&inSim), "only runs of the program world")
+		require.ErrorContains(t, inspect.Check(&inSim), "only runs with --world program")
 	})
 	t.Run("command for go test", func(t *testing.T) {
 		require.Nil(t, results.GoTestInspection(run))

@@ -27,7 +27,7 @@ func TestWorldThatIsNotLinked(t *testing.T) {
 	for world, want := range map[string]string{
 		"docker":  "built without the docker " + remedy,
 		"local":   "built without the local " + remedy,
-		"program": "neutral does not run in the program world",
+		"program": "neutral does not run in the simulator",
 	} {
 		s := experiment.Default(of, world)
 		s.Setting, s.Nemesis = "plain", "kill"

@@ -18,7 +18,7 @@ import (
 // setting's Deploy function then receives the register workload under the other's name, and only the known faults.
 func Select(subjects []*subject.Subject, c subject.Choice) (harness.System, []harness.Invariant, error) {
 	if len(subjects) == 1 && subjects[0].File != "" && len(subjects[0].Settings) == 0 {
-		return nil, nil, fmt.Errorf("the clients in the program world cannot read %s: "+
+		return nil, nil, fmt.Errorf("the clients in the simulator cannot read %s: "+
 			"leave its System unchanged, or describe the system with package harness/cluster", subjects[0].Path)
 	}
 	named, err := subject.Named(subjects, c.Subject)

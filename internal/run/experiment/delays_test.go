@@ -28,5 +28,5 @@ func TestFasterDividesEveryDelayButTheTail(t *testing.T) {
 	s.World, s.PlainDelays = Program, false
 	require.ErrorContains(t, s.Validate(), "--faster")
 	s.World, s.Faster, s.TailDelay, s.Preempt = Sim, 0, 0, true
-	require.ErrorContains(t, s.Validate(), "--preempt works only in the program world")
+	require.ErrorContains(t, s.Validate(), "--preempt works only with --world program")
 }

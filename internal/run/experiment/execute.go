@@ -159,10 +159,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	}
 	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
 		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: "+
-			"coverage and traces of calls need the %s world", r.world.Where, Program)
+			"coverage and traces of calls need the simulator (--world %s)", r.world.Where, Program)
 	}
 	if o.Snapshots != nil && !r.world.Compiled {
-		return nil, fmt.Errorf("snapshots of the nodes need the %s world", Program)
+		return nil, fmt.Errorf("snapshots of the nodes need the simulator (--world %s)", Program)
 	}
 	if o.Dir != nil && r.spec.Cutoff != (harness.Cutoff{}) {
 		return nil, errors.New("a run with Spec.Cutoff cannot be saved: unset it, or Options.Dir")

@@ -40,7 +40,7 @@ func (s *Spec) parameters() []parameter {
 			"the configuration under test (default: one that fits --workload, --r and --w)"},
 		{"seed", 0, 0, plain(&s.Seed), "seed of all random choices (default: random)"},
 		{"nemesis", 0, 0, plain(&s.Nemesis), "faults to inject; see help faults"},
-		{"duration", 0, 0, custom((*wholeDuration)(s), s.boundPhases), "length of the run; 10s in the program world"},
+		{"duration", 0, 0, custom((*wholeDuration)(s), s.boundPhases), "length of the run; 10s with --world program"},
 		{"nodes", 0, 0, number(&s.Nodes, 1, MaxNodes, "").byDefault(3),
 			"cluster size, unless the setting has its own or needs more"},
 		{"zones", InMatrix, 0, plain(&s.Zones), ZonesUsage},

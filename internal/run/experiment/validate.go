@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -67,11 +68,11 @@ func (d *deployment) checkCluster() error {
 func (d *deployment) checkDelays() error {
 	switch s := &d.given; {
 	case s.PlainDelays && !d.world.StateMachines:
-		return fmt.Errorf("--plain-delays does not work in the %s world, only in %s", s.World, Sim)
+		return fmt.Errorf("--plain-delays does not work in %s, only in %s", label.World(s.World), Sim)
 	case (s.TailDelay > 0 || s.Faster > 0 || s.Backlog > 0) && !d.world.StateMachines:
-		return fmt.Errorf("--tail-delay, --faster and --backlog work only in the %s world: omit them in the %s world", Sim, s.World)
+		return fmt.Errorf("--tail-delay, --faster and --backlog work only in the %s world: omit them in %s", Sim, label.World(s.World))
 	case s.Preempt && s.World != Program:
-		return fmt.Errorf("--preempt works only in the %s world: omit it in the %s world", Program, s.World)
+		return fmt.Errorf("--preempt works only with --world %s: omit it in the %s world", Program, s.World)
 	case s.TailDelay > 0 && s.PlainDelays:
 		return errors.New("--tail-delay contradicts --plain-delays: omit one of them")
 	case s.TailDelay > 0 && s.TailDelay < sim.DefaultLatency.Median:

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -70,7 +71,7 @@ var worlds = []World{{
 	accepts: implements[sim.System], supports: sim.Supports,
 	upgradable: upgradableMachines, start: (*Run).startSim,
 }, {
-	Name: Program, About: "a simulator for unmodified Go programs; the first build takes minutes", Where: "in the program world",
+	Name: Program, About: "a simulator for unmodified Go programs; the first build takes minutes", Where: "in the simulator",
 	Simulated: true, Compiled: true, Duration: 10 * time.Second,
 	// A run costs seconds of CPU time, and servers need a second or two to elect a leader.
 	Campaign: CampaignDefaults{Duration: 8 * time.Second, OpTimeout: time.Second, Clients: 12, Keys: 2, Rate: 200,
@@ -227,5 +228,5 @@ func (w *World) checkSystem(system harness.System) error {
 	if others == nil {
 		return fmt.Errorf("%s (a %T) runs in no world: it must be a sim.System, a program.System or a docker.System", system.Name(), system)
 	}
-	return fmt.Errorf("%s does not run in the %s world: use --world %s", system.Name(), w.Name, others[0])
+	return fmt.Errorf("%s does not run in %s: use --world %s", system.Name(), label.World(w.Name), others[0])
 }

@@ -460,7 +460,7 @@ func lead(run *rundir.Run) []string {
 	if s := story.Expectation(run); s != "" {
 		lines = append(lines, s)
 	}
-	return lines
+	return append(lines, story.Remedies(run)...)
 }
 
 // summary returns the facts of a run that are not in its [lead].

@@ -63,7 +63,7 @@ func DrawCycle(h *history.History, t *story.Telling) *Cycle {
 		c.Boxes = append(c.Boxes, box)
 		x, y := cycleLeft+32, box.Y+box.H
 		edge := txnEdge{Class: edgeClass(e.Kind), Path: fmt.Sprintf("M%g %gv%g", x, y, cycleGap-2), X: x + 14, Y: y + cycleGap/2 + 2,
-			Kind: string(e.Kind), Evidence: textfmt.Clip(textfmt.Printable(e.Evidence), 240)}
+			Kind: story.EdgeName(e.Kind), Evidence: textfmt.Clip(textfmt.Printable(e.Evidence), 240)}
 		if i == len(edges)-1 {
 			edge.Path = fmt.Sprintf("M%g %gv32q0 10 -10 10H22q-10 0 -10 -10V40q0 -10 10 -10H%g", x, y, cycleLeft-2)
 		}

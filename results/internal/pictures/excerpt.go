@@ -29,9 +29,7 @@ type Excerpt struct {
 	LanesHeight float64
 	GapTop      float64
 	GapHeight   float64
-	HasKey      bool // Listed holds one key only
-	HasCAS      bool
-	HasElse     bool
+	HasKey      bool       // Listed holds one key only
 	Listed      []listedOp // the operations on the offending key, as a table
 	ListedMore  int
 
@@ -242,8 +240,6 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	decimals := story.DecimalsFor([]int64{0, max(1, (e.to-e.from)/500)})
 	for _, i := range shown {
 		if at, ok := y[laneOf(&h.Ops[i], clients)]; ok {
-			class := functionClass(h.Ops[i].F)
-			e.HasCAS, e.HasElse = e.HasCAS || class == "cas", e.HasElse || class == "else"
 			e.Bars = append(e.Bars, e.drawBar(h, i, s, at, involved[i], key, decimals))
 		}
 	}

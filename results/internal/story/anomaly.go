@@ -59,7 +59,7 @@ func (t *Telling) explainAnomaly() {
 		t.Steps[i].Text = TxnName(s.Op) + ": " + s.Text
 	}
 	for _, e := range t.Anomaly.Cycle {
-		t.Because = append(t.Because, fmt.Sprintf("%s → %s (%s): %s", TxnName(e.From), TxnName(e.To), e.Kind, textfmt.Printable(e.Evidence)))
+		t.Because = append(t.Because, fmt.Sprintf("%s → %s (%s): %s", TxnName(e.From), TxnName(e.To), EdgeName(e.Kind), textfmt.Printable(e.Evidence)))
 	}
 	if t.Because == nil {
 		t.Because = []string{textfmt.Printable(t.Anomaly.Evidence)}
@@ -108,4 +108,12 @@ func storyAnomaly(b *text, t Telling) {
 	if more := len(t.Because) - mostStoryEdges; more > 0 {
 		fmt.Fprintf(b, "%s… and %s back to %s\n", head, textfmt.Plural(more, "edge"), TxnName(t.Anomaly.Cycle[0].From))
 	}
+}
+
+// EdgeName returns the name of a dependency. The stored name of a client's order is that of Elle, which says "process".
+func EdgeName(kind verdict.EdgeKind) string {
+	if kind == verdict.EdgeProcess {
+		return "same client"
+	}
+	return string(kind)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -26,6 +27,19 @@ func answer(run *rundir.Run) string {
 		says += ", " + changes
 	}
 	return says + "."
+}
+
+// Remedies returns a line for each remedy of a run whose verdict is unknown.
+func Remedies(run *rundir.Run) (lines []string) {
+	if VerdictText(run) != checkers.Unknown.String() {
+		return nil
+	}
+	for _, r := range deciding(run.Verdicts) {
+		if remedy := r.Remedy(); remedy != "" && !Silent(&run.Test, &r) {
+			lines = xslices.AppendNew(lines, "Remedy: "+remedy)
+		}
+	}
+	return lines
 }
 
 // lostInShort says how many acknowledged writes were lost, if any were.

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
+	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/nemesis"
@@ -61,6 +62,9 @@ func In(run *rundir.Run, width int) string {
 	storyStacks(&b, run)
 	b.WriteString("\n")
 	b.wrap("", "  ", answer(run))
+	for _, remedy := range Remedies(run) {
+		b.wrap("", "  ", remedy)
+	}
 	if run.Path != "" {
 		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", textfmt.Printable(run.Path), rundir.PageFile)
 	}
@@ -149,7 +153,7 @@ func onlyScriptFailed(run *rundir.Run) bool {
 
 // Title is what was tested, in a line.
 func Title(t *rundir.Test) string {
-	what := quorum.Sizes{N: t.N, R: t.R, W: t.W}.Label(cmp.Or(t.Setting, t.System, t.Name))
+	what := quorum.Sizes{N: t.N, R: t.R, W: t.W}.Label(cmp.Or(label.Setting(t.Subject, t.Setting), t.System, t.Name))
 	if t.World == "" { // a history from elsewhere
 		return what
 	}
@@ -157,7 +161,7 @@ func Title(t *rundir.Test) string {
 	if len(t.Script) > 0 {
 		under = "a script with " + under
 	}
-	return fmt.Sprintf("%s under %s (%s, seed %d)", what, under, t.World, t.Seed)
+	return fmt.Sprintf("%s under %s (%s, seed %d)", what, under, label.WorldTag(t.World), t.Seed)
 }
 
 // FaultSummary returns the fault list of a run. For a shrunk run or a long list, it names the kinds that were scheduled.

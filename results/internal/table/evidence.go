@@ -33,5 +33,5 @@ func (m *Matrix) evidence() report.Table {
 	if m.Ledger == nil {
 		return report.Table{}
 	}
-	return report.Table{Caption: ledger.Legend, Rows: m.Ledger.Grid(), Names: 1}
+	return m.Ledger.Grid("")
 }

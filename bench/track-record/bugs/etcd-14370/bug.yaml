@@ -11,7 +11,7 @@ fixed: v3.5.5
 claim: no-lost-write
 evidence:
   report:
-    - 'Lost write: process \d+ wrote \d+'
+    - 'Lost write: \w+ \d+ wrote \d+'
     - 'Lost to power faults: .*bytes of "/data/member/wal/[0-9a-f-]+\.wal" on node 0'
 reason: >-
   The only fault removes bytes of the WAL that were not synced, and a write that the single node had acknowledged is missing afterwards.

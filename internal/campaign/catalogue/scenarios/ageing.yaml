@@ -3,6 +3,7 @@
 
 - &aged-cluster
   name: aged-cluster
+  situation: outages of an old cluster with much data
   doc: One cluster lives through many flushes, long outages, disk errors and every action, and holds thousands of keys.
   exposes: everything
   worlds: [program, real-time]
@@ -37,5 +38,6 @@
 
 - <<: *aged-cluster
   name: aged-without-redundancy
+  situation: outages of an old cluster with small quorums
   doc: The same happens with the smallest quorums that the promises cover, so that no replica hides a loss.
   bare: true

@@ -1,6 +1,7 @@
 # Wrong clocks and timers.
 
 - name: skew-during-outage
+  situation: wrong clocks while a node is away
   doc: Clocks are wrong while a node is away, so the writes that it misses have misleading timestamps.
   exposes: everything
   early: true
@@ -19,6 +20,7 @@
   load: {rate: 80, keys: 20, reads: 0.3, deletes: 0.1, write-once: 0.5}
 
 - name: skewed-lease
+  situation: a wrong clock on an isolated leader
   doc: The leader's clock jumps back as it is cut off, so a lease that rests on that clock outlasts the election.
   exposes: [linearizable]
   shape: cluster
@@ -33,6 +35,7 @@
 
 # It is not optional, because no other clock fault reaches a server that reads the time only at its start.
 - name: skewed-restart
+  situation: a restart with a wrong clock
   doc: A node restarts with a wrong clock, so whatever it derives from that clock may repeat or go back.
   exposes: everything
   worlds: [program, real-time]
@@ -51,6 +54,7 @@
   load: {rate: 40, keys: 6, reads: 0.4}
 
 - name: slow-timers
+  situation: slow timers on the leader
   doc: The leader's timers run slowly while packets are lost.
   worlds: [program]
   faults:
@@ -59,6 +63,7 @@
   optional: true
 
 - name: skewed-clocks
+  situation: clock jumps during a failover
   doc: Clocks jump while the leader is replaced.
   worlds: [real-time]
   faults:

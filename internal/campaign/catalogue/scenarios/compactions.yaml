@@ -4,6 +4,7 @@
 # So one half misses the writes, the lead crashes in that window, and the other half is down when they return.
 - &unsynced-replacement
   name: unsynced-replacement
+  situation: a power loss after a file was replaced
   doc: A node loses power when it has replaced a file. It then has the only reachable copy of some writes.
   exposes: everything
   worlds: [program, real-time]
@@ -23,6 +24,7 @@
 
 - <<: *unsynced-replacement
   name: interrupted-compaction
+  situation: a crash during a compaction
   doc: A node crashes when it has created, truncated, renamed or removed a file, and no other replica can repair it.
   sites: "*"
   weight: 4 # A later round has a run for only one site in each turn.
@@ -38,6 +40,7 @@
 
 - <<: *unsynced-replacement
   name: interrupted-recovery
+  situation: a crash while a recovery rewrites files
   doc: A node crashes again while it rewrites its files after a crash, and no other replica can repair it.
   sites: "*"
   during: recovery
@@ -65,6 +68,7 @@
 
 - <<: *unsynced-replacement
   name: interrupted-failover
+  situation: a crash of a former leader as it catches up
   doc: A former leader crashes while it learns of the election or catches up. The cluster then depends on it.
   shape: cluster
   sites: "*"
@@ -87,6 +91,7 @@
 
 - <<: *unsynced-replacement
   name: failed-compaction
+  situation: a disk error during a compaction
   doc: A compaction cannot write one of its new files. All nodes then restart.
   sites: after-create/*
   steps:
@@ -100,6 +105,7 @@
 
 - <<: *unsynced-replacement
   name: slow-compaction
+  situation: writes during a slow compaction
   doc: A compaction is so slow that many writes arrive meanwhile. All nodes restart soon after its end.
   sites: after-create/*
   steps:

@@ -1,6 +1,7 @@
 # Crashes and power losses.
 
 - name: power-outages
+  situation: repeated power losses of all nodes
   doc: All nodes lose power again and again, so that no replica can restore what another has not synced.
   exposes: everything
   early: true
@@ -12,12 +13,14 @@
   load: {rate: 40, burst: 5, keys: 20, reads: 0.2, deletes: 0.1, write-once: 0.3}
 
 - name: power-under-load
+  situation: power losses of all nodes under any load
   doc: All nodes lose power again and again, under any load.
   worlds: [program]
   steps: *outages
   repeat: 4
 
 - name: unsynced-follower
+  situation: a follower's power loss as the leader fails
   doc: The only follower with the latest writes loses power as the leader fails. The cluster goes on without the leader.
   exposes: [linearizable, no-lost-write]
   shape: cluster
@@ -32,6 +35,7 @@
   load: {rate: 20, burst: 3, keys: 20, reads: 0.2}
 
 - name: torn-writes
+  situation: a power loss in the middle of a write
   doc: Power fails in the middle of a write. The nodes then append to their logs, and have to recover again.
   exposes: everything
   steps:
@@ -42,6 +46,7 @@
 
 # A short record seldom spans two sectors, so one outage of all nodes tears a write on only one of them.
 - name: torn-replicas
+  situation: a torn write on the only reachable copy
   doc: A node appends to a torn write and restarts again. It then has the only reachable copy of some writes.
   exposes: everything
   shape: cluster
@@ -60,6 +65,7 @@
   load: {rate: 50, burst: 4, keys: 100, reads: 0.1}
 
 - name: slow-syncs
+  situation: a power loss during a slow sync
   doc: Syncs are slower than messages, so clients can see a write before any disk has it. Then power fails.
   exposes: [linearizable, no-lost-write]
   optional: true
@@ -72,6 +78,7 @@
   load: {rate: 40, burst: 4, keys: 4, clients: 24, reads: 0.8}
 
 - name: rare-sites
+  situation: crashes at rare file operations
   doc: Nodes crash at the file operations that they perform least often, including those of the elections that follow.
   exposes: [no-lost-write, recovers]
   worlds: [program, real-time]
@@ -83,6 +90,7 @@
   load: {rate: 80, keys: 20, reads: 0.1}
 
 - name: crash-loops
+  situation: crashes in quick succession
   doc: Nodes crash again while they recover from a crash.
   exposes: everything
   optional: true
@@ -94,6 +102,7 @@
   load: {rate: 60, keys: 20, reads: 0.3, deletes: 0.1}
 
 - name: lost-renames
+  situation: a power loss that undoes new file names
   doc: Power fails just after files were created or replaced, as in a compaction.
   exposes: everything
   worlds: [program, real-time]
@@ -104,6 +113,7 @@
   load: {rate: 100, keys: 20, reads: 0.1}
 
 - name: single-node
+  situation: power losses in a cluster of one node
   doc: A cluster of one node, which no replica can repair, loses power repeatedly.
   worlds: [program]
   faults:
@@ -118,6 +128,7 @@
 
 - name: rare-sites-under-faults
   formerly: rare-sites
+  situation: crashes at rare steps during other faults
   doc: Nodes crash at the file operations and failpoints that they pass least often, during actions and partitions.
   worlds: [program]
   faults:
@@ -126,6 +137,7 @@
   optional: true
 
 - name: large-value
+  situation: a restart after a very large value
   doc: A single node accepts a value near the declared limit, and then restarts.
   worlds: [program]
   faults:
@@ -136,6 +148,7 @@
   weight: 7
 
 - name: repeated-kills
+  situation: repeated crashes of some or all nodes
   doc: Nodes are killed again and again.
   worlds: [program]
   faults:
@@ -144,6 +157,7 @@
   optional: true
 
 - name: power-during-recovery
+  situation: a power loss during a recovery
   doc: Nodes crash again while they recover from a crash.
   worlds: [program]
   faults:
@@ -152,6 +166,7 @@
   optional: true
 
 - name: early-acknowledgement
+  situation: frequent power losses with slow disks
   doc: Power fails often while syncs are slower than messages.
   worlds: [sim]
   faults:
@@ -162,6 +177,7 @@
   weight: 3
 
 - name: unsynced-commits
+  situation: the loss of all unsynced data on the only node
   doc: The only node repeatedly loses all that it has not synced. Most keys are then read before they are overwritten.
   worlds: [real-time]
   shape: single-node
@@ -171,6 +187,7 @@
   weight: 6
 
 - name: interrupted-commits
+  situation: a power loss of the only node during writes
   doc: The only node repeatedly loses power with writes in flight, and keeps a part of them.
   worlds: [real-time]
   shape: single-node
@@ -180,6 +197,7 @@
   weight: 4
 
 - name: stopped-node
+  situation: crashes and pauses of the only node
   doc: The only node crashes and freezes.
   worlds: [real-time]
   shape: single-node
@@ -189,6 +207,7 @@
   load: {duration: 10s}
 
 - name: total-outage
+  situation: an outage of all nodes during writes
   doc: All nodes lose power or crash at once, with writes in flight.
   worlds: [real-time]
   shape: cluster
@@ -198,6 +217,7 @@
   weight: 3
 
 - name: repeated-crashes
+  situation: restarts before the other nodes react
   doc: Single nodes crash, and restart before the others react.
   worlds: [real-time]
   faults:
@@ -206,6 +226,7 @@
   optional: true
 
 - name: long-quiet
+  situation: a long idle period after a fault
   doc: After one fault the cluster is left almost idle, until timers of a minute expire.
   worlds: [program]
   faults:

@@ -1,6 +1,7 @@
 # Disks that fail, hang or lose data.
 
 - name: failed-writes
+  situation: a restart after failed disk writes
   doc: The disks reject writes, and the nodes then restart without what they held only in memory.
   exposes: everything
   steps:
@@ -23,6 +24,7 @@
   load: {rate: 60, keys: 20, reads: 0.2}
 
 - name: failing-leader
+  situation: disk errors on the leader
   doc: The leader's disk rejects a few writes, and the leader stays up if it can.
   exposes: everything
   shape: cluster
@@ -38,6 +40,7 @@
   load: {rate: 20, burst: 3, keys: 20, reads: 0.2}
 
 - name: failed-syncs
+  situation: reads of data whose sync has failed
   doc: A sync fails, and clients then read what only the page cache has. Power fails before another write saves that page.
   exposes: [linearizable]
   worlds: [program, real-time]
@@ -54,6 +57,7 @@
   load: {rate: 40, keys: 2, reads: 0.7}
 
 - name: deposed-while-syncing
+  situation: a failover while the leader waits for its disk
   doc: The leader is replaced while it waits for its disk, so its successor overwrites entries that are not yet stable.
   exposes: everything
   shape: cluster
@@ -73,6 +77,7 @@
   load: {rate: 20, burst: 3, keys: 6, clients: 48, reads: 0.4}
 
 - name: hung-writes
+  situation: reads while every disk hangs
   doc: Clients keep reading while every write waits for its disk. Power then fails.
   exposes: [linearizable]
   worlds: [program, real-time]
@@ -90,6 +95,7 @@
 
 - name: stalled-disk
   formerly: stalled-node
+  situation: a lasting failure of the leader's disk
   doc: The leader's disk hangs or fails for good, and the others must serve.
   worlds: [program]
   faults:
@@ -99,6 +105,7 @@
   weight: 2
 
 - name: failed-sync
+  situation: a power loss after a failed sync
   doc: Syncs fail on a node, which then loses power.
   worlds: [program]
   steps:
@@ -113,6 +120,7 @@
   optional: true
 
 - name: hung-disk
+  situation: a long stall of the leader's disk
   doc: The leader's disk stops responding for several election timeouts.
   worlds: [program]
   faults:
@@ -121,6 +129,7 @@
   optional: true
 
 - name: damaged-checkpoint
+  situation: damaged files after a clean restart
   doc: After a clean restart, one class of files is damaged on one node, which then crashes.
   worlds: [program]
   faults:
@@ -134,6 +143,7 @@
   weight: 6
 
 - name: damaged-files
+  situation: damaged files on a minority
   doc: Once timers of a minute have run, one class of files is damaged on a minority, which then restarts.
   worlds: [program]
   faults:
@@ -145,6 +155,7 @@
   optional: true
 
 - name: damaged-quorum
+  situation: damage to the only copies in a quorum
   doc: Bits flip in the only copies that a quorum has.
   worlds: [sim]
   faults:
@@ -154,6 +165,7 @@
   weight: 3
 
 - name: writes-during-repair
+  situation: writes during the repair of damaged records
   doc: Clients write to records that are being repaired.
   worlds: [sim]
   faults:
@@ -163,6 +175,7 @@
   weight: 3
 
 - name: failing-disks
+  situation: a power loss after temporary disk errors
   doc: Disks fail and work again, and a power loss then drops what failed syncs left in the page cache.
   worlds: [sim]
   faults:

@@ -1,6 +1,7 @@
 # Failovers and elections.
 
 - name: deposed-leader
+  situation: reads from a leader that was replaced
   doc: The leader is cut off until the others serve, and its clients keep reading.
   exposes: everything
   shape: cluster
@@ -17,6 +18,7 @@
       load: {rate: 30, keys: 4, clients: 24, reads: 0.6}
 
 - name: paused-leader
+  situation: a leader that resumes after a long pause
   doc: The leader stops until the others serve. It resumes with an old lease, and with old replies in its buffers.
   exposes: everything
   shape: cluster
@@ -30,6 +32,7 @@
   load: {rate: 60, keys: 3, clients: 96, reads: 0.6}
 
 - name: stranded-writes
+  situation: a former leader with unreplicated writes
   doc: The leader alone has many writes, and the others then accept a few. Each side meets the third node in turn.
   exposes: everything
   shape: cluster
@@ -53,6 +56,7 @@
   load: {rate: 4, burst: 50, keys: 20, clients: 48, reads: 0.2}
 
 - name: handover
+  situation: a failover in which one node has the last writes
   doc: One half misses some writes, and returns as the others fail. Only one node can then hand those writes over.
   exposes: everything
   shape: cluster
@@ -71,6 +75,7 @@
   load: {rate: 30, burst: 5, keys: 4, clients: 24, reads: 0.5, deletes: 0.1}
 
 - name: rejoining-leader
+  situation: the return of an isolated leader
   doc: A leader accepts writes that nobody else gets. It rejoins its successor, and is then restarted.
   exposes: everything
   shape: cluster
@@ -91,6 +96,7 @@
   load: {rate: 20, burst: 3, keys: 20, clients: 24, reads: 0.2}
 
 - name: deaf-leader
+  situation: a leader that sends but cannot receive
   doc: The others hear the leader, and it hears nothing. They are a majority, and have to serve without it.
   exposes: [progresses]
   shape: cluster
@@ -102,6 +108,7 @@
   load: {rate: 20, keys: 2}
 
 - name: absent-leader
+  situation: a lasting outage of the leader
   doc: The leader stays away in each of the other ways, and no healthy node may stall.
   exposes: [progresses]
   shape: cluster
@@ -124,6 +131,7 @@
   load: {rate: 20, keys: 2}
 
 - name: interrupted-election
+  situation: a voter's restart during an election
   doc: A node votes for a new leader, and restarts before it has that leader's entries. The old leader then returns.
   exposes: everything
   shape: cluster
@@ -148,6 +156,7 @@
   load: {rate: 20, burst: 3, keys: 12, reads: 0.2}
 
 - name: overflowed-successor
+  situation: a failover to a node that has lost messages
   doc: A paused node loses the messages that exceed its backlog, and then has to take over.
   exposes: [linearizable, no-lost-write]
   shape: cluster
@@ -162,6 +171,7 @@
   load: {rate: 100, keys: 50, clients: 24, reads: 0.2, backlog: 16}
 
 - name: contested-elections
+  situation: elections with several candidates
   doc: All nodes restart on slow links, so that several are candidates at once, and votes arrive in later terms.
   exposes: everything
   shape: cluster
@@ -179,6 +189,7 @@
   load: {rate: 20, keys: 4, clients: 36, reads: 0.4}
 
 - name: unacknowledged-leader
+  situation: a failover after lost acknowledgements
   doc: The leader's writes arrive, and the replies do not. Its successor has them, and gets the repeated requests too.
   exposes: [linearizable, no-lost-write]
   shape: cluster
@@ -193,6 +204,7 @@
   load: {rate: 60, keys: 3, clients: 48, reads: 0.6}
 
 - name: failover-after-catch-up
+  situation: a failover after followers have caught up
   doc: The followers fall far behind in turn, and catch up. They then have to replace the leader.
   exposes: [progresses]
   shape: cluster
@@ -214,6 +226,7 @@
   load: {rate: 20, burst: 15, keys: 20, reads: 0.2}
 
 - name: divergent-majority
+  situation: a majority whose logs have diverged
   doc: A former leader with many stranded writes, and a node with a few newer ones, have to serve without the third.
   exposes: [progresses]
   shape: cluster
@@ -238,6 +251,7 @@
   load: {rate: 12, burst: 20, keys: 20, clients: 48, reads: 0.2}
 
 - name: stale-leader
+  situation: a leader that outlasts its term
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
   worlds: [program]
   steps:
@@ -259,6 +273,7 @@
   weight: 7
 
 - name: isolated-leader
+  situation: a leader's isolation during a burst of writes
   doc: The leader is cut off again and again, each time during a burst of writes.
   worlds: [program, real-time]
   faults:
@@ -279,6 +294,7 @@
       weight: 3
 
 - name: stopped-leader
+  situation: the return of a crashed or paused leader
   doc: The leader crashes or freezes until another node takes over, and then returns.
   worlds: [real-time]
   shape: cluster
@@ -288,6 +304,7 @@
   weight: 2
 
 - name: lagging-replicas
+  situation: a leader's crash while replication lags
   doc: The leader crashes while its messages are delayed.
   worlds: [real-time]
   shape: cluster

@@ -1,6 +1,7 @@
 # Loads that expose bugs under ordinary faults.
 
 - name: hot-key
+  situation: dense reads and writes of one key
   doc: The load on one key is so dense that reads overlap a write which has reached only some replicas.
   exposes: [linearizable]
   worlds: [program, real-time]
@@ -12,6 +13,7 @@
       load: {duration: 4s, rate: 600, keys: 1, clients: 24, reads: 0.8}
 
 - name: moving-clients
+  situation: clients that keep changing nodes
   doc: Clients keep changing nodes, so a stalled node gets its share of the requests.
   exposes: [available]
   optional: true
@@ -19,12 +21,14 @@
   needs: [move-every]
 
 - name: contention
+  situation: many concurrent writes of one key
   doc: Many clients write one key at once.
   exposes: [available]
   worlds: [sim]
   load: {keys: 1, clients: 48, reads: 0.02, rate: 500}
 
 - name: steady-load
+  situation: a high load with occasional delays
   doc: The load is high, and only the network or the server's own code is slow at times.
   worlds: [program]
   faults:
@@ -34,6 +38,7 @@
   optional: true
 
 - name: starved-node
+  situation: contention during a lasting fault
   doc: Nodes race for one key while a fault stays in place.
   worlds: [sim]
   faults:
@@ -43,6 +48,7 @@
   weight: 3
 
 - name: hot-deletes
+  situation: deletes that race with writes
   doc: Deletes and writes of one key follow each other within a round trip.
   exposes: [linearizable]
   worlds: [program, real-time]
@@ -56,6 +62,7 @@
 # The following send their values through a catch-up, a compaction and a restart.
 - &unusual-values
   name: unusual-values
+  situation: empty or binary values
   doc: Values are empty, binary or have control characters, as far as the store returns those intact without faults.
   exposes: everything
   worlds: [program, real-time]
@@ -74,6 +81,7 @@
 
 - <<: *unusual-values
   name: large-values
+  situation: very large values while a node is away
   doc: Values approach the declared limit while a node is away, and it then has to catch up.
   steps:
     - inject kill:part=right or partition:one:part=right or none
@@ -87,6 +95,7 @@
 
 - <<: *unusual-values
   name: extreme-options
+  situation: extreme values of the server's options
   doc: The limits of the server are at their lowest or their highest, and its other options take each of their values.
   load: {rate: 40, keys: 30, reads: 0.2, deletes: 0.15}
   needs: []

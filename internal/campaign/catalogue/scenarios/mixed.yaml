@@ -3,6 +3,7 @@
 # The other scenarios without exposes take the values of the flags that they do not set from here. They are timed for the
 # first duration and rate, so they draw neither. A size with a plus sign is added to that of the subject's cluster.
 - name: random
+  situation: a few random faults
   doc: A few random faults, for the bugs that a denser run would hide.
   random: true
   optional: true
@@ -57,6 +58,7 @@
       weight: 24
 
 - name: random-walk
+  situation: a random sequence of faults
   doc: Random faults move through the cluster, each as soon as it has reacted to the previous one.
   exposes: everything
   shape: cluster
@@ -68,6 +70,7 @@
     real-time: {walks: 1}
 
 - name: combined
+  situation: several kinds of fault at once
   doc: Operator actions and faults of the network, the processes, the disks and the clocks meet in every combination.
   shape: cluster
   tracks:
@@ -110,6 +113,7 @@
       weight: 8
 
 - name: combined-on-one-node
+  situation: several kinds of fault at once on one node
   doc: Operator actions and faults meet on a cluster of one node, which no replica can repair, under a high load.
   worlds: [program]
   tracks:

@@ -1,6 +1,7 @@
 # Slow, lossy and split networks.
 
 - name: slow-quorums
+  situation: reads of a partly replicated write
   doc: Every link has its own delays, so many clients read a key while a write has reached only some replicas.
   exposes: [linearizable]
   shape: cluster
@@ -11,6 +12,7 @@
   load: {rate: 200, keys: 1, clients: 24, reads: 0.9}
 
 - name: repeated-requests
+  situation: requests that a node repeats after late replies
   doc: One node's replies are so late that it repeats its requests, across a compaction. All nodes then restart.
   exposes: [linearizable, no-lost-write, converges]
   shape: cluster
@@ -26,6 +28,7 @@
   load: {rate: 200, keys: 60, clients: 72, reads: 0.1}
 
 - name: late-replies
+  situation: replies that arrive after a retry or a restart
   doc: Replies arrive after requests were sent again, and after their senders have restarted.
   exposes: [linearizable, no-lost-write]
   shape: cluster
@@ -40,6 +43,7 @@
   load: {rate: 120, keys: 5, clients: 24, cold-keys: true, reads: 0.7}
 
 - name: stalled-node
+  situation: a node so slow that its requests time out
   doc: One node and its disk are so slow that requests time out, and their replies arrive afterwards.
   exposes: [linearizable, no-lost-write, recovers]
   shape: cluster
@@ -51,6 +55,7 @@
   load: {rate: 120, keys: 10, clients: 9, reads: 0.7, cold-keys: true}
 
 - name: no-quorum
+  situation: a period without any quorum
   doc: No node reaches another, so hundreds of requests fail. Whatever they held must be released.
   exposes: everything
   shape: cluster
@@ -61,6 +66,7 @@
   load: {rate: 120, keys: 10, clients: 24, reads: 0.3, deletes: 0.1}
 
 - name: flapping-links
+  situation: partitions that change every second
   doc: The network splits in another way every second, so that repairs are interrupted and overlap new writes.
   exposes: everything
   shape: cluster
@@ -75,6 +81,7 @@
   load: {rate: 60, keys: 8, deletes: 0.15}
 
 - name: slow-messages
+  situation: messages that outlast a timeout
   doc: A few messages outlast a timeout, so a write stays in flight while many clients read its key.
   exposes: [linearizable]
   worlds: [sim]
@@ -82,6 +89,7 @@
   needs: [tail-delay]
 
 - name: lost-replies
+  situation: lost replies to applied writes
   doc: Writes are applied, and their replies are lost. A client that retries them applies them twice.
   exposes: [linearizable]
   worlds: [program, real-time]
@@ -94,6 +102,7 @@
 
 - name: broken-connections
   formerly: lost-replies
+  situation: connections that break during requests
   doc: Connections break, so that clients and nodes retry requests that may have succeeded.
   worlds: [real-time]
   faults:
@@ -101,6 +110,7 @@
   optional: true
 
 - name: disjoint-quorums
+  situation: quorums that do not intersect
   doc: Partitions change quickly, so quorums that do not intersect diverge.
   worlds: [sim]
   faults:
@@ -110,6 +120,7 @@
   weight: 3
 
 - name: unreliable-replies
+  situation: duplicated or missing replies
   doc: Replies arrive twice, late or never.
   worlds: [sim]
   faults:
@@ -119,6 +130,7 @@
   weight: 3
 
 - name: abandoned-requests
+  situation: many timeouts on one key
   doc: Many requests time out halfway on one key, which may stay blocked.
   worlds: [sim]
   faults:
@@ -127,6 +139,7 @@
   weight: 3
 
 - name: replies-after-restart
+  situation: replies to a node that has restarted
   doc: Replies outlive the process that sent the request.
   worlds: [sim]
   faults:
@@ -136,6 +149,7 @@
   weight: 3
 
 - name: changes-on-failed-changes
+  situation: a compare-and-set that expects a failed write
   doc: Compare-and-sets expect values that never take effect. Fast timers make the proposers overtake each other.
   worlds: [sim]
   faults:
@@ -146,6 +160,7 @@
   weight: 20
 
 - name: changes-on-unknown-changes
+  situation: a compare-and-set that expects a timed-out write
   doc: Compare-and-sets expect values whose writes have timed out.
   worlds: [sim]
   faults:
@@ -155,6 +170,7 @@
   weight: 6
 
 - name: split-network
+  situation: partitions that last as long as a failover
   doc: The network splits in changing ways, for about as long as a failover takes.
   worlds: [real-time]
   shape: cluster

@@ -1,6 +1,7 @@
 # Operator actions and changes of the members.
 
 - name: busy-node
+  situation: actions on a single node under a high load
   doc: A cluster of one node is under high load, and operator actions run.
   worlds: [program]
   faults:
@@ -11,6 +12,7 @@
   weight: 14
 
 - name: action-on-faulty-node
+  situation: an action that involves a faulty node
   doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
   worlds: [program]
   faults:
@@ -25,6 +27,7 @@
   weight: 7
 
 - name: crash-after-action
+  situation: a crash around an action while a node lags
   doc: Nodes crash during and just after operator actions, while one of them lags.
   worlds: [program]
   faults:
@@ -35,6 +38,7 @@
   weight: 7
 
 - name: outage-after-action
+  situation: a power loss of all nodes after an action
   doc: All nodes lose power after operator actions, so that none can restore what another has left unsynced.
   worlds: [program]
   faults:
@@ -45,6 +49,7 @@
   early: true
 
 - name: maintenance
+  situation: actions during other faults
   doc: Operator actions, such as compactions, run during the load and other faults.
   worlds: [program, real-time]
   faults:
@@ -60,6 +65,7 @@
       load: {duration: 20s}
 
 - name: membership
+  situation: membership changes during other faults
   doc: The members change during other faults.
   worlds: [program, real-time]
   faults:
@@ -74,6 +80,7 @@
       optional: true
 
 - name: lost-only-copy
+  situation: the loss of a node with the only copy of a write
   doc: A node is lost while all nodes are isolated, with the only copy of some writes.
   exposes: [linearizable, no-lost-write]
   optional: true
@@ -92,6 +99,7 @@
       load: {duration: 400ms, max-ops: 1800, rate: 30000, clients: 144, keys: 200, reads: 0.1, tail-delay: 0.6ms}
 
 - name: records-left-behind
+  situation: a membership change while a node is unreachable
   doc: The members change while a node is unreachable.
   worlds: [sim]
   faults:
@@ -101,6 +109,7 @@
   weight: 3
 
 - name: large-handover
+  situation: the replacement of a node with much data
   doc: A node is replaced while it has more records than are moved at a time.
   worlds: [sim]
   faults:
@@ -111,6 +120,7 @@
   weight: 3
 
 - name: requests-across-handover
+  situation: requests that outlast a membership change
   doc: Requests outlast a change of the members.
   worlds: [sim]
   faults:
@@ -121,6 +131,7 @@
   weight: 3
 
 - name: restart-after-join
+  situation: restarts after a membership change
   doc: Nodes restart after the members have changed.
   worlds: [sim]
   faults:
@@ -134,6 +145,7 @@
 
 - &each-action
   name: each-action
+  situation: repeated actions before a crash
   doc: Each operator action runs several times in the same processes, and finally before a crash of all nodes.
   exposes: everything
   worlds: [program, real-time]
@@ -150,10 +162,12 @@
 
 - <<: *each-action
   name: actions-without-redundancy
+  situation: repeated actions with small quorums
   doc: The same happens with the smallest quorums that the promises cover, so that no replica hides a loss.
   bare: true
 
 - name: interrupted-actions
+  situation: a crash during an action
   doc: The nodes crash during each operator action. The operator repeats it, and a node is then cut off.
   exposes: everything
   worlds: [program, real-time]
@@ -177,6 +191,7 @@
 
 # As in compactions.yaml, the node that crashes has the only reachable copy of some writes.
 - name: crash-within-action
+  situation: a crash while an action changes files
   doc: A node crashes when an action has created, truncated, renamed or removed a file.
   exposes: everything
   worlds: [program, real-time]
@@ -204,6 +219,7 @@
   load: {rate: 20, burst: 4, keys: 40, reads: 0.1}
 
 - name: unsynced-action
+  situation: a power loss after an action has replaced a file
   doc: A node loses power when an action has replaced a file.
   exposes: everything
   worlds: [program, real-time]
@@ -232,6 +248,7 @@
 
 - &changing-members
   name: changing-members
+  situation: membership changes without other faults
   doc: A node joins, one leaves and one is replaced, without other faults.
   exposes: everything
   extra-nodes: true # No node can leave a cluster of N.
@@ -244,6 +261,7 @@
 
 - <<: *changing-members
   name: interrupted-changes
+  situation: a partition during a membership change
   doc: Nodes are cut off while the members change.
   faults:
     - [join@0s-2s]
@@ -253,6 +271,7 @@
 
 - <<: *changing-members
   name: crash-after-changes
+  situation: a crash of all nodes after a membership change
   doc: All nodes crash after each change of the members.
   faults:
     - [join@0s-1s]
@@ -263,6 +282,7 @@
     - [power:all@9s-9.2s, kill:all@9s-9.2s]
 
 - name: graceful-stops
+  situation: a crash after a graceful restart
   doc: The nodes are stopped gracefully, first in turn and then together, and crash after their restart.
   exposes: everything
   worlds: [program, real-time]
@@ -283,6 +303,7 @@
   load: {rate: 40, keys: 30, reads: 0.3, deletes: 0.1}
 
 - name: interrupted-stops
+  situation: a crash during a graceful stop
   doc: The nodes are killed in the middle of a graceful stop, at about its first sync and a few syncs later.
   exposes: everything
   worlds: [program, real-time]

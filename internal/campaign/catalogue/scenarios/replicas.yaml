@@ -2,6 +2,7 @@
 # Those with 100 keys read keys long after they were written: with few keys, the next write soon hides a lost one.
 
 - name: lagging-replica
+  situation: a replica that misses many writes
   doc: One node misses many writes and deletes, and its own clients cannot reach a quorum.
   exposes: everything
   shape: cluster
@@ -15,6 +16,7 @@
   load: {rate: 80, keys: 100, reads: 0.2, deletes: 0.25, backlog: 16}
 
 - name: changing-quorums
+  situation: the isolation of each node in turn
   doc: Each node is cut off in turn, so every quorum includes a replica that has just missed some writes.
   exposes: everything
   shape: cluster
@@ -34,6 +36,7 @@
   load: {rate: 80, keys: 5, cold-keys: true, deletes: 0.1}
 
 - name: long-outage
+  situation: a long outage of one node
   doc: One node is away until failure detectors, hints and retries have given up on it.
   exposes: everything
   shape: cluster
@@ -53,6 +56,7 @@
       needs: []
 
 - name: restarts-during-outage
+  situation: restarts while another node is down
   doc: While one node is down, the others restart and forget what they kept in memory for it. It returns with old data.
   exposes: everything
   shape: cluster
@@ -70,6 +74,7 @@
   load: {rate: 50, burst: 3, keys: 30, reads: 0.2, deletes: 0.25}
 
 - name: abandoned-writes
+  situation: failed writes that have reached one replica
   doc: Writes fail after they have reached one replica. The others return, and clients read while that replica is slow.
   exposes: [linearizable]
   shape: cluster
@@ -87,6 +92,7 @@
     program: {repeat: 5} # It has fewer rounds.
 
 - name: missed-writes
+  situation: a missed write that is never overwritten
   doc: Keys are written so rarely that no later write hides one that a replica has missed.
   exposes: [linearizable, no-lost-write, converges]
   optional: true
@@ -94,6 +100,7 @@
 
 - name: restarts-during-partition
   formerly: restarts-during-outage
+  situation: restarts while another node is isolated
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
   worlds: [program]
   steps:
@@ -109,6 +116,7 @@
   weight: 9
 
 - name: crash-during-catch-up
+  situation: a crash while a node catches up
   doc: A node that has fallen behind crashes while it catches up.
   worlds: [program, real-time]
   steps:
@@ -133,6 +141,7 @@
       weight: 1
 
 - name: forgetful-majority
+  situation: a majority of nodes that lack recent writes
   doc: A node that lost power forms a majority with one that has fallen behind.
   worlds: [program]
   steps:
@@ -151,6 +160,7 @@
 
 - name: snapshot-after-outage
   formerly: long-outage
+  situation: a node that needs a snapshot to catch up
   doc: One node misses enough writes to need a snapshot.
   worlds: [program]
   steps:
@@ -164,6 +174,7 @@
   optional: true
 
 - name: resurrected-deletes
+  situation: missed deletes while tombstones are collected
   doc: A node misses deletions, or old messages return, while tombstones are collected.
   worlds: [sim]
   faults:
@@ -173,6 +184,7 @@
   weight: 3
 
 - name: racing-repairs
+  situation: background repairs that race with requests
   doc: Background repairs race with requests.
   worlds: [sim]
   faults:

@@ -71,7 +71,7 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 func ClientsSetting() (*subject.Setting, error) {
 	text, ok := os.LookupEnv(clientsEnv)
 	if !ok {
-		return nil, errors.New("this program runs the clients of a subject file in the program world; " +
+		return nil, errors.New("this program runs the clients of a subject file in the simulator; " +
 			"assay run -f starts it")
 	}
 	var view clientsView

@@ -7,7 +7,6 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 const style = `
@@ -37,9 +36,13 @@ func (h *Hunt) HTML(w io.Writer) error {
 	method := append(report.Paragraphs(h.Method...),
 		report.Titled(h.Uncounted.Title, report.List{Items: report.Items(h.Uncounted.Items...)}),
 		report.Command{Label: "Hunt again", Line: h.Command})
+	title := h.Title
+	if h.Setting != h.Subject {
+		title = h.Subject + ": " + title
+	}
 	r := report.Report{
-		Verdict: report.Verdict(h.Verdict), Title: "Hunt of " + h.Subject + ": " + h.Title, Style: style,
-		Lead:   slices.Concat(lead, h.omissions(), report.Paragraphs(h.Bound), report.Paragraphs(h.Remarks...)),
+		Verdict: report.Verdict(h.Verdict), Title: "Hunt of " + title, Style: style,
+		Lead:   slices.Concat(lead, h.remedies(), h.omissions(), report.Paragraphs(h.Bound), report.Paragraphs(h.Remarks...)),
 		Body:   []report.Block{h.failures(), h.unreached(), h.covered(), report.Titled("How it ran", method...)},
 		Footer: []report.Block{report.Embedded{HTML: footer, Data: h.Build}},
 	}
@@ -98,7 +101,7 @@ func (h *Hunt) covered() report.Section {
 	}
 	b.say(h.ClaimNotes...)
 	if h.Ledger != nil {
-		b.add(report.Titled("Claims by faults", report.Table{Caption: ledger.Legend, Rows: h.Ledger.Grid(), Names: 1}))
+		b.add(report.Titled("Claims by faults", h.Ledger.Grid("")))
 	}
 	b.say(h.Reached...)
 	b.add(report.Embedded{HTML: bars, Data: []Counts{h.Faults, h.Scenarios}})

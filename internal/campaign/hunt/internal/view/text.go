@@ -1,10 +1,10 @@
 package view
 
 import (
-	"strings"
-
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 // mostListed is how many items of a gap a sentence names.
@@ -33,7 +33,7 @@ func (h *Hunt) Summary(width int) string {
 	}
 	p.say(h.Bound)
 	if h.Untested != nil {
-		p.say("Not tested: " + strings.Join(h.Untested, "; ") + ".")
+		p.say("Not tested: " + ledger.Largest(h.Untested, 200) + ".")
 	}
 	return h.end(p, width)
 }
@@ -75,6 +75,10 @@ func (h *Hunt) omissions() (p blocks) {
 	return p
 }
 
+func (h *Hunt) remedies() blocks {
+	return xslices.Map(h.Remedies, func(text string) report.Block { return report.Paragraph{Label: "Remedy", Text: text} })
+}
+
 // end adds the verdict, and returns the text.
 func (h *Hunt) end(p blocks, width int) string {
 	if h.Causes == nil && h.Doubts == nil {
@@ -83,6 +87,7 @@ func (h *Hunt) end(p blocks, width int) string {
 	for _, d := range h.Doubts {
 		p.say("UNKNOWN: " + d + ".")
 	}
+	p.add(h.remedies()...)
 	for _, c := range h.Causes {
 		for i, f := range c.Failures {
 			if i == 0 {

@@ -11,12 +11,15 @@ import (
 type Hunt struct {
 	Verdict string // "held", "broken", "unknown" or "failed"
 	Subject string
+	Setting string // it equals Subject if the setting has no name
 	Title   string // the setting, the world and the seed
 	Size    string // the numbers of runs and operations
 	// Answer explains the verdict. For a hunt that held, it says what held: "all 6 claims".
 	Answer string
 	// Doubts are the reasons why the hunt is incomplete, without a full stop.
 	Doubts []string
+	// Remedies are sentences on how to resolve them.
+	Remedies []string
 	// Omissions are what the verdict does not cover, without a full stop.
 	Omissions []string
 	// Untested names them without their reasons, the largest first.
