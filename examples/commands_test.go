@@ -110,6 +110,6 @@ func TestEveryCommandOverASimulatedStore(t *testing.T) {
 	require.Contains(t, table, "linearizable, no-stale-read: failover under partition, power, pause, all: ")
 	require.Regexp(t, `linearizable: ✗! under partition, power, pause \(failover\)`, table, "without clocks, which do not apply")
 	night := p.call(t, results.ExitBroken, "nightly -q --budget 10s --date 2026-12-17")
-	require.Contains(t, night, "Nightly run of 2026-12-17: broken")
+	require.Regexp(t, `Nightly run of \S+ on 2026-12-17: broken`, night)
 	require.Contains(t, p.serve(t), "failover")
 }

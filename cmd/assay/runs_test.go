@@ -93,6 +93,13 @@ func TestRunsThatHoldOrTestTooLittle(t *testing.T) {
 	require.Len(t, savedRuns(t, dir), 2)
 }
 
+func TestASingleRunAcceptsOneJob(t *testing.T) {
+	t.Parallel()
+	stdout, stderr, code := assay(t, t.TempDir(), strings.Fields("run --jobs 1 --seed 1 --duration 1s --rate 5")...)
+	require.Equal(t, results.ExitUnknown, code, stderr)
+	require.Contains(t, stdout, "\nRemedy: ")
+}
+
 func TestRunsRejectsBadFlags(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{

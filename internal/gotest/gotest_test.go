@@ -49,7 +49,7 @@ func TestPlanted(t *testing.T) {
 func TestOmissionsArePrintedWithoutVerbose(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-test.v=false", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Regexp(t, "assay: TestPlanted: held\nNot tested: .* faults; deletes; \\d+ aimed runs", out)
+	require.Regexp(t, "assay: TestPlanted: held\nNot tested: .* faults; deletes; \\d+ situations", out)
 }
 
 // planted runs TestPlanted in dir.

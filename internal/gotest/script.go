@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -137,9 +136,8 @@ func (k *scriptTest) runSeeds() {
 	}
 	if l.Status() != tally.Held && all.undecided != nil && all.undecided.Untested != "" && !k.flags.details {
 		k.undecidedReport(all.undecided) // It saves the run.
-		remedy := "Remedy: " + withTestFlags(strings.Join(l.Remedies(), " "))
 		k.Fatalf("the test could not be decided (for the whole report, add -assay.details)\n%s\nScript\n%s",
-			wrapEach([]string{all.undecided.Untested, remedy}), last.calls)
+			withTestFlags(wrapEach(append([]string{all.undecided.Untested}, l.Remedies()...))), last.calls)
 	}
 	k.requireHeld(&l, &all)
 	k.reportCut()

@@ -105,7 +105,7 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 func TestShortOmitsAimedRuns(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short", "-assay.details")
 	require.True(t, passed, out)
-	require.Regexp(t, `Not tested: the aimed runs .*, because of -short`, out)
+	require.Regexp(t, `(?s)Not tested: \d+ situations such as .*because\s+of\s+-short`, out)
 	require.Contains(t, out, "and 1 aimed run\n")
 }
 
@@ -113,7 +113,7 @@ func TestAPassIsBrief(t *testing.T) {
 	t.Setenv(exceptIs, "clock")
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.nemesis=partition,clock,kill", "-assay.runs=1")
 	require.True(t, passed, out)
-	require.Regexp(t, `held: .*\n.*\n +Runs in which.*\n( {10}.*\n){4} +Not tested: .*aimed runs.*\n.*\n.*-assay.details.*\n--- PASS`, out)
+	require.Regexp(t, `held: .*\n.*\n +Runs in which.*\n( {10}.*\n){4} +Not tested: .*situations.*\n.*\n.*-assay.details.*\n--- PASS`, out)
 	require.Contains(t, out, "Not tested: disk, join, leave, link, pause, power and replace faults;")
 	require.NotRegexp(t, `.{121}`, out)
 }

@@ -73,7 +73,8 @@ func TestSiblingsAreNotOverlooked(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, described.Warning, "cannot detect a lost sibling")
 
-	for path, warns := range map[string]bool{"all.0.v": true, "[0]": true, "v0": false, "row.10": false} {
+	for path, warns := range map[string]bool{"all.0.v": true, "[0]": true, "v0": false, "row.10": false, "kvs.0.value": false,
+		"kvs[0].value": false} {
 		for _, siblings := range []string{"", "none"} {
 			info, err := Driver{Value: path, Siblings: siblings}.Describe()
 			require.NoError(t, err)

@@ -60,3 +60,14 @@ func TestNoScenarioListsNodeNumbers(t *testing.T) {
 		require.NotRegexp(t, `:n\d`, string(text), file)
 	}
 }
+
+// A definition can inherit its keys from another, so a forgotten situation shows as a duplicate.
+func TestEachScenarioHasItsOwnShortSituation(t *testing.T) {
+	names := map[string]string{}
+	for _, d := range definitions() {
+		situation := d.Keys["situation"].Value
+		require.Regexp(t, `^[a-z][^,;.]{5,49}$`, situation, d.Name)
+		require.Empty(t, names[situation], d.Name)
+		names[situation] = d.Name
+	}
+}

@@ -228,7 +228,7 @@ func TestInterruption(t *testing.T) {
 
 func TestShortHuntNamesUnreachedAimedRuns(t *testing.T) {
 	r := run(t, small("abd", 12, 12))
-	require.Regexp(t, "the aimed runs .*no-quorum.*, for lack of time", r.Ledger().Omissions())
+	require.Regexp(t, `\d+ situations such as .*, for lack of time`, r.Ledger().Omissions())
 }
 
 type unbootable struct{ sim.System }

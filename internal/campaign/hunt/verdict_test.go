@@ -45,7 +45,7 @@ func TestWhatItTakesToBeGreen(t *testing.T) {
 	}{
 		"three quarters tested enough": {idle(4, "kill"), held(12), nil},
 		"fewer did":                    {idle(5, "kill"), held(12), []string{"5 of 17 runs undecided, and at most 1 in 4 may be; the first tested too little: nobody was served"}},
-		"a run without operations":     {[]*observation{{}}, held(9), []string{"9 runs tested enough, and a hunt needs 10"}},
+		"a run without operations":     {[]*observation{{}}, held(9), []string{"9 runs tested enough, and a hunt needs 10: allow more runs or more time"}},
 		"mostly decided":               {undecided(3), held(10), nil},
 		"too often undecided":          {undecided(4), held(10), []string{"linearizable was decided in only 10 runs: no memory"}},
 		"a fault in idle runs":         {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough to decide a claim"}},

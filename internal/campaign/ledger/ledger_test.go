@@ -152,7 +152,7 @@ func TestGrid(t *testing.T) {
 	l.Require(Obligation{scope, checkers.Linearizable, "kill"}, Required)
 	l.Require(Obligation{scope, checkers.Converges, "clock"}, Required)
 	l.Add(ending("kill", true, checkers.Held).run(0))
-	require.Equal(t, Legend+`:
+	require.Equal(t, `Runs in which each claim held under each fault (-: not promised):
   fault  linearizable  converges
   clock             -       none
   kill              1          -

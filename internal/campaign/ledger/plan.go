@@ -190,13 +190,11 @@ func (l *Ledger) omissions(selected func(Series, Count) bool) (all []Omission) {
 		if unstarted[s.Scope] && s.Topic == Runs {
 			o.Names, o.Aimed, o.Obstacle = []string{"all runs"}, false, aborted[s.Scope]
 		}
-		switch {
-		case o.Undecided && s.Step != "":
+		o.Descriptions = o.Names
+		if o.Undecided && s.Step != "" {
 			o.Descriptions = []string{s.description() + " (" + s.Step + ")"}
-		case o.Aimed, s.Topic == Fault:
+		} else if o.Aimed || s.Topic == Fault {
 			o.Descriptions = []string{s.description()}
-		default:
-			o.Descriptions = o.Names
 		}
 		if l.Interrupted {
 			o.Obstacle = cmp.Or(o.Obstacle, "of the interruption")

@@ -1,8 +1,8 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -25,27 +25,31 @@ const (
 	variantGap // of a kind of fault
 )
 
+// A gap is what one phrase is about.
+type gap struct {
+	kind  gapKind
+	world string
+}
+
+func (g gap) compare(other gap) int {
+	return cmp.Or(cmp.Compare(g.kind, other.kind), cmp.Compare(g.world, other.world))
+}
+
+type nameSet []string
+
+func (s nameSet) merge(other nameSet) nameSet { return union(s, other...) }
+
 // Untested names the [Ledger.Omissions] without their reasons, the largest first. It names worlds if there are several.
 func (l *Ledger) Untested() (phrases []string) {
-	var names [variantGap + 1]map[string][]string // by world
-	for kind := range names {
-		names[kind] = map[string][]string{}
-	}
-	add := func(kind gapKind, world, name string) { names[kind][world] = union(names[kind][world], name) }
-	addFault := func(kind gapKind, world, fault string) {
-		if strings.HasPrefix(fault, actionPrefix) {
-			add(actionGap, world, Series{Topic: Fault, Name: fault}.description())
-		} else {
-			add(kind, world, fault)
-		}
-	}
+	var names Table[gap, nameSet]
+	add := func(kind gapKind, world, name string) { names.add(gap{kind, world}, nameSet{name}) }
 	injected, unstarted := map[string][]string{}, l.unstarted()
 	for _, o := range l.obligations(Evidence.Decided) {
 		injected[o.World] = union(injected[o.World], o.Fault)
 	}
 	for _, o := range l.Unmet() {
 		if o.Fault != NoFault && !slices.Contains(injected[o.World], o.Fault) {
-			addFault(faultGap, o.World, o.Fault)
+			add(faultGap, o.World, o.Fault)
 		} else if !unstarted[o.Scope] {
 			add(promiseGap, o.World, faultText(o.Fault))
 		}
@@ -55,8 +59,10 @@ func (l *Ledger) Untested() (phrases []string) {
 		case !l.isMissing(s, c):
 		case unstarted[s.Scope]:
 			add(settingGap, s.World, label.Setting(l.Subject, s.Setting))
+		case s.Topic == Fault && strings.HasPrefix(s.Name, actionPrefix):
+			add(actionGap, s.World, s.description())
 		case s.Topic == Fault && strings.Contains(s.Name, ":"):
-			addFault(variantGap, s.World, s.Name)
+			add(variantGap, s.World, s.Name)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
 			add(faultGap, s.World, s.Name)
 		case s.Topic == Claim, s.Topic == Promise:
@@ -74,38 +80,34 @@ func (l *Ledger) Untested() (phrases []string) {
 	if len(l.Fences) > 0 {
 		phrases = append(phrases, "no-crash where a node stopped itself and was restarted")
 	}
-	for kind, byWorld := range names {
-		for _, world := range slices.Sorted(maps.Keys(byWorld)) {
-			phrase := gapKind(kind).phrase(byWorld[world])
-			if world != "" && len(l.Worlds()) > 1 {
-				phrase += " in " + label.ShortWorld(world)
-			}
-			phrases = append(phrases, phrase)
+	for _, g := range names.Keys() {
+		phrase := g.kind.phrase(names[g])
+		if g.world != "" && len(l.Worlds()) > 1 {
+			phrase += " in " + label.ShortWorld(g.world)
 		}
+		phrases = append(phrases, phrase)
 	}
 	return append(phrases, l.Omitted...)
 }
 
+// gapNouns are what a long list of names is counted in.
+var gapNouns = map[gapKind]string{
+	settingGap: "setting", logGap: "log pattern", actionGap: "action", aimedGap: "situation", variantGap: "fault variant",
+}
+
 func (k gapKind) phrase(names []string) string {
 	list := textfmt.List(names)
-	switch k {
-	case faultGap:
+	switch {
+	case k == faultGap:
 		return list + " faults"
-	case claimGap, featureGap:
+	case k == claimGap, k == featureGap:
 		return list
-	case promiseGap:
+	case k == promiseGap:
 		return "some promises under " + list
-	case actionGap:
-		return examples(names, "action", 1)
-	case aimedGap:
-		return examples(names, "situation", 1)
+	case k == actionGap, k == aimedGap, len(names) > 2:
+		return examples(names, gapNouns[k], 1)
 	}
-
-	noun := map[gapKind]string{settingGap: "setting", logGap: "log pattern", variantGap: "fault variant"}[k]
-	if len(names) > 2 {
-		return examples(names, noun, 1)
-	}
-	return textfmt.Plural(len(names), noun) + " (" + list + ")"
+	return textfmt.Plural(len(names), gapNouns[k]) + " (" + list + ")"
 }
 
 // examples counts some phrases and lists the first few. It lists all if only one would be left out.

@@ -67,8 +67,9 @@ const (
 	maskedRemedy = "Give --nemesis only the fault that the others have masked."
 )
 
-// Remedies returns what resolves the [Ledger.Doubts], as sentences. A gap names its own remedy.
-func (l *Ledger) Remedies() (all []string) {
+// Remedies returns a line for each way to resolve the [Ledger.Doubts]. A gap names its own remedy.
+func (l *Ledger) Remedies() []string {
+	var all []string
 	for s, c := range l.Counts {
 		if tooManyUndecided(s, c) {
 			all = union(all, c.FirstUndecided.Remedy)
@@ -79,7 +80,7 @@ func (l *Ledger) Remedies() (all []string) {
 	for _, o := range l.Blocking() {
 		all = union(all, cmp.Or(l.Evidence[o].FirstUndecided.Remedy, timeRemedy))
 	}
-	return xslices.Without(all, "")
+	return xslices.Map(xslices.Without(all, ""), func(text string) string { return "Remedy: " + text })
 }
 
 // Omissions returns what the verdict does not cover because of a default or a budget, as sentences.
@@ -107,9 +108,7 @@ func (l *Ledger) Remarks() (lines []string) {
 	for _, doubt := range l.Doubts() {
 		lines = append(lines, "Undecided: "+doubt+".")
 	}
-	for _, remedy := range l.Remedies() {
-		lines = append(lines, "Remedy: "+remedy)
-	}
+	lines = append(lines, l.Remedies()...)
 	if len(l.Fences) > 0 {
 		lines = append(lines, "Accepted: a node stopped itself under a fault ("+textfmt.List(l.Fences)+
 			"), and assay restarted it. Promise no-crash to forbid that.")

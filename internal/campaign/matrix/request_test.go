@@ -79,5 +79,7 @@ func TestCellsOfARowShareIdenticalAimedRuns(t *testing.T) {
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
 	scope := ledger.Scope{World: experiment.Sim, Setting: m.Settings[0]}
-	require.Equal(t, 2, m.Ledger.Counts[ledger.Part(scope, ledger.Runs, "lagging-replica")].Runs)
+	aimed := ledger.Part(scope, ledger.Runs, "lagging-replica")
+	aimed.Situation = "a replica that misses many writes"
+	require.Equal(t, 2, m.Ledger.Counts[aimed].Runs)
 }

@@ -53,10 +53,10 @@ func Brief(s *Summary, nights []*Summary) *report.Report {
 func (s *Summary) opening(nights []*Summary) *report.Report {
 	return &report.Report{
 		Title: s.title() + ": " + s.Word(),
-		Lead: []report.Block{
+		Lead: append([]report.Block{
 			report.Paragraph{Label: strings.ToUpper(s.Word()), Text: s.Headline()},
-			s.remedyLine(), s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
-		},
+			s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
+		}, s.remedies()...),
 	}
 }
 
@@ -68,13 +68,12 @@ func (s *Summary) title() string {
 	return "Nightly run of " + s.Date
 }
 
-// remedyLine says how to decide an unknown verdict. After a failure, evidence may be missing because of it.
-func (s *Summary) remedyLine() report.Paragraph {
-	remedies := s.evidence().Remedies()
-	if s.ExitStatus() != tally.Unknown || len(remedies) == 0 {
-		return report.Paragraph{}
+// remedies say how to decide an unknown verdict. After a failure, evidence may be missing because of it.
+func (s *Summary) remedies() []report.Block {
+	if s.ExitStatus() != tally.Unknown {
+		return nil
 	}
-	return report.Paragraph{Label: "Remedy", Text: strings.Join(remedies, " ")}
+	return report.Paragraphs(s.evidence().Remedies()...)
 }
 
 // Headline says in one sentence why the nightly run has its verdict.

@@ -34,7 +34,7 @@ func TestASettingThatWasNotSimulatedIsUnknown(t *testing.T) {
 		s := n.report()
 		require.Equal(t, want, s.Word())
 		require.Equal(t, want == "unknown", strings.Contains(fmt.Sprint(s.Doubts), "one-one in sim: all runs"), s.Doubts)
-		require.Regexp(t, "the aimed runs .*power-outages.*for lack of time", s.Skipped)
+		require.Regexp(t, `\d+ situations such as .*for lack of time`, s.Skipped)
 		require.Regexp(t, `raise --for to about \d+m`, s.nextLine().Text)
 	}
 }

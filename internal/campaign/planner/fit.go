@@ -124,12 +124,7 @@ func (r *Request) seriesOf(e *catalogue.Entry, step string) ledger.Series {
 		return r.Series
 	}
 
-	return aimedSeries(r.scope(), e, step)
-}
-
-// aimedSeries returns the series that a scenario has to itself.
-func aimedSeries(scope ledger.Scope, e *catalogue.Entry, step string) ledger.Series {
-	series := ledger.Series{Scope: scope, Name: e.Name, Extra: true, Situation: e.Situation, Step: step}
+	series := ledger.Series{Scope: r.scope(), Name: e.Name, Extra: true, Situation: e.Situation, Step: step}
 	if step != "" {
 		series.Name += " at " + step
 	}

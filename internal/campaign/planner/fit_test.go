@@ -129,7 +129,7 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 		}, untilFailure)
 		require.Equal(t, want, p.Ledger.Status())
 		if want == tally.Held {
-			require.Regexp(t, "the runs of [^.]*power-outages[^.]* were undecided", strings.Join(p.Ledger.Remarks(), " "))
+			require.Regexp(t, "repeated power losses of all nodes[^.]*, because the attempts gave no evidence", strings.Join(p.Ledger.Remarks(), " "))
 		}
 	}
 }
@@ -142,7 +142,7 @@ func TestScenariosThatAFlagRulesOutAreNamed(t *testing.T) {
 
 	r.Pinned = []string{"duration"}
 	require.Less(t, len(r.Aim(&l, 0, Abilities{})), len(all))
-	require.Regexp(t, "the aimed runs hot-key and long-outage, because the duration", l.Omissions())
+	require.Regexp(t, "a long outage of one node and dense reads and writes of one key, because the duration", l.Omissions())
 }
 
 func probe(t *testing.T, r Request, l *ledger.Ledger) (can Abilities) {

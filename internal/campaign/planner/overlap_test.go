@@ -142,7 +142,9 @@ func TestOverloadExcusesAMissedBoundOnlyOnce(t *testing.T) {
 		series.Run(t.Context())
 
 		require.Equal(t, 2, attempts)
-		count := series.Ledger.Counts[ledger.Part(campaign.ScopeOf(&spec), ledger.Runs, "lagging-replica")]
+		aimed := ledger.Part(campaign.ScopeOf(&spec), ledger.Runs, "lagging-replica")
+		aimed.Situation = "a replica that misses many writes"
+		count := series.Ledger.Counts[aimed]
 		require.Equal(t, misses == 2, count.FirstUnexplained.Reason != "")
 	}
 }

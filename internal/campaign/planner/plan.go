@@ -6,7 +6,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -134,9 +133,6 @@ func (p *Plan) Left() int {
 	unknown := max(0, p.Rounds-p.rounds) * len(catalogue.FirstRound(p.Spec.World)) / 2
 	return p.started - p.ended + max(0, p.Runs-p.ordinary) + len(p.queue) + unknown
 }
-
-// OrdinaryRuns counts the ordinary runs of the request's spec that were entered.
-func (p *Plan) OrdinaryRuns() tally.Tally { return p.ledger.Counts[p.shares[0].series].Tally }
 
 // enqueue adds the runs that no other plan of the scope has, and enters them.
 func (p *Plan) enqueue(runs []Run, round int) {

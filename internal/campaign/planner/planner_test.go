@@ -149,7 +149,7 @@ func TestBudgetAndJobsDoNotChangeThePlan(t *testing.T) {
 	some, l := made(3, 5)
 	require.Equal(t, all[:5], some)
 	require.Equal(t, tally.Held, l.Status())
-	require.Regexp(t, "the aimed runs .*no-quorum.*, for lack of time", l.Omissions())
+	require.Regexp(t, `\d+ situations such as .*, for lack of time`, l.Omissions())
 
 	_, l = made(1, 0)
 	require.Regexp(t, "needed runs are missing: all runs", l.Doubts())
@@ -175,7 +175,7 @@ func TestScenariosBeyondTheLimitOnFaultyNodesAreNamed(t *testing.T) {
 	var l ledger.Ledger
 	r := Request{Spec: s}
 	require.NotEmpty(t, r.Aim(&l, 0, Abilities{}))
-	require.Regexp(t, "power-outages.*limits how many nodes may be faulty", ledger.Sentences(l.Missing()))
+	require.Regexp(t, "situations such as .*limits how many nodes may be faulty", ledger.Sentences(l.Missing()))
 }
 
 func TestDeletesOfSiblingsMustRemoveOnlyWhatWasRead(t *testing.T) {

@@ -141,7 +141,7 @@ func (r *Run) Mark(run *ledger.Run, err error) {
 	machineLacksFault := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, node.ErrNoFaultyDisks)
 	if machineLacksFault && !r.namedFaults && run.Status() == tally.Failed {
 		if !run.Series.Extra {
-			run.Series = aimedSeries(run.Series.Scope, r.Entry, "")
+			run.Series = ledger.Series{Scope: run.Series.Scope, Name: r.Entry.Name, Extra: true, Situation: r.Entry.Situation}
 		}
 		withdraw(run, run.Reason())
 		return

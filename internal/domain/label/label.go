@@ -1,30 +1,22 @@
 // Package label names worlds and settings for readers. Flags and stored files keep the plain names.
 package label
 
-import "strings"
-
-const (
-	// simulator is the world that runs Go servers. Its name means nothing to a reader.
-	simulator = "program"
-	// Unnamed is the name of the only setting of a subject that declares none.
-	Unnamed = "default"
+import (
+	"cmp"
+	"strings"
 )
 
+// Unnamed is the name of the only setting of a subject that declares none.
+const Unnamed = "default"
+
+// phrases has the worlds whose names mean nothing to a reader.
+var phrases = map[string]string{"program": "the simulator"}
+
 // World returns a world as the object of a sentence, such as "the simulator" or "the docker world".
-func World(name string) string {
-	if name == simulator {
-		return ShortWorld(name)
-	}
-	return "the " + name + " world"
-}
+func World(name string) string { return cmp.Or(phrases[name], "the "+name+" world") }
 
 // ShortWorld is like [World] for lists, such as "the simulator" or "docker".
-func ShortWorld(name string) string {
-	if name == simulator {
-		return "the simulator"
-	}
-	return name
-}
+func ShortWorld(name string) string { return cmp.Or(phrases[name], name) }
 
 // WorldTag is like [World] for the parentheses of a headline, such as "simulator" or "docker".
 func WorldTag(name string) string { return strings.TrimPrefix(ShortWorld(name), "the ") }

@@ -32,9 +32,6 @@ type Diagram struct {
 	Because     []string
 	NoOrder     bool   // none explains the operations, and no circle shows it
 	Rule        string // what the structure demands, if they are of one
-	HasRealTime bool
-	HasReads    bool
-	HasInferred bool
 }
 
 // orderArrow leads from what comes first to what comes after it.
@@ -263,14 +260,8 @@ func (d *Diagram) drawArrows(t *story.Telling, ops []int) {
 		a := orderArrow{Class: class, Letter: letter, Title: title}
 		a.draw(&d.Bars[from], &d.Bars[to])
 		d.Arrows = append(d.Arrows, a)
-		switch class {
-		case "realtime":
-			d.HasRealTime = true
-		case "reads":
-			d.HasReads = true
+		if class == "reads" {
 			seen[[2]int{before, after}] = true
-		default:
-			d.HasInferred = true
 		}
 	}
 	for i, o := range t.Circle {

@@ -24,4 +24,15 @@ func (s *Strips) Draws(class string) bool {
 	return slices.ContainsFunc(s.Rows, func(row strip) bool { return slices.ContainsFunc(row.Bars, drawn) })
 }
 
+// Draws is for the legend.
+func (d *Diagram) Draws(class string) bool {
+	return slices.ContainsFunc(d.Arrows, func(a orderArrow) bool { return a.Class == class })
+}
+
+// Draws is for the legend.
+func (p *Spacetime) Draws(class string) bool {
+	return slices.ContainsFunc(p.Arrows, func(a arrow) bool { return a.Class == class }) ||
+		slices.ContainsFunc(p.Marks, func(m spaceMark) bool { return m.Class == class })
+}
+
 func hasClass(classes, class string) bool { return slices.Contains(strings.Fields(classes), class) }

@@ -47,14 +47,12 @@ func (p *Spacetime) draw(h *history.History, events []rundir.TraceEvent) {
 			p.drawMessage(e, slices.ContainsFunc(events[i:],
 				func(x rundir.TraceEvent) bool { return x.Kind == "held" && x.Node == e.Node && x.At == e.At }))
 		case "held":
-			p.holds[e.Node], p.HasHeld = *e, true
+			p.holds[e.Node] = *e
 			p.drawHeld(e, "held", "")
 		case "synced":
-			p.HasSynced = true
 			p.mark(e, "synced", fmt.Sprintf("node %d: %s at %s",
 				e.Node, strings.TrimSpace(textfmt.Printable(e.File)+" durable"), instant(e.At)))
 		case "write":
-			p.HasWrite = true
 			p.mark(e, "write", fmt.Sprintf("node %d writes %s to %s at offset %d, at %s",
 				e.Node, textfmt.Plural(int(e.Length), "byte"), textfmt.Printable(e.File), e.Offset, instant(e.At)))
 		default:
@@ -118,9 +116,9 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	class, end := "", ""
 	switch {
 	case e.Kind == "drop":
-		class, end, p.HasLost = "lost", "\nlost: "+e.Note, true
+		class, end = "lost", "\nlost: "+e.Note
 	case len(e.Ops) == 0:
-		class, p.HasOther = "other", true
+		class = "other"
 	}
 	label, short := p.labelOf(&from)
 	p.HasVersion = p.HasVersion || from.Version != ""
@@ -130,7 +128,7 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label),
 		version: from.Version != ""}, x0, y0, x1, y1)
 	if has := p.holds[e.Node]; class == "" && !changed && p.versions.older(from.Version, has.Version) {
-		has.At, p.HasKept = e.At, true
+		has.At = e.At
 		p.drawHeld(&has, "kept", "keeps ")
 	}
 }
@@ -180,7 +178,6 @@ func (p *Spacetime) drawEvent(e *rundir.TraceEvent) {
 	if e.Note != "" {
 		title += " (" + e.Note + ")"
 	}
-	p.HasFault = true
 	p.mark(e, "fault", title)
 	x, y := p.scale.X(e.At), p.nodes[e.Node]
 	p.label(spaceText{Class: "event", Text: word}, [][2]float64{{x + 5, y + 15}, {x + 5, y - 7}, {x + 5, y + 26}})

@@ -36,7 +36,7 @@ type Spacetime struct {
 	MinWidth float64
 
 	// For the legend.
-	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasWrite, HasFault, HasVersion, ByClock, Vectors bool
+	HasVersion, ByClock, Vectors bool
 
 	scale    plot.Scale
 	room     plot.Room

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -15,4 +16,19 @@ func TestSummaryAgreesWithInformationalResults(t *testing.T) {
 	require.Equal(t, "; linearizable was not checked", besides(test, v))
 	v.Results = append(v.Results, checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Informational: true})
 	require.Equal(t, "; linearizable (broken) does not count", besides(test, v))
+}
+
+func TestAnUnknownRunNamesItsStoreAndItsRemedy(t *testing.T) {
+	tested := checkers.Result{Claim: checkers.Tested, Code: checkers.Untested, Causes: []checkers.Cause{verdict.IdleClients}}
+	run := &rundir.Run{
+		Test:     rundir.Test{Subject: "kv", World: "program", Plan: rundir.Plan{Setting: "default", Seed: 1}},
+		Verdicts: &rundir.Verdicts{Verdict: checkers.Unknown, Results: []checkers.Result{tested}},
+	}
+
+	text := In(run, 1000)
+	require.Contains(t, text, "UNKNOWN  kv under no fault (simulator, seed 1)")
+	require.Contains(t, text, "\nRemedy: "+verdict.IdleClients.Remedy())
+
+	run.Verdicts.Verdict = checkers.Broken
+	require.Empty(t, Remedies(run))
 }

@@ -61,9 +61,8 @@ func In(run *rundir.Run, width int) string {
 	}
 	storyStacks(&b, run)
 	b.WriteString("\n")
-	b.wrap("", "  ", answer(run))
-	for _, remedy := range Remedies(run) {
-		b.wrap("", "  ", remedy)
+	for _, line := range append([]string{answer(run)}, Remedies(run)...) {
+		b.wrap("", "  ", line)
 	}
 	if run.Path != "" {
 		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", textfmt.Printable(run.Path), rundir.PageFile)

@@ -50,7 +50,7 @@ func TestEachActionIsPlannedAndExpected(t *testing.T) {
 	for _, action := range []string{"action:cleanup", "action:decommission", "action:join"} {
 		require.Equal(t, 5, strings.Count(runs["each-action"].Spec.Nemesis, action))
 		require.Regexp(t, action+"@[^,]*underway", runs["interrupted-actions"].Spec.Nemesis)
-		require.Regexp(t, action+".* it failed in every run", l.Omissions())
+		require.Regexp(t, "the action "+strings.TrimPrefix(action, "action:")+".* it failed in every run", l.Omissions())
 	}
 	require.NotContains(t, runs, "extreme-options")
 }
@@ -127,7 +127,7 @@ func TestOtherDesignsPass(t *testing.T) {
 	for _, store := range testsize.Pick(stores[:1], stores) {
 		broken, output := goTest(t, "TestOtherStore", childEnv+"="+store)
 		require.Empty(t, broken, output)
-		require.NotRegexp(t, "Not tested: .*(action:|values)", output, "nothing that is declared may be left untested")
+		require.NotRegexp(t, "Not tested: .*(the action |values)", output, "nothing that is declared may be left untested")
 	}
 }
 

@@ -42,7 +42,7 @@ func (h *Hunt) HTML(w io.Writer) error {
 	}
 	r := report.Report{
 		Verdict: report.Verdict(h.Verdict), Title: "Hunt of " + title, Style: style,
-		Lead:   slices.Concat(lead, h.remedies(), h.omissions(), report.Paragraphs(h.Bound), report.Paragraphs(h.Remarks...)),
+		Lead:   slices.Concat(lead, report.Paragraphs(h.Remedies...), h.omissions(), report.Paragraphs(h.Bound), report.Paragraphs(h.Remarks...)),
 		Body:   []report.Block{h.failures(), h.unreached(), h.covered(), report.Titled("How it ran", method...)},
 		Footer: []report.Block{report.Embedded{HTML: footer, Data: h.Build}},
 	}

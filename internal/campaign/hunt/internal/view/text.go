@@ -3,7 +3,6 @@ package view
 import (
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -75,10 +74,6 @@ func (h *Hunt) omissions() (p blocks) {
 	return p
 }
 
-func (h *Hunt) remedies() blocks {
-	return xslices.Map(h.Remedies, func(text string) report.Block { return report.Paragraph{Label: "Remedy", Text: text} })
-}
-
 // end adds the verdict, and returns the text.
 func (h *Hunt) end(p blocks, width int) string {
 	if h.Causes == nil && h.Doubts == nil {
@@ -87,7 +82,7 @@ func (h *Hunt) end(p blocks, width int) string {
 	for _, d := range h.Doubts {
 		p.say("UNKNOWN: " + d + ".")
 	}
-	p.add(h.remedies()...)
+	p.say(h.Remedies...)
 	for _, c := range h.Causes {
 		for i, f := range c.Failures {
 			if i == 0 {

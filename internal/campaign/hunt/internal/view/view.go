@@ -18,7 +18,7 @@ type Hunt struct {
 	Answer string
 	// Doubts are the reasons why the hunt is incomplete, without a full stop.
 	Doubts []string
-	// Remedies are sentences on how to resolve them.
+	// Remedies are lines on how to resolve them.
 	Remedies []string
 	// Omissions are what the verdict does not cover, without a full stop.
 	Omissions []string
