@@ -30,7 +30,7 @@ func scenarioRows(t *testing.T) [][]string {
 		}
 	}
 
-	rows := [][]string{{"scenario", "situation", "needs", "round", "worlds"}}
+	rows := [][]string{{"scenario", "situation", "the subject needs", "round", "worlds"}}
 	for _, name := range slices.Sorted(maps.Keys(entries)) {
 		e := entries[name]
 		round := "later"

@@ -425,7 +425,7 @@ func (e *Excerpt) drawBar(h *history.History, i int, s plot.Scale, y float64, nu
 	if o.Return != history.Never {
 		b.Title += " (" + textfmt.Span(time.Duration(o.Return-o.Call)) + ")"
 	}
-	b.Title += fmt.Sprintf("\nprocess %d %s", o.Process, optext.Did(h, o)) + place(h, o)
+	b.Title += fmt.Sprintf("\nclient %d %s", o.Process, optext.Did(h, o)) + place(h, o)
 	if text := h.Error(o); text != "" {
 		b.Title += "\n" + textfmt.Clip(text, 120)
 	}
