@@ -173,7 +173,7 @@ func TestBreaksFailsWithoutTheFlaw(t *testing.T) {
 	c.Env = append(os.Environ(), storeIs+"=abd")
 	out, err := c.CombinedOutput()
 	require.Error(t, err)
-	require.Contains(t, string(out), "none of 20 runs broke linearizable, which was expected")
+	require.Regexp(t, `none of 32 runs broke linearizable, which was expected\s+20 runs .* 12 aimed runs`, string(out))
 }
 
 // containers is a system that only containers can run.
@@ -213,7 +213,7 @@ func TestUnfeltIsLeftOut(t *testing.T) {
 func TestBreaksFailsWhereNothingWasTested(t *testing.T) {
 	out, passed := child(t, "TestBreaks", t.TempDir(), "abd", "-assay.duration=20ms")
 	require.False(t, passed, out)
-	require.Contains(t, out, "none of 20 runs broke linearizable")
+	require.Contains(t, out, "none of 32 runs broke linearizable")
 }
 
 // Each run has a seed of its own, and the command of the one that fails has all flags that

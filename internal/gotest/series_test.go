@@ -105,7 +105,7 @@ func TestBreaksFailsOnACrash(t *testing.T) {
 func TestShortOmitsAimedRuns(t *testing.T) {
 	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-test.short", "-assay.details")
 	require.True(t, passed, out)
-	require.Regexp(t, `(?s)Not tested: \d+ situations such as .*because\s+of\s+-short`, out)
+	require.Regexp(t, `Not tested: a missed write that is never overwritten .*, because of -short`, out)
 	require.Contains(t, out, "and 1 aimed run\n")
 }
 

@@ -97,7 +97,7 @@ func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Bl
 	work := [][]string{{"work", "runs", "operations", "checks", "broken", "unknown", "failed", "time"}}
 	for _, st := range s.Stages {
 		t := st.total()
-		row := appendFigures([]string{st.Name}, t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed)
+		row := appendFigures([]string{label.WorldTag(st.Name)}, t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed)
 		work = append(work, append(row, textfmt.Span(st.Took.Round(time.Second))))
 	}
 	for _, minor := range []report.Section{
