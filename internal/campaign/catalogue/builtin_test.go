@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 func TestEachScenarioIsDefinedAndOrderedOnce(t *testing.T) {
@@ -70,4 +71,11 @@ func TestEachScenarioHasItsOwnShortSituation(t *testing.T) {
 		require.Empty(t, names[situation], d.Name)
 		names[situation] = d.Name
 	}
+}
+
+func TestAUsersScenarioMayHaveASituation(t *testing.T) {
+	all, err := Parse([]byte("[{name: a, situation: a crash, faults: kill}, {name: b, faults: kill}]"), nemesis.Parse)
+	require.NoError(t, err)
+	require.Equal(t, "a crash", all[0].Situation)
+	require.Empty(t, all[1].Situation)
 }

@@ -61,8 +61,8 @@ func requireSane(t *testing.T, h *history.History) {
 	end := map[int32]int64{}
 	retired := map[int32]bool{}
 	for i, o := range h.Ops {
-		require.False(t, retired[o.Process], "operation %d: client %d was retired", i, o.Process)
-		require.GreaterOrEqual(t, o.Call, end[o.Process], "operation %d: client %d does two things at once", i, o.Process)
+		require.False(t, retired[o.Process], "operation %d: process %d was retired", i, o.Process)
+		require.GreaterOrEqual(t, o.Call, end[o.Process], "operation %d: process %d does two things at once", i, o.Process)
 		require.GreaterOrEqual(t, o.Return, o.Call)
 		end[o.Process] = o.Return
 		retired[o.Process] = o.Outcome == history.Info
