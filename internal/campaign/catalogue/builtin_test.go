@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 func TestEachScenarioIsDefinedAndOrderedOnce(t *testing.T) {
@@ -59,4 +60,22 @@ func TestNoScenarioListsNodeNumbers(t *testing.T) {
 		require.NoError(t, err)
 		require.NotRegexp(t, `:n\d`, string(text), file)
 	}
+}
+
+// A definition can inherit its keys from another, so a forgotten situation shows as a duplicate.
+func TestEachScenarioHasItsOwnShortSituation(t *testing.T) {
+	names := map[string]string{}
+	for _, d := range definitions() {
+		situation := d.Keys["situation"].Value
+		require.Regexp(t, `^[a-z][^,;.]{5,49}$`, situation, d.Name)
+		require.Empty(t, names[situation], d.Name)
+		names[situation] = d.Name
+	}
+}
+
+func TestAUsersScenarioMayHaveASituation(t *testing.T) {
+	all, err := Parse([]byte("[{name: a, situation: a crash, faults: kill}, {name: b, faults: kill}]"), nemesis.Parse)
+	require.NoError(t, err)
+	require.Equal(t, "a crash", all[0].Situation)
+	require.Empty(t, all[1].Situation)
 }

@@ -1,12 +1,13 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 // A gapKind ranks what was not tested, the largest first.
@@ -19,17 +20,29 @@ const (
 	logGap
 	featureGap
 	promiseGap
+	actionGap
 	aimedGap
 	variantGap // of a kind of fault
 )
 
+// A gap is what one phrase is about.
+type gap struct {
+	kind  gapKind
+	world string
+}
+
+func (g gap) compare(other gap) int {
+	return cmp.Or(cmp.Compare(g.kind, other.kind), cmp.Compare(g.world, other.world))
+}
+
+type nameSet []string
+
+func (s nameSet) merge(other nameSet) nameSet { return union(s, other...) }
+
 // Untested names the [Ledger.Omissions] without their reasons, the largest first. It names worlds if there are several.
 func (l *Ledger) Untested() (phrases []string) {
-	var names [variantGap + 1]map[string][]string // by world
-	for kind := range names {
-		names[kind] = map[string][]string{}
-	}
-	add := func(kind gapKind, world, name string) { names[kind][world] = union(names[kind][world], name) }
+	var names Table[gap, nameSet]
+	add := func(kind gapKind, world, name string) { names.add(gap{kind, world}, nameSet{name}) }
 	injected, unstarted := map[string][]string{}, l.unstarted()
 	for _, o := range l.obligations(Evidence.Decided) {
 		injected[o.World] = union(injected[o.World], o.Fault)
@@ -45,7 +58,9 @@ func (l *Ledger) Untested() (phrases []string) {
 		switch {
 		case !l.isMissing(s, c):
 		case unstarted[s.Scope]:
-			add(settingGap, s.World, s.Setting)
+			add(settingGap, s.World, label.Setting(l.Subject, s.Setting))
+		case s.Topic == Fault && strings.HasPrefix(s.Name, actionPrefix):
+			add(actionGap, s.World, s.description())
 		case s.Topic == Fault && strings.Contains(s.Name, ":"):
 			add(variantGap, s.World, s.Name)
 		case s.Topic == Fault && !slices.Contains(injected[s.World], s.Name):
@@ -55,7 +70,7 @@ func (l *Ledger) Untested() (phrases []string) {
 		case s.Topic == LogPattern:
 			add(logGap, s.World, s.Name)
 		case s.Topic == Runs && s.Extra:
-			add(aimedGap, s.World, s.Name)
+			add(aimedGap, s.World, s.description())
 		case s.Topic == Runs:
 			add(featureGap, s.World, "further seeds")
 		default:
@@ -65,16 +80,19 @@ func (l *Ledger) Untested() (phrases []string) {
 	if len(l.Fences) > 0 {
 		phrases = append(phrases, "no-crash where a node stopped itself and was restarted")
 	}
-	for kind, byWorld := range names {
-		for _, world := range slices.Sorted(maps.Keys(byWorld)) {
-			phrase := gapKind(kind).phrase(byWorld[world])
-			if world != "" && len(l.Worlds()) > 1 {
-				phrase += " in " + world
-			}
-			phrases = append(phrases, phrase)
+	for _, g := range names.Keys() {
+		phrase := g.kind.phrase(names[g])
+		if g.world != "" && len(l.Worlds()) > 1 {
+			phrase += " in " + label.ShortWorld(g.world)
 		}
+		phrases = append(phrases, phrase)
 	}
 	return append(phrases, l.Omitted...)
+}
+
+// gapNouns are what a long list of names is counted in.
+var gapNouns = map[gapKind]string{
+	settingGap: "setting", logGap: "log pattern", actionGap: "action", aimedGap: "situation", variantGap: "fault variant",
 }
 
 func (k gapKind) phrase(names []string) string {
@@ -86,14 +104,18 @@ func (k gapKind) phrase(names []string) string {
 		return list
 	case k == promiseGap:
 		return "some promises under " + list
+	case k == actionGap, k == aimedGap, len(names) > 2:
+		return examples(names, gapNouns[k], 1)
 	}
-	noun := map[gapKind]string{
-		settingGap: "setting", logGap: "log pattern", aimedGap: "aimed run", variantGap: "fault variant",
-	}[k]
-	if len(names) > 2 {
-		return textfmt.Plural(len(names), noun) + " such as " + names[0]
+	return textfmt.Plural(len(names), gapNouns[k]) + " (" + list + ")"
+}
+
+// examples counts some phrases and lists the first few. It lists all if only one would be left out.
+func examples(phrases []string, noun string, few int) string {
+	if len(phrases) <= few+1 {
+		return textfmt.List(phrases)
 	}
-	return textfmt.Plural(len(names), noun) + " (" + list + ")"
+	return textfmt.Plural(len(phrases), noun) + " such as " + textfmt.List(phrases[:few])
 }
 
 // Largest joins as many phrases of [Ledger.Untested] as fit a length, and counts the others.

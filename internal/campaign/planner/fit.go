@@ -124,7 +124,7 @@ func (r *Request) seriesOf(e *catalogue.Entry, step string) ledger.Series {
 		return r.Series
 	}
 
-	series := ledger.Part(r.scope(), ledger.Runs, e.Name)
+	series := ledger.Series{Scope: r.scope(), Name: e.Name, Extra: true, Situation: e.Situation, Step: step}
 	if step != "" {
 		series.Name += " at " + step
 	}

@@ -63,7 +63,7 @@ func DrawCycle(h *history.History, t *story.Telling) *Cycle {
 		c.Boxes = append(c.Boxes, box)
 		x, y := cycleLeft+32, box.Y+box.H
 		edge := txnEdge{Class: edgeClass(e.Kind), Path: fmt.Sprintf("M%g %gv%g", x, y, cycleGap-2), X: x + 14, Y: y + cycleGap/2 + 2,
-			Kind: string(e.Kind), Evidence: textfmt.Clip(textfmt.Printable(e.Evidence), 240)}
+			Kind: story.EdgeName(e.Kind), Evidence: textfmt.Clip(textfmt.Printable(e.Evidence), 240)}
 		if i == len(edges)-1 {
 			edge.Path = fmt.Sprintf("M%g %gv32q0 10 -10 10H22q-10 0 -10 -10V40q0 -10 10 -10H%g", x, y, cycleLeft-2)
 		}
@@ -87,7 +87,7 @@ func edgeClass(k verdict.EdgeKind) string {
 // drawTxn draws the transaction between two edges.
 func drawTxn(h *history.History, in, out verdict.Edge, top float64) txnBox {
 	o := &h.Ops[out.From]
-	b := txnBox{X: cycleLeft, Y: top, W: 280, Name: story.TxnName(out.From), Who: fmt.Sprintf("process %d", o.Process)}
+	b := txnBox{X: cycleLeft, Y: top, W: 280, Name: story.TxnName(out.From), Who: fmt.Sprintf("client %d", o.Process)}
 	if o.Outcome == history.Info {
 		b.Who += ", outcome unknown"
 	}

@@ -32,9 +32,6 @@ type Diagram struct {
 	Because     []string
 	NoOrder     bool   // none explains the operations, and no circle shows it
 	Rule        string // what the structure demands, if they are of one
-	HasRealTime bool
-	HasReads    bool
-	HasInferred bool
 }
 
 // orderArrow leads from what comes first to what comes after it.
@@ -202,7 +199,7 @@ func (d *Diagram) drawLanes(h *history.History, ops []int) map[int32]float64 {
 		if _, known := y[p]; known {
 			continue
 		}
-		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("process %d", p),
+		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("client %d", p),
 			Odd: len(d.Lanes)%2 == 1})
 		y[p] = top
 		top += diagramLane
@@ -224,7 +221,7 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 	b := bar{X: plot.Round1(x0), Y: y + (diagramLane-diagramBar)/2, W: plot.Round1(x1 - x0), H: diagramBar, Number: number,
 		Class: functionClass(o.F) + " " + o.Outcome.String(), Outcome: o.Outcome.String(), Label: label}
 	b.LabelX, b.LabelY = plot.Round1(b.X+7), b.Y+16
-	b.Title = fmt.Sprintf("%s: process %d %s\n%s–%s s", story.StepName(number),
+	b.Title = fmt.Sprintf("%s: client %d %s\n%s–%s s", story.StepName(number),
 		o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
 	return b
 }
@@ -263,14 +260,8 @@ func (d *Diagram) drawArrows(t *story.Telling, ops []int) {
 		a := orderArrow{Class: class, Letter: letter, Title: title}
 		a.draw(&d.Bars[from], &d.Bars[to])
 		d.Arrows = append(d.Arrows, a)
-		switch class {
-		case "realtime":
-			d.HasRealTime = true
-		case "reads":
-			d.HasReads = true
+		if class == "reads" {
 			seen[[2]int{before, after}] = true
-		default:
-			d.HasInferred = true
 		}
 	}
 	for i, o := range t.Circle {

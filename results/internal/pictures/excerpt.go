@@ -29,9 +29,7 @@ type Excerpt struct {
 	LanesHeight float64
 	GapTop      float64
 	GapHeight   float64
-	HasKey      bool // Listed holds one key only
-	HasCAS      bool
-	HasElse     bool
+	HasKey      bool       // Listed holds one key only
 	Listed      []listedOp // the operations on the offending key, as a table
 	ListedMore  int
 
@@ -213,17 +211,17 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	e.HasKey = key >= 0
 	e.drawFaults(run, s)
 	shown, seen := pickOps(h, s, involved, key, e.only)
-	// Each process normally has its own lane. A user's window may contain any number of them, so there they share
-	// their client's lane.
-	name, clients := "process", 0
-	if e.only != nil && clientsOf(run) > 0 {
-		name, clients = "client", clientsOf(run)
+	// Each client normally has its own lane. A user's window may contain any number of them, so there a client that
+	// replaces another after an unknown outcome shares that one's lane.
+	clients := 0
+	if e.only != nil {
+		clients = clientsOf(run)
 	}
 	lanes := pickLanes(h, shown, involved, clients)
 	y := map[int32]float64{}
 	top := e.Top
 	for i, l := range lanes {
-		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("%s %d", name, l.id),
+		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("client %d", l.id),
 			Involved: l.involved, Odd: i%2 == 1})
 		y[l.id] = top
 		top += laneHeight
@@ -242,8 +240,6 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	decimals := story.DecimalsFor([]int64{0, max(1, (e.to-e.from)/500)})
 	for _, i := range shown {
 		if at, ok := y[laneOf(&h.Ops[i], clients)]; ok {
-			class := functionClass(h.Ops[i].F)
-			e.HasCAS, e.HasElse = e.HasCAS || class == "cas", e.HasElse || class == "else"
 			e.Bars = append(e.Bars, e.drawBar(h, i, s, at, involved[i], key, decimals))
 		}
 	}
@@ -429,7 +425,7 @@ func (e *Excerpt) drawBar(h *history.History, i int, s plot.Scale, y float64, nu
 	if o.Return != history.Never {
 		b.Title += " (" + textfmt.Span(time.Duration(o.Return-o.Call)) + ")"
 	}
-	b.Title += fmt.Sprintf("\nprocess %d %s", o.Process, optext.Did(h, o)) + place(h, o)
+	b.Title += fmt.Sprintf("\nclient %d %s", o.Process, optext.Did(h, o)) + place(h, o)
 	if text := h.Error(o); text != "" {
 		b.Title += "\n" + textfmt.Clip(text, 120)
 	}

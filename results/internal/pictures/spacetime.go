@@ -36,7 +36,7 @@ type Spacetime struct {
 	MinWidth float64
 
 	// For the legend.
-	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasWrite, HasFault, HasVersion, ByClock, Vectors bool
+	HasVersion, ByClock, Vectors bool
 
 	scale    plot.Scale
 	room     plot.Room
@@ -158,7 +158,7 @@ func (p *Spacetime) drawLines(run *rundir.Run, steps []story.Step) {
 		process := h.Ops[st.Op].Process
 		if _, known := p.lanes[process]; !known {
 			p.lanes[process] = y + spaceLane/2
-			p.Lines = append(p.Lines, spaceLine{Y: y + spaceLane/2, Label: fmt.Sprintf("process %d", process)})
+			p.Lines = append(p.Lines, spaceLine{Y: y + spaceLane/2, Label: fmt.Sprintf("client %d", process)})
 			y += spaceLane
 		}
 	}

@@ -1,10 +1,9 @@
 package view
 
 import (
-	"strings"
-
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 // mostListed is how many items of a gap a sentence names.
@@ -33,7 +32,7 @@ func (h *Hunt) Summary(width int) string {
 	}
 	p.say(h.Bound)
 	if h.Untested != nil {
-		p.say("Not tested: " + strings.Join(h.Untested, "; ") + ".")
+		p.say("Not tested: " + ledger.Largest(h.Untested, 200) + ".")
 	}
 	return h.end(p, width)
 }
@@ -83,6 +82,7 @@ func (h *Hunt) end(p blocks, width int) string {
 	for _, d := range h.Doubts {
 		p.say("UNKNOWN: " + d + ".")
 	}
+	p.say(h.Remedies...)
 	for _, c := range h.Causes {
 		for i, f := range c.Failures {
 			if i == 0 {
