@@ -45,7 +45,7 @@ func TestSets(t *testing.T) {
 		})
 	}
 	r := weak.CheckSets(Input{History: checktest.ParseCollection(t, "+1@1000000-2000000 [1]@3000000-4000000 []@9000000-9500000")}, Budget{})
-	require.Equal(t, `1 of 1 element broken (21–100 %), first on key "k0": process 0's add of 1 (0.001000 s to 0.002000 s) was seen by process 1's read of all: [1] (0.003000 s to 0.004000 s), but neither process 2's read of all: [] (0.009000 s to 0.009500 s) nor any later read includes it`, r.Reason)
+	require.Equal(t, `1 of 1 element broken, first on key "k0": process 0's add of 1 (0.001000 s to 0.002000 s) was seen by process 1's read of all: [1] (0.003000 s to 0.004000 s), but neither process 2's read of all: [] (0.009000 s to 0.009500 s) nor any later read includes it`, r.Reason)
 	require.Equal(t, "lost after: p50 1, p95 1, p99 1, max 1 ms, of 1", r.Figures[0].String())
 	require.Equal(t, Unknown, weak.CheckSets(Input{History: checktest.Parse(t, "w1@1-2 r1@3-4")}, Budget{}).Verdict)
 }
@@ -193,7 +193,7 @@ func TestPhantomsAtReplicas(t *testing.T) {
 	require.Equal(t, Held, check("1", "1", "nil", "~", "-").Verdict)
 	r := check("1", "2")
 	require.Equal(t, Broken, r.Verdict)
-	require.Equal(t, `1 of 3 seen values broken (6.1–79 %), first on key "k0": node 1 holds 2 at the end, which was never written: process 1's failed write of 2 (3 ns to 4 ns) was reported as failed`, r.Reason)
+	require.Equal(t, `1 of 3 seen values broken, first on key "k0": node 1 holds 2 at the end, which was never written: process 1's failed write of 2 (3 ns to 4 ns) was reported as failed`, r.Reason)
 }
 
 func TestBank(t *testing.T) {
@@ -222,5 +222,5 @@ func TestBank(t *testing.T) {
 		})
 	}
 	r := weak.BankWith(BankOptions{}, Options{})(Input{History: checktest.ParseCollection(t, "[50,50]@1-2 [40,50]@3-4 [40,60]@5-6")}, Budget{})
-	require.Equal(t, `1 of 3 reads broken (6.1–79 %), first on key "k0": process 1's read of all: [40 50] (3 ns to 4 ns), with a total of 90 instead of 100`, r.Reason)
+	require.Equal(t, `1 of 3 reads broken, first on key "k0": process 1's read of all: [40 50] (3 ns to 4 ns), with a total of 90 instead of 100`, r.Reason)
 }

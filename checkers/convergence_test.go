@@ -49,7 +49,7 @@ func TestConvergesFigures(t *testing.T) {
 		return []harness.Replica{{Present: true, Values: history.List{1, 2}}, {Present: true, Value: second}}
 	}
 	r := CheckConverges(Input{History: h, Replicas: [][]harness.Replica{row(2), row(3)}, Settled: -1}, Budget{})
-	require.Equal(t, "1 of 2 keys broken (9.5–91 %)", r.Rate.String())
+	require.Equal(t, "1 of 2 keys broken", r.Rate.String())
 	require.Equal(t, "values per key and replica: p50 2, p95 2, p99 2, max 2 values, of 2", r.Figures[0].String())
 }
 

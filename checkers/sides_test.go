@@ -53,7 +53,7 @@ func TestServesBySide(t *testing.T) {
 		})
 	}
 	r := system.ServesBySideWith(SideOptions{Read: 2, Write: 2})(Input{History: apart(1, 1)}, Budget{})
-	require.Equal(t, "2 of 4 sides broken (15–85 %): in fault 1 n0 served 100.0 % of 100 reads, but should not: the quorum is 2", r.Reason)
+	require.Equal(t, "2 of 4 sides broken: in fault 1 n0 served 100.0 % of 100 reads, but should not: the quorum is 2", r.Reason)
 	r = system.ServesBySideWith(SideOptions{Read: 2, Write: 2})(Input{History: apart(1, 0)}, Budget{})
 	require.Equal(t, "availability matches the quorums: n0 served 0.0 % of 100 reads, n0 served 0.0 % of 100 writes, n1 n2 served 100.0 % of 200 reads, n1 n2 served 100.0 % of 200 writes", r.Reason)
 

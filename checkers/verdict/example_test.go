@@ -23,5 +23,5 @@ func ExampleWilson() {
 
 func ExampleRateOf() {
 	fmt.Println(verdict.RateOf(12, 430, "read"))
-	// Output: 12 of 430 reads broken (1.6–4.8 %)
+	// Output: 12 of 430 reads broken
 }

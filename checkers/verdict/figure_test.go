@@ -66,7 +66,7 @@ func TestFigures(t *testing.T) {
 }
 
 func TestRate(t *testing.T) {
-	require.Equal(t, "12 of 430 reads broken (1.6–4.8 %)", RateOf(12, 430, "read").String())
+	require.Equal(t, "12 of 430 reads broken", RateOf(12, 430, "read").String())
 	require.Equal(t, "0–0.004 %", RateOf(0, 100_000, "read").Interval())
 	require.Equal(t, "100", percentDigits(1))
 }

@@ -53,9 +53,9 @@ func RateOf(broken, of int, what string) *Rate {
 	return r
 }
 
-// String returns "12 of 430 reads broken (1.6–4.8 %)".
+// String returns "12 of 430 reads broken". It omits the interval, which adds nothing to a violation that was seen.
 func (r *Rate) String() string {
-	return fmt.Sprintf("%s of %s broken (%s)", textfmt.Count(r.Broken), textfmt.Plural(r.Of, r.What), r.Interval())
+	return fmt.Sprintf("%s of %s broken", textfmt.Count(r.Broken), textfmt.Plural(r.Of, r.What))
 }
 
 // Interval formats the interval with two significant digits: "1.6–4.8 %".

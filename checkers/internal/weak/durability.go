@@ -332,8 +332,8 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 		out.Code, out.Reason = code.NoEvidence, "no "+t.noun+" was acknowledged"
 	case lost != nil:
 		out.Verdict, out.Key, out.Ops, out.Rule = verdict.Broken, lost.key, lost.proof, lost.rule
-		out.Code, out.Reason = code.LostWrite, fmt.Sprintf("%s of %s lost (%s), first on %s: %s was acknowledged and lost: %s",
-			textfmt.Count(out.Lost), textfmt.Plural(out.Checked, noun), out.Rate.Interval(), view.KeyText(d.h, lost.key), lost.what, lost.why)
+		out.Code, out.Reason = code.LostWrite, fmt.Sprintf("%s of %s lost, first on %s: %s was acknowledged and lost: %s",
+			textfmt.Count(out.Lost), textfmt.Plural(out.Checked, noun), view.KeyText(d.h, lost.key), lost.what, lost.why)
 	case doubtful != nil:
 		out.Key, out.Ops = doubtful.key, doubtful.proof
 		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s missing, but %s: %s was acknowledged, and %s", countedAre(inDoubt, noun), doubtful.end.doubt(), doubtful.what, doubtful.why)

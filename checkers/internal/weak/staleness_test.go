@@ -41,7 +41,7 @@ func TestStaleness(t *testing.T) {
 	}
 	s, ok := MeasureStaleness(checktest.Parse(t, "w1@1-2 w2@3-4 r1@9-10 r2@9-10"), verdict.Options{})
 	require.True(t, ok)
-	require.Equal(t, "1 of 2 reads broken (9.5–91 %)", s.Stale.String())
+	require.Equal(t, "1 of 2 reads broken", s.Stale.String())
 	_, ok = MeasureStaleness(checktest.Parse(t, "a@1-2 l@3-4"), verdict.Options{})
 	require.False(t, ok)
 }
@@ -53,7 +53,7 @@ func TestBoundedStaleness(t *testing.T) {
 	}
 	r := check(StalenessOptions{Age: 5})
 	require.Equal(t, verdict.Held, r.Verdict)
-	require.Equal(t, "2 reads, none stale by more than 5 ns; 1 read stale (9.5–91 %)", r.Reason)
+	require.Equal(t, "2 reads, none stale by more than 5 ns; 1 read stale", r.Reason)
 	require.Equal(t, "versions behind: p50 0 (0–2), p95 2 (0–2), p99 2 (0–2), max 2 versions, of 2", r.Figures[0].String())
 	require.Len(t, r.Visibility, 1)
 	require.Equal(t, "0 s–200 µs: 50 % (9.45–90.54 %) of 2", r.Visibility[0].String())

@@ -151,7 +151,7 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			held += " or " + textfmt.Plural(opts.Versions, "version")
 		}
 		if s.Stale.Broken > 0 {
-			held += fmt.Sprintf("; %s stale (%s)", textfmt.Plural(s.Stale.Broken, "read"), s.Stale.Interval())
+			held += fmt.Sprintf("; %s stale", textfmt.Plural(s.Stale.Broken, "read"))
 		}
 		res := together(index.h, verdict.BoundedStaleness, tallies, "read", held, "the history has no ok reads")
 		if s.Reads > 0 {
