@@ -41,10 +41,14 @@ type Fate string
 
 // The fates of a write.
 const (
-	NeverWritten Fate = "never-written" // it had reached no file when the node stopped
-	Destroyed    Fate = "destroyed"     // a fault took its last copy
-	Torn         Fate = "torn"          // the value remained, but a fault damaged another part of the same file write
-	Discarded    Fate = "discarded"     // the node itself truncated, overwrote or removed its last copy
+	NeverWritten Fate = "never-written" // it had reached no file when the node stopped; only in earlier releases
+	// WrittenNowhere means that no node tried to write it. The node is one that restarted, and its files are not followed.
+	WrittenNowhere Fate = "written-nowhere"
+	// WriteFailed means that a write failed during the operation, and that the value reached no file of the node.
+	WriteFailed Fate = "write-failed"
+	Destroyed   Fate = "destroyed" // a fault took its last copy
+	Torn        Fate = "torn"      // the value remained, but a fault damaged another part of the same file write
+	Discarded   Fate = "discarded" // the node itself truncated, overwrote or removed its last copy
 	// These three mean that it was on the disk after the restart. The new process then destroyed it, did not
 	// read it, or read it.
 	DiscardedByRecovery Fate = "discarded-by-recovery"

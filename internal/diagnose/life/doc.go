@@ -8,6 +8,7 @@
 //
 // A value is recognized only as text that closely follows its key. If it is compressed, encrypted or stored apart
 // from the key, the node's writes between the request and the reply stand for it, and later copies are not seen.
-// Only one node is shown. The steps are facts of the run, but their choice is a heuristic: a fault may have
+// Only one node is shown, and a write is followed only on a node that tried to store it.
+// The steps are facts of the run, but their choice is a heuristic: a fault may have
 // damaged a file without causing the failure.
 package life

@@ -3,6 +3,7 @@ package life
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/filelog"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -23,7 +24,7 @@ func (n *node) followFile() *rundir.Life {
 		}
 		return n.life(rundir.Damaged, file.Path)
 	}
-	if !restarted || !n.neverReady() {
+	if !restarted || !n.neverReady() || n.startsAmidFaults(start) {
 		return nil
 	}
 	changes := []filelog.Kind{filelog.Write, filelog.Truncate, filelog.Create, filelog.Rename, filelog.Remove}
@@ -41,6 +42,16 @@ func (n *node) followFile() *rundir.Life {
 	n.pickChange(changed[file.Path])
 	n.pickRecovery(start, file)
 	return n.life(rundir.Undamaged, file.Path)
+}
+
+// startsAmidFaults reports whether a fault on other nodes was active at a start. A node may fail for lack of them, so
+// its healthy files are then no evidence.
+func (n *node) startsAmidFaults(start int) bool {
+	at := n.events[start].At
+	return slices.ContainsFunc(n.run.History.Faults, func(f history.Fault) bool {
+		onOthers := f.Partition != nil || !slices.Contains(f.Nodes, n.id)
+		return onOthers && f.Start <= at && at < f.End
+	})
 }
 
 var uses = is(filelog.Read, filelog.Open, filelog.Miss)

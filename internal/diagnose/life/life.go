@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -146,7 +147,7 @@ func (c *Case) Follow(origin int64) *rundir.Life {
 		nodes = append(nodes, n)
 	}
 	life := c.followWrite(nodes)
-	if life == nil || life.Faults == nil && life.Fate == rundir.NeverWritten {
+	if life == nil || life.Fate == rundir.WrittenNowhere {
 		life = cmp.Or(c.followFile(nodes), life)
 	}
 	if life != nil {
@@ -169,19 +170,28 @@ func (c *Case) followWrite(nodes []*node) *rundir.Life {
 	h := c.run.History
 	op := &h.Ops[c.write]
 	found := slices.ContainsFunc(nodes, func(n *node) bool { return n.holdsValue(op) })
+
+	// A node without files only forwards requests, so the violation may stem from any other.
+	forwards := !slices.ContainsFunc(nodes, func(n *node) bool {
+		return c.shows(n.id) && slices.ContainsFunc(n.events, is(filelog.Write))
+	})
 	var lives []*rundir.Life
 	for _, n := range nodes {
 		// Data that survived on a node says nothing about a violation elsewhere.
-		if l := n.followWrite(op, found); l != nil && (c.shows(n.id) || l.Fate == rundir.Destroyed) {
+		l := n.followWrite(op, found)
+		if l != nil && (forwards || c.shows(n.id) || l.Fate == rundir.Destroyed || l.Fate == rundir.WriteFailed) {
 			lives = append(lives, l)
 		}
 	}
 	if lives == nil {
+		lives = c.writtenNowhere(nodes, op, found)
+	}
+	if lives == nil {
 		return nil
 	}
+
 	best := slices.MaxFunc(lives, func(a, b *rundir.Life) int {
-		return cmp.Or(compareBool(a.Faults != nil, b.Faults != nil), compareBool(c.shows(a.Node), c.shows(b.Node)),
-			compareBool(a.Fate != rundir.NeverWritten, b.Fate != rundir.NeverWritten))
+		return cmp.Or(compareBool(a.Faults != nil, b.Faults != nil), compareBool(c.shows(a.Node), c.shows(b.Node)))
 	})
 	describe := func(o *history.Op) string { return fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, "")) }
 	best.Write = &rundir.FollowedWrite{Op: c.write, Found: found, Text: describe(op)}
@@ -194,6 +204,20 @@ func (c *Case) followWrite(nodes []*node) *rundir.Life {
 		}
 	}
 	return best
+}
+
+// writtenNowhere returns the life of a write that no node tried to store, if a node stopped after its request.
+func (c *Case) writtenNowhere(nodes []*node, op *history.Op, found bool) []*rundir.Life {
+	tried := slices.ContainsFunc(nodes, func(n *node) bool { return n.replicas(op, found) != nil })
+	stopped := slices.IndexFunc(nodes, func(n *node) bool {
+		return slices.ContainsFunc(n.events, func(e *event) bool { return stops(e) && e.At >= op.Call })
+	})
+	if tried || stopped < 0 {
+		return nil
+	}
+
+	reply := rundir.LifeStep{At: time.Duration(op.Return), Kind: filelog.Acknowledge}
+	return []*rundir.Life{{Node: stopped, Fate: rundir.WrittenNowhere, Steps: []rundir.LifeStep{reply}}}
 }
 
 // followFile returns the life of a file on the first node at which the violation shows, or nil.

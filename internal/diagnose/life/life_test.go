@@ -58,7 +58,7 @@ func TestFates(t *testing.T) {
 		found  bool
 	}{
 		"no restart":       {[]*event{write(11, value)}, "", false},
-		"only in memory":   {[]*event{write(5, value), off, empty}, rundir.NeverWritten, false},
+		"only in memory":   {[]*event{write(5, value), off, empty}, rundir.WrittenNowhere, false},
 		"dropped":          {[]*event{write(11, value), off, call(30, filelog.Lose, 0, 10), empty}, rundir.Destroyed, true},
 		"encrypted":        {[]*event{write(11, nil), off, call(30, filelog.Lose, 0, 10), empty}, rundir.Destroyed, false},
 		"torn":             {[]*event{write(11, value), off, call(30, filelog.Lose, 8, 2), full}, rundir.Torn, true},
@@ -104,4 +104,53 @@ func TestLaterWriteNamesTheOneItSupersedes(t *testing.T) {
 	require.Contains(t, follow(0).Text, "wrote 57")
 	require.Contains(t, follow(0).Supersedes, "wrote 56")
 	require.Empty(t, follow(1).Supersedes)
+}
+
+// n1 forwards requests to n0. Both restart between the write and the read that misses it.
+func TestBytesAreFollowedWhereTheyWereToBeWritten(t *testing.T) {
+	value := []filelog.Copy{{File: 1, Path: "/log", Offset: 2, Length: 4}}
+	kill, start := &event{At: 30, Kind: filelog.Kill}, &event{At: 40, Kind: filelog.Start}
+	for fate, events := range map[rundir.Fate][]*event{
+		rundir.WriteFailed: {{At: 11, Kind: filelog.Write, File: 1, Path: "/log", Failed: true}, kill, start},
+		rundir.Discarded: {
+			{At: 11, Kind: filelog.Write, File: 1, Path: "/log", Length: 10, Copies: value},
+			{At: 25, Kind: filelog.Remove, File: 1, Path: "/log"}, kill, start,
+		},
+	} {
+		run := &results.Run{
+			History: &history.History{Keys: []string{"r1"}, Ops: []history.Op{
+				{F: history.Write, Arg: 57, Node: 1, Call: 10, Return: 20, Outcome: history.OK},
+				{F: history.Read, Out: history.Nil, Node: 1, Call: 60, Return: 70, Outcome: history.OK},
+			}},
+			Account: &harness.Account{Rejoins: []harness.Rejoin{{From: 40, To: 50}, {Node: 1, From: 40, To: 50}}},
+		}
+		k := Open(run, &checkers.Result{Claim: checkers.Linearizable, Ops: []int{0, 1}})
+		k.Log.Nodes = [][]*event{events, {kill, start}}
+
+		l := k.Follow(0)
+		require.Equal(t, fate, l.Fate)
+		require.Equal(t, 0, l.Node)
+		require.Equal(t, filelog.Write, l.Steps[0].Kind)
+		require.Empty(t, l.Write.AlsoLost)
+	}
+}
+
+func TestHealthyFileIsNotBlamedWhileAnotherNodeIsDown(t *testing.T) {
+	run := &results.Run{
+		History: &history.History{Faults: []history.Fault{{Kind: "kill", Nodes: []int{0}, Start: 30, End: 40}}},
+		Account: &harness.Account{Rejoins: []harness.Rejoin{{From: 40, To: history.Never}}},
+	}
+	follow := func() *rundir.Life {
+		k := Open(run, &checkers.Result{Claim: checkers.Recovers, Key: -1})
+		k.Log.Nodes = [][]*event{{
+			{At: 1, Kind: filelog.Start}, {At: 11, Kind: filelog.Write, File: 1, Path: "/log", Length: 10},
+			{At: 30, Kind: filelog.Kill}, {At: 40, Kind: filelog.Start},
+			{At: 41, Kind: filelog.Read, File: 1, Path: "/log", Length: 10}, {At: 42, Kind: filelog.Exit},
+		}}
+		return k.Follow(0)
+	}
+	require.Equal(t, rundir.Undamaged, follow().Fate)
+
+	run.History.Faults = append(run.History.Faults, history.Fault{ID: 1, Kind: "kill", Nodes: []int{1}, Start: 35, End: 60})
+	require.Nil(t, follow())
 }

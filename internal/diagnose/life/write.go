@@ -76,26 +76,41 @@ func (r *replica) destroyedBy(e *event, found bool) bool {
 	return e.Kind == filelog.Remove && e.Path == r.Path || e.Undone == filelog.Create
 }
 
-// followWrite returns the life of an operation's data on the node, or nil if the node did not restart after it.
-func (n *node) followWrite(op *history.Op, found bool) *rundir.Life {
-	n.steps = map[int]*rundir.LifeStep{}
-	all := n.replicas(op, found)
-	from := n.first(0, len(n.events), func(e *event) bool { return e.At >= op.Call })
-	if len(all) > 0 {
-		from = all[0].written
-	}
-	start, survivor := n.decisiveStart(from, all, found)
-	if from < 0 || start < 0 {
+// followFailedWrite returns the life of an operation during which a write of the node failed. It returns nil if none
+// did, or if the node wrote the value after all.
+func (n *node) followFailedWrite(op *history.Op) *rundir.Life {
+	failed := n.first(0, len(n.events), func(e *event) bool {
+		return e.Kind == filelog.Write && e.Failed && op.Call <= e.At && e.At <= op.Return
+	})
+	if failed < 0 || n.holdsValue(op) {
 		return nil
 	}
-	if len(all) == 0 {
-		if n.last(from, start, stops) < 0 {
-			return nil // it was down during the operation
-		}
-		n.pick(n.last(from, start, stops))
+
+	n.pick(failed)
+	if start := n.first(failed, len(n.events), starts); start >= 0 {
+		n.pick(n.last(failed, start, stops))
 		n.pick(start)
-		return n.acknowledged(n.life(rundir.NeverWritten, ""), op, nil)
 	}
+	return n.acknowledged(n.life(rundir.WriteFailed, n.events[failed].Path), op, nil)
+}
+
+// followWrite returns the life of an operation's data on the node. It returns nil if the node did not try to write
+// it, or wrote it and did not restart.
+func (n *node) followWrite(op *history.Op, found bool) *rundir.Life {
+	n.steps = map[int]*rundir.LifeStep{}
+	if l := n.followFailedWrite(op); l != nil {
+		return l
+	}
+
+	all := n.replicas(op, found)
+	if len(all) == 0 {
+		return nil
+	}
+	start, survivor := n.decisiveStart(all[0].written, all, found)
+	if start < 0 {
+		return nil
+	}
+
 	rewritten := slices.ContainsFunc(all, func(r *replica) bool { return r.written > start && n.inRecovery(start, r.written) })
 	all = slices.DeleteFunc(all, func(r *replica) bool { return r.written > start })
 	main, fate := slices.MaxFunc(all, func(a, b *replica) int { return a.gone - b.gone }), rundir.Discarded

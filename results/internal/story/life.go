@@ -95,7 +95,8 @@ func lifeFinding(l *rundir.Life) string {
 			text += "It is the key's last write before the restart, and supersedes the counterexample's, in which " +
 				w.Supersedes + ". "
 		}
-		if !w.Found && l.Fate != rundir.NeverWritten {
+		unwritten := []rundir.Fate{rundir.NeverWritten, rundir.WrittenNowhere, rundir.WriteFailed}
+		if !w.Found && !slices.Contains(unwritten, l.Fate) {
 			return text + "Its value was not recognized in any file, so its fate is unknown. " +
 				"The steps follow what " + node + " wrote between the request and the reply."
 		}
@@ -103,6 +104,11 @@ func lifeFinding(l *rundir.Life) string {
 	switch l.Fate {
 	case rundir.NeverWritten:
 		text += fmt.Sprintf("No write of it was seen on %s before the node stopped.", node)
+	case rundir.WrittenNowhere:
+		text += "No node wrote to a file between the request and the reply, and no later write of the value was seen."
+	case rundir.WriteFailed:
+		text += fmt.Sprintf("On %s, a write to %s failed before the reply, and %s was not seen in any file.",
+			node, l.Path, data)
 	case rundir.Destroyed:
 		text += fmt.Sprintf("On %s, %s was lost from %s to %s.", node, data, l.Path, faults)
 	case rundir.Torn:
@@ -123,7 +129,8 @@ func lifeFinding(l *rundir.Life) string {
 		text += fmt.Sprintf("%s did not start again, although no fault damaged a file that it read. It last used %s.",
 			node, l.Path)
 	}
-	if l.Write != nil && l.Fate != rundir.Destroyed && l.Fate != rundir.Torn && l.Faults != nil {
+	if l.Write != nil && !slices.Contains([]rundir.Fate{rundir.Destroyed, rundir.Torn, rundir.WriteFailed}, l.Fate) &&
+		l.Faults != nil {
 		text += " The steps also show the effect of " + faults + "."
 	}
 	if l.Write != nil && l.Write.AlsoLost != nil {
