@@ -136,7 +136,7 @@ func Violation(run *Run, r *checkers.Result) (steps []Step, because []string) {
 	return story.Violation(run, r)
 }
 
-// Steps returns the steps that [Story] prints for a broken result. Unlike [Violation], it selects
+// Steps returns the operations that [Story] prints for a broken result. Unlike [Violation], it selects
 // the main ones of a long counterexample.
 func Steps(run *Run, r *checkers.Result) []Step { return story.Steps(run, r) }
 

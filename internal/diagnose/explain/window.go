@@ -40,7 +40,7 @@ func (x *explainer) describeWindow(ctx context.Context, w *rundir.Rise) {
 func (x *explainer) addTimeline(w *rundir.Rise) error {
 	v := timeline.Violation{Result: x.broken}
 	for _, s := range results.Steps(x.run, x.broken) {
-		v.Steps = append(v.Steps, timeline.Operation{Op: s.Op, Text: s.Text})
+		v.Steps = append(v.Steps, timeline.Operation(s))
 	}
 	t, err := timeline.Open(x.run, v)
 	if err != nil {

@@ -79,12 +79,12 @@ func affected(f *history.Fault) []int {
 }
 
 func stepEvents(h *history.History, v Violation) (all []Entry) {
-	for i, s := range v.Steps {
+	for _, s := range v.Steps {
 		o := &h.Ops[s.Op]
-		begin := Entry{At: o.Call, Kind: Step, Node: max(-1, int(o.Node)), Claim: v.Result.Claim, Step: i + 1}
+		begin := Entry{At: o.Call, Kind: Step, Node: max(-1, int(o.Node)), Claim: v.Result.Claim, Step: s.Number}
 		end := begin
-		begin.Text = fmt.Sprintf("step %d begins: %s", i+1, s.Text)
-		end.At, end.Text = o.Return, fmt.Sprintf("step %d ends", i+1)
+		begin.Text = fmt.Sprintf("step %d begins: %s", s.Number, s.Text)
+		end.At, end.Text = o.Return, fmt.Sprintf("step %d ends", s.Number)
 		all = append(all, begin, end)
 	}
 	return all

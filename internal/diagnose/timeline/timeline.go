@@ -90,9 +90,10 @@ type Violation struct {
 
 // Operation is a step of a counterexample. A results.Step converts to it.
 type Operation struct {
-	Op   int    // index in History.Ops
-	When string // not used
-	Text string
+	Op     int    // index in History.Ops
+	When   string // not used
+	Text   string
+	Number int
 }
 
 // Filter selects entries.

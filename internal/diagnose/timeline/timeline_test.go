@@ -88,7 +88,8 @@ func eventful(t *testing.T) (*rundir.Run, Violation) {
 		Crashes: []harness.Crash{{Node: 0, At: 9*sec + 2*ms, How: "exited with status 2"}},
 		Rejoins: []harness.Rejoin{{Node: 1, From: 4 * sec, To: 7*sec + ms}, {Node: 0, To: history.Never}},
 	}
-	return run, Violation{&checkers.Result{Claim: checkers.Linearizable}, []Operation{{Op: 0, Text: "a write"}, {Op: 1, Text: "a read"}}}
+	return run, Violation{&checkers.Result{Claim: checkers.Linearizable},
+		[]Operation{{Op: 0, Text: "a write", Number: 1}, {Op: 1, Text: "a read", Number: 2}}}
 }
 
 func TestEntries(t *testing.T) {

@@ -148,7 +148,7 @@ func (r *report) faults(run *rundir.Run) {
 }
 
 func (r *report) counterexample(t *story.Telling) {
-	if len(t.Steps) == 0 && t.Ending == "" {
+	if len(t.Sequence) == 0 && t.Ending == "" {
 		return
 	}
 	title := "Why " + story.ClaimText(t.Result.Claim) + " is broken"
@@ -164,8 +164,8 @@ func (r *report) counterexample(t *story.Telling) {
 	if t.More > 0 {
 		lines = append(lines, "… and "+textfmt.Plural(t.More, "operation")+" that these depend on")
 	}
-	for i, s := range t.Steps {
-		lines = append(lines, wrapped(fmt.Sprintf("%d. ", i+1), []string{s.When + ": " + s.Text})...)
+	for _, s := range t.Sequence {
+		lines = append(lines, wrapped(fmt.Sprintf("%d. ", s.Number), []string{s.When + ": " + s.Text})...)
 		sent(t.Sent[s.Op])
 	}
 	for _, read := range t.FinalReads {

@@ -76,7 +76,7 @@ func DrawDiagram(run *rundir.Run, t *story.Telling, number int) *Diagram {
 	d.drawFaults(run, s, from, to)
 	y := d.drawLanes(h, ops)
 	for i, op := range ops {
-		d.Bars = append(d.Bars, d.drawOp(h, op, i+1, s, y[h.Ops[op].Process]))
+		d.Bars = append(d.Bars, d.drawOp(h, op, t.Steps[i].Number, s, y[h.Ops[op].Process]))
 	}
 	var instants []int64
 	for _, g := range s {
@@ -336,8 +336,8 @@ func (a *orderArrow) draw(from, to *bar) {
 func (d *Diagram) describe(t *story.Telling) {
 	d.Title = fmt.Sprintf("The %s of the violation of %s", textfmt.Plural(len(d.Bars), "operation"), story.ClaimText(t.Result.Claim))
 	var steps []string
-	for i, s := range t.Steps {
-		steps = append(steps, story.StepName(i+1)+": "+s.Text)
+	for _, s := range t.Steps {
+		steps = append(steps, story.StepName(s.Number)+": "+s.Text)
 	}
 	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.",
 		textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))

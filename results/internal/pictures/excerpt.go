@@ -135,8 +135,8 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 	}
 	involved := make(map[int]int, len(t.Steps))
 	var points []int64
-	for i, s := range t.Steps {
-		involved[s.Op] = i + 1
+	for _, s := range t.Steps {
+		involved[s.Op] = s.Number
 		o := &h.Ops[s.Op]
 		points = append(points, o.Call)
 		if o.Return != history.Never {

@@ -100,7 +100,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	if run.Trace == nil || len(t.Steps) == 0 || !slices.Equal(violation.Ops(h, t.Result), run.Trace.Ops) {
 		return nil
 	}
-	steps, numbers := mainOps(t)
+	steps := mainOps(t)
 	events := worthDrawing(h, run.Trace.Events, steps)
 	p := &Spacetime{
 		Frame: plot.NewFrame(), versions: versionsOf(run.Trace.Wall, events), lanes: map[int32]float64{}, nodes: map[int]float64{},
@@ -108,9 +108,9 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	}
 	p.layOut(h, steps, events)
 	p.drawLines(run, steps)
-	for i, st := range steps {
+	for _, st := range steps {
 		o := &h.Ops[st.Op]
-		b := (&Excerpt{end: h.End()}).drawBar(h, st.Op, p.scale, p.lanes[o.Process]-laneHeight/2, numbers[i], o.Key, 6)
+		b := (&Excerpt{end: h.End()}).drawBar(h, st.Op, p.scale, p.lanes[o.Process]-laneHeight/2, st.Number, o.Key, 6)
 		p.room.Take(b.X, b.Y, b.W, b.H)
 		p.Bars = append(p.Bars, b)
 	}
@@ -127,9 +127,9 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	return p
 }
 
-// mainOps selects the steps whose messages are drawn, with their numbers. Of a long counterexample it selects those
-// that expose the violation.
-func mainOps(t *story.Telling) (steps []story.Step, numbers []int) {
+// mainOps selects the steps whose messages are drawn. Of a long counterexample it selects those that
+// expose the violation.
+func mainOps(t *story.Telling) (steps []story.Step) {
 	named := 0
 	for _, s := range t.Steps {
 		if slices.Contains(t.Result.Ops, s.Op) {
@@ -142,10 +142,10 @@ func mainOps(t *story.Telling) (steps []story.Step, numbers []int) {
 			counts = slices.Contains(t.Result.Ops, s.Op)
 		}
 		if counts {
-			steps, numbers = append(steps, s), append(numbers, i+1)
+			steps = append(steps, s)
 		}
 	}
-	return steps, numbers
+	return steps
 }
 
 // drawLines draws a lane for each process and a line for each node, below the faults.

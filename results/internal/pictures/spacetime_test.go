@@ -78,14 +78,11 @@ func TestVersionVectorsAreWhole(t *testing.T) {
 func TestMessagesOfManyOperations(t *testing.T) {
 	told := &story.Telling{Result: &checkers.Result{Ops: []int{13, 17}}}
 	for op := 10; op < 18; op++ {
-		told.Steps = append(told.Steps, story.Step{Op: op})
+		told.Steps = append(told.Steps, story.Step{Op: op, Number: op - 9})
 	}
-	steps, numbers := mainOps(told)
-	require.Equal(t, []story.Step{{Op: 13}, {Op: 17}}, steps)
-	require.Equal(t, []int{4, 8}, numbers, "as in the list")
+	require.Equal(t, []story.Step{{Op: 13, Number: 4}, {Op: 17, Number: 8}}, mainOps(told))
 	told.Result.Ops = nil
-	_, numbers = mainOps(told)
-	require.Equal(t, []int{4, 5, 6, 7, 8}, numbers, "the last")
+	require.Equal(t, told.Steps[3:], mainOps(told), "the last")
 }
 
 func TestSpacetimeStacks(t *testing.T) {

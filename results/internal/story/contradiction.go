@@ -49,9 +49,9 @@ type clauses struct {
 
 // newClauses finds the writers of the values that ops write or read. It searches the whole history, or only ops if
 // they are self-contained, so that a value repeated elsewhere still has one writer.
-func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
+func newClauses(run *rundir.Run, ops []int, whole bool) *clauses {
 	h := run.History
-	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
+	c := &clauses{h: h, ops: ops, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
 	c.bank = run.Reading.Model == checkers.ModelBank ||
 		run.Verdicts != nil && checkers.ResultOf(run.Verdicts.Results, checkers.Conserved).Verdict == checkers.Broken
 	c.ruled = slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == history.Raise })
@@ -354,13 +354,22 @@ func (c *clauses) all(o *history.Op) string {
 	if c.bank || slices.ContainsFunc(c.h.Ops, transfers) {
 		return c.balances(o, list)
 	}
+
+	// The counterexample may omit the additions of the elements that the read rightly has.
+	added := map[history.Value]bool{}
+	for i := range c.h.Ops {
+		p := &c.h.Ops[i]
+		if p.Key != o.Key || (p.Outcome == history.Fail && !slices.Contains(c.ops, i)) {
+			continue
+		}
+		if w, wrote := optext.Writes(p); wrote {
+			added[w] = true
+		} else if p.F == history.Add {
+			added[p.Arg] = true
+		}
+	}
 	for _, v := range list {
-		added := slices.ContainsFunc(c.ops, func(j int) bool {
-			p := &c.h.Ops[j]
-			w, wrote := optext.Writes(p)
-			return p.Key == o.Key && (p.F == history.Add && p.Arg == v || wrote && w == v)
-		})
-		if !added {
+		if !added[v] {
 			return fmt.Sprintf(", although no operation had added %s", optext.Value(c.h, v))
 		}
 	}
@@ -377,8 +386,8 @@ func (c *clauses) all(o *history.Op) string {
 // explain describes the cycle, if all its operations are among the steps.
 func (t *Telling) explain(h *history.History) {
 	number := map[int]int{checkers.Initially: 0}
-	for i, s := range t.Steps {
-		number[s.Op] = i + 1
+	for _, s := range t.Steps {
+		number[s.Op] = s.Number
 	}
 	for _, o := range t.Circle {
 		_, before := number[o.Before]

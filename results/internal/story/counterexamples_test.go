@@ -15,6 +15,8 @@ import (
 )
 
 func TestCounterexamplesShowTheContradiction(t *testing.T) {
+	const others = "1 2 3 4 5 6 7 8 9 10"
+	adds := "0 add 77; 0 add " + strings.ReplaceAll(others, " ", "; 0 add ") + "; "
 	for _, c := range []struct {
 		model            string
 		claim            checkers.Claim
@@ -26,6 +28,10 @@ func TestCounterexamplesShowTheContradiction(t *testing.T) {
 			"2 had been inserted 3 times and removed at most 2 times"},
 		{"queue", checkers.NoLostElements, "0 enqueue 1; 0 enqueue 2; 0 enqueue 3; 1 drain [2 3]",
 			"dequeued nothing after draining [2 3]"},
+		{"set", checkers.NoLostElements, adds + "1 read [" + others + "]", "although 77 had been added"},
+		{"set", checkers.Linearizable, adds + "1 read [" + others + "]", "although 77 had been added"},
+		{"set", checkers.NoLostElements, adds + "1 read [" + others + " 77]; 1 read [" + others + "]", "including 77"},
+		{"queue", checkers.NoLostElements, strings.Repeat("0 enqueue 7; ", 9) + "1 drain [7 7 7 7 7 7 7 7]", "7 had been inserted 9 times"},
 		{"counter", checkers.Counted, "0 add 1; 1 read 1; 1 read nil", "process 0 added 1"},
 	} {
 		var edn strings.Builder
@@ -44,5 +50,6 @@ func TestCounterexamplesShowTheContradiction(t *testing.T) {
 		report := ViolationStory(&rundir.Run{History: h, Reading: options.Values}, &results[0], 200)
 		assert.Contains(t, report, c.want)
 		assert.NotContains(t, report, "as did")
+		assert.NotContains(t, report, "no operation had added")
 	}
 }

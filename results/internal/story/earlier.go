@@ -236,11 +236,16 @@ func (t *Telling) aboutData() bool {
 	return !claim.Told && !stalled
 }
 
-// faultLine is a fault with its time, and the files that it took data from. It omits those beside a lost or wrong
-// value, because only a replay shows which file had that value.
+// faultLine is a fault with its time and its effects.
 func (t *Telling) faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) string {
-	line := textfmt.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
-	line += when(hitsLeader(run.Account, f), "; it hit the leader, so an election may have followed")
+	span := Between(f.Start, f.End, faultDecimals(decimals))
+	return textfmt.Printable(FaultName(f)) + ", " + span + where + t.effectsOf(run, f)
+}
+
+// effectsOf returns the clauses on whether a fault hit the leader, and on the files that it took data from. It omits
+// those beside a lost or wrong value, because only a replay shows which file had that value.
+func (t *Telling) effectsOf(run *rundir.Run, f *history.Fault) string {
+	line := when(hitsLeader(run.Account, f), "; it hit the leader, so an election may have followed")
 	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" && !t.aboutData() {
 		line += "; lost: " + lost
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -24,7 +25,8 @@ func Headline(run *rundir.Run, r *checkers.Result) string {
 	return t.Headline()
 }
 
-// Describe returns the sentence and the steps of a claim's violation, if the run has one.
+// Describe returns the sentence and the steps of a claim's violation, if the run has one. The steps include all
+// faults of a shrunk run, and otherwise those near the violation.
 func Describe(run *rundir.Run, c checkers.Claim) (d rundir.Description) {
 	if run.Verdicts == nil {
 		return d
@@ -33,18 +35,23 @@ func Describe(run *rundir.Run, c checkers.Claim) (d rundir.Description) {
 	if r.Verdict != checkers.Broken || run.History == nil {
 		return run.Verdicts.Descriptions[c]
 	}
-	t := Tell(run, &r, mostStorySteps, 0)
+	t := Tell(run, &r, mostStorySteps, mostStoryFaults)
 	if r.Rate != nil && len(t.Steps) > 0 && t.summary == "" && t.aboutData() && r.Claim != checkers.Converges {
 		// The reason would repeat the steps, after a rate that means little for one run.
 		t.summary = fmt.Sprintf("%s of %s broke %s", textfmt.Count(r.Rate.Broken),
 			textfmt.Plural(r.Rate.Of, r.Rate.What), ClaimText(c))
 	}
-	d.Sentence, d.Steps = t.sentence(), t.Frames
-	for _, s := range t.Steps {
+	d.Sentence = t.sentence()
+
+	t.number(run, xslices.AppendNew(t.faults, activeAtCrash(run, &r)...))
+	for _, s := range t.Sequence {
 		if !run.History.Untimed {
 			s.Text = s.When + ": " + s.Text
 		}
 		d.Steps = append(d.Steps, s.Text)
+	}
+	if t.Frames != nil {
+		d.Steps = append(d.Steps, "The node crashed in "+strings.Join(t.Frames, ", called by ")+".")
 	}
 	if ShowsAtEnd(&r) && t.Ending != "" {
 		d.Steps = append(d.Steps, t.Ending)
@@ -86,7 +93,8 @@ func (t *Telling) Headline() string {
 	case r.Lost > 0:
 		line += " " + textfmt.Plural(r.Lost, "acknowledged write") + " lost."
 	case r.Rate != nil && r.Rate.Of > 1:
-		line += " " + textfmt.Printable(r.Rate.String()) + "."
+		line += fmt.Sprintf(" This affected %s of %s.",
+			textfmt.Count(r.Rate.Broken), textfmt.Plural(r.Rate.Of, textfmt.Printable(r.Rate.What)))
 	}
 	if t.Anomaly != nil {
 		line += levels(r.Isolation)

@@ -31,8 +31,8 @@ type text struct {
 
 func (t *text) wrap(head, indent, s string) { t.WriteString(textfmt.Wrap(t.width, head, indent, s)) }
 
-// mostStorySteps limits the operations in a report.
-const mostStorySteps = 8
+// The limits on the operations in a report, and on the faults among them in a run that was not shrunk.
+const mostStorySteps, mostStoryFaults = 8, 2
 
 // Story returns a run's report in about 30 lines of plain text: the verdict, the load and the faults, the claims,
 // the first violation, a summary and next steps. The last line is the replay command.
@@ -90,7 +90,7 @@ func storyViolations(b *text, run *rundir.Run) {
 		if reported && r.Claim != checkers.Converges && r.Claim != checkers.Recovers {
 			continue
 		}
-		t := Tell(run, r, mostStorySteps, 2)
+		t := Tell(run, r, mostStorySteps, mostStoryFaults)
 		switch {
 		case !reported && (t.Steps != nil || t.Ending != ""):
 			storyViolation(b, t)
@@ -103,9 +103,26 @@ func storyViolations(b *text, run *rundir.Run) {
 }
 
 func storyFaultsAlone(b *text, t Telling) {
-	if t.Meanwhile != nil || t.Earlier != nil || t.Later != nil {
-		fmt.Fprintf(b, "\nFaults before %s broke\n", ClaimText(t.Result.Claim))
+	switch claim := ClaimText(t.Result.Claim); {
+	case len(t.Sequence) > len(t.Steps):
+		fmt.Fprintf(b, "\nSteps that broke %s\n", claim)
+		storySteps(b, t)
+	case t.faults != nil:
+		fmt.Fprintf(b, "\nFaults before %s broke\n", claim)
 		storyFaults(b, t)
+	}
+}
+
+func storySteps(b *text, t Telling) {
+	width := 0
+	for _, s := range t.Sequence {
+		width = max(width, len([]rune(s.When)))
+	}
+	digits := len(fmt.Sprint(len(t.Sequence)))
+	for _, s := range t.Sequence {
+		head := fmt.Sprintf("  %*d. %-*s  ", digits, s.Number, width, s.When)
+		b.wrap(head, textfmt.Spaces(len([]rune(head))), s.Text)
+		storySent(b, textfmt.Spaces(5), t.Sent[s.Op])
 	}
 }
 
@@ -571,17 +588,9 @@ func storyViolation(b *text, t Telling) {
 	if t.More > 0 {
 		fmt.Fprintf(b, "     … and %s that these depend on\n", textfmt.Plural(t.More, "operation"))
 	}
-	width := 0
-	for _, s := range t.Steps {
-		width = max(width, len([]rune(s.When)))
-	}
-	for i, s := range t.Steps {
-		head := fmt.Sprintf("  %d. %s%s  ", i+1, s.When, textfmt.Spaces(width-len([]rune(s.When))))
-		b.wrap(head, textfmt.Spaces(len([]rune(head))), s.Text)
-		storySent(b, textfmt.Spaces(5), t.Sent[s.Op])
-	}
+	storySteps(b, t)
 	if t.staleAtEnd() && t.Ending != "" {
-		b.wrap(fmt.Sprintf("  %d. ", len(t.Steps)+1), textfmt.Spaces(5), t.Ending)
+		b.wrap(fmt.Sprintf("  %d. ", len(t.Sequence)+1), textfmt.Spaces(5), t.Ending)
 		t.Ending = ""
 	}
 	switch {

@@ -22,8 +22,10 @@ type Telling struct {
 	// Key is the offending key's name; HasKey is false if there is none.
 	Key    string
 	HasKey bool
-	Steps  []Step
-	More   int // operations that the told ones rest on, and that are not told
+	// Steps are the operations. Sequence has them too, in order with all faults of a shrunk run, which then has no
+	// Meanwhile, Earlier or Later.
+	Steps, Sequence []Step
+	More            int // operations that the told ones rest on, and that are not told
 	// Meanwhile are the faults in force between the first and the last step.
 	Meanwhile []string
 	// Earlier are the other faults that precede the violation on the nodes involved. Later
@@ -50,7 +52,7 @@ type Telling struct {
 	FinalReads []FinalRead
 	Unsent     string
 
-	faults  []*history.Fault // those that Meanwhile, Earlier and Later describe
+	faults  []*history.Fault // those that Sequence, Meanwhile, Earlier and Later describe
 	summary string           // the anomaly in one clause, if a step or its definition shows it
 }
 
@@ -59,6 +61,8 @@ type Step struct {
 	Op   int    `json:"op"`   // place in History.Ops
 	When string `json:"when"` // "1.204–1.209 s"
 	Text string `json:"text"` // "process 3 read 7 through node 1, although …"
+	// Number counts from 1. The faults of a shrunk run have numbers too, so those of its operations may have gaps.
+	Number int `json:"number"`
 }
 
 // StepName is how text and pictures refer to step n, counted from 1. A bare number could be a process or a value.
@@ -72,13 +76,13 @@ func Violation(run *rundir.Run, r *checkers.Result) (steps []Step, because []str
 	return t.Steps, t.Because
 }
 
-// Steps returns the steps that [Story] prints for a broken result.
+// Steps returns the operations that [Story] prints for a broken result.
 func Steps(run *rundir.Run, r *checkers.Result) []Step { return Tell(run, r, mostStorySteps, 0).Steps }
 
 // ViolationStory is [Violation] as plain text of the given width.
 func ViolationStory(run *rundir.Run, r *checkers.Result, width int) string {
 	b := text{width: width}
-	storyViolation(&b, Tell(run, r, mostStorySteps, 2))
+	storyViolation(&b, Tell(run, r, mostStorySteps, mostStoryFaults))
 	return strings.TrimPrefix(b.String(), "\n")
 }
 
@@ -95,7 +99,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	}
 	if claim.Told {
 		t.Frames = crashFrames(run.Account, r)
-		t.addEarlier(run, sceneOf(run, r), history.Never, clockDecimals)
+		t.addFaults(run, nil, mostFaults, clockDecimals)
 		return t
 	}
 	if r.Key >= 0 && int(r.Key) < len(h.Keys) {
@@ -105,26 +109,18 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	if t.Anomaly = anomalyOf(h, r); t.Anomaly == nil && r.Rule == "" {
 		t.Circle = checkers.Contradiction(h, all, run.Reading)
 	}
-	ops := all
-	if len(ops) > mostSteps {
-		ops = mainSteps(all, t.Circle, mostSteps)
-		named := violation.Ops(h, &checkers.Result{Ops: r.Ops}) // the operations that matter, according to the checker
-		ofElements := slices.ContainsFunc(named, func(i int) bool { return h.Ops[i].F == history.ReadAll })
-		switch {
-		case len(named) > 0 && r.Lost > 0 && t.Anomaly == nil:
-			ops = named[:min(len(named), mostSteps)] // The lost write precedes the final reads.
-		case (r.Rule != "" || ofElements) && r.Claim != checkers.Linearizable && len(named) > 0 && len(named) <= mostSteps:
-			ops = named
-		}
-		t.More = len(all) - len(ops)
-	}
+	why := newClauses(run, all, len(r.Minimal) > 0)
+	why.ruled = why.ruled || r.Rule != ""
+	lost := why.lostInsertion(r)
+	ops := t.selectOps(h, all, lost, mostSteps)
+	why.told = ops
+	t.More = len(all) - len(ops)
+
 	var times []int64
 	for _, i := range ops {
 		times = append(times, h.Ops[i].Call, h.Ops[i].Return)
 	}
 	decimals := DecimalsFor(times)
-	why := newClauses(run, all, ops, len(r.Minimal) > 0)
-	why.ruled = why.ruled || r.Rule != ""
 	withKeys := onSeveralKeys(h, ops)
 	for _, i := range ops {
 		s := tellStep(h, i, decimals, withKeys)
@@ -136,26 +132,19 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 			t.Plain = true
 			t.summary = fmt.Sprintf("process %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""),
 				strings.Replace(clause, ", although ", ", but ", 1))
+		} else if lost >= 0 {
+			s.Text += why.presenceOf(lost, i)
 		}
 		t.Steps = append(t.Steps, s)
 	}
 	if t.Anomaly != nil {
 		t.explainAnomaly()
-	} else {
+	}
+	t.addFaults(run, ops, mostFaults, decimals)
+	if t.Anomaly == nil {
 		t.explain(h)
 	}
-	lastStep := history.Never
-	if len(ops) > 0 {
-		from, to := extent(h, ops)
-		lastStep = to
-		t.Meanwhile, t.faults = t.inForce(run, from, to, mostFaults, decimals)
-	} else {
-		decimals = clockDecimals
-	}
-	t.addEarlier(run, sceneOf(run, r), lastStep, decimals)
-	if t.aboutData() && slices.ContainsFunc(t.faults, func(f *history.Fault) bool { return f.Kind == "power" }) {
-		t.Caveat = "Faults are listed by time and node, not as verified causes."
-	}
+
 	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
 		if t.staleAtEnd() && run.Replicas != nil {
@@ -165,6 +154,27 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	t.addStatements(run)
 	t.summary = cmp.Or(t.summary, t.summaryOfAll(h, ops))
 	return t
+}
+
+// selectOps returns the operations of a counterexample that become steps. lost inserted a lost element, or is -1.
+func (t *Telling) selectOps(h *history.History, all []int, lost, most int) []int {
+	if len(all) <= most {
+		return all
+	}
+
+	r := t.Result
+	named := violation.Ops(h, &checkers.Result{Ops: r.Ops}) // the operations that matter, according to the checker
+	ofElements := slices.ContainsFunc(named, func(i int) bool { return h.Ops[i].F == history.ReadAll })
+	ops := mainSteps(all, t.Circle, most)
+	switch {
+	case len(named) > 0 && r.Lost > 0 && t.Anomaly == nil:
+		return named[:min(len(named), most)] // The lost write precedes the final reads.
+	case (r.Rule != "" || ofElements) && r.Claim != checkers.Linearizable && len(named) > 0 && len(named) <= most:
+		return named
+	case lost >= 0 && len(ops) == most && slices.Index(all, lost) < slices.Index(all, ops[0]):
+		return append([]int{lost}, ops[1:]...)
+	}
+	return ops
 }
 
 // staleAtEnd reports whether a final read is the last step of the violation.
