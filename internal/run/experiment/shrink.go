@@ -23,8 +23,8 @@ type ShrinkOptions struct {
 	// is cut at its violation even if the time is up.
 	Time time.Duration
 	// Seeds is how many seeds each step may try while the run stays large. It is a power of 5, and
-	// zero means 5. Rare violations need more. In the program world, the removal of a fault gets up
-	// to five times as many attempts.
+	// zero means 5. Rare violations need more. In the program world, a step of the search ends after
+	// Seeds × (1 + the remaining faults) runs without a gain.
 	Seeds uint64
 	// Jobs is the number of concurrent runs in the program world; 0 means one per processor, and at
 	// most four. The result does not depend on it.

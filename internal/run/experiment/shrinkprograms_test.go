@@ -51,6 +51,13 @@ func TestProgramSearchLeavesTheNecessaryFault(t *testing.T) {
 	}
 }
 
+func TestProgramSearchStopsWithoutGains(t *testing.T) {
+	s := spec("abd", "", 1)
+	s.SetDuration(100 * time.Millisecond)
+	require.Equal(t, 10, experiment.FutileRuns(t.Context(), s, 1, 100))
+	require.Equal(t, 20, experiment.FutileRuns(t.Context(), s, 3, 100))
+}
+
 func TestShrinkPrograms(t *testing.T) {
 	testsize.Long(t)
 	s := programSpec(kv{})

@@ -163,8 +163,18 @@ func (k *shrinker) searching() bool {
 	return !k.over() && (k.replays || len(k.base.episodes) > fewFaults || time.Until(k.deadline) > k.opts.Time/2)
 }
 
+// patience returns after how many runs without a gain a step ends. More faults offer more ways to remove some. Runs
+// in real time have few attempts anyway, and cheap ones can afford all of theirs.
+func (k *shrinker) patience() int {
+	if k.cheap || !k.replays {
+		return math.MaxInt
+	}
+	return int(k.opts.Seeds) * (1 + len(k.base.episodes))
+}
+
 // first makes the remaining attempts of the candidates until one has the failure, which becomes the
-// base. An attempt ranks by what its candidate has cost by then, divided by the candidate's gain.
+// base, or until the patience ends. An attempt ranks by what its candidate has cost by then, divided by the
+// candidate's gain.
 func (k *shrinker) first(candidates []candidate) (found bool) {
 	type attempt struct {
 		*candidate
@@ -199,15 +209,17 @@ func (k *shrinker) first(candidates []candidate) (found bool) {
 		}
 		return s
 	}
+	earlier := k.runs
+	proceed := func() bool { return k.searching() && k.runs-earlier < k.patience() }
 	k.execute(len(queue), spec, true, func(i int, f *failing) bool {
 		a := queue[i]
 		k.attempts[a.name]++
 		if f == nil || (k.fitting && f.ops > base.ops) {
-			return k.searching()
+			return proceed()
 		}
 		// Without its fault, a frequent failure may give way to a rare one of another cause, which needs more load.
 		if k.cheap && len(f.episodes) < len(base.episodes) && f.needed > k.best.ops {
-			return k.searching()
+			return proceed()
 		}
 		f.episodes, f.Failed, f.Runs = a.episodes[:len(f.episodes)], 1, a.n+1
 		if k.replays && a.n == 0 { // the same randomness says nothing about the rate
@@ -216,7 +228,7 @@ func (k *shrinker) first(candidates []candidate) (found bool) {
 		if a.lighter && !k.replays {
 			k.sample(f, 2)
 			if f.Failed < 2 {
-				return k.searching()
+				return proceed()
 			}
 		}
 		k.accept(f)
