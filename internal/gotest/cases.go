@@ -22,16 +22,14 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// broke shrinks, saves and reports a simulated run that broke a claim, and ends the test.
-func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
+// broke shrinks, saves and reports a simulated run that was announced, and ends the test.
+func (k *test) broke(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) {
 	k.Helper()
-	s.Claims = []checkers.Claim{claim}
-	seeded, asCase := k.command(&s), k.savesCase(&s)
+	s = forClaim(s, out, claim)
+	seeded, asCase := out.Record().Replay, k.savesCase(&s)
 	o := k.saveOptions(seeded)
-	k.Logf("seed %d breaks %s; shrinking the run. To repeat it:\n%s", s.Seed, claim, textfmt.Command(seeded))
 	if asCase {
 		o = k.saveOptions(k.caseCommand())
-		k.saveUnshrunk(s)
 	}
 	o.Claim, o.Time = claim, k.deadline.limit(k.shrink)
 	o.Jobs = min(k.flags.jobs, runtime.GOMAXPROCS(0))
@@ -56,8 +54,8 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		note = fmt.Sprintf("which cannot be saved as a regression case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "saved in " + file + ", which every go test runs first"
-		if k.unshrunk != "" && k.unshrunk != file {
-			_ = os.Remove(k.unshrunk) // if it remains, it is one more valid case
+		if k.isNewCase && k.saved != file {
+			_ = os.Remove(k.saved) // if it remains, it is one more valid case
 		}
 	}
 	which := "the smallest failing run"
@@ -82,17 +80,6 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 // savesCase reports whether a failing run becomes a regression case.
 func (k *test) savesCase(s *experiment.Spec) bool {
 	return !k.flags.otherTest() && campaign.Promised(s)
-}
-
-// saveUnshrunk saves a failing run at once, in case the test is killed while the run is shrunk. It records
-// the file if that is new. An error recurs with the shrunk run, and is reported then.
-func (k *test) saveUnshrunk(s experiment.Spec) {
-	s.Schedule, _ = s.Faults() // the run has drawn them without an error
-	earlier, _ := campaign.CorpusFiles(k.caseDir())
-	file, err := campaign.WriteCase(k.caseDir(), hunt.Record(s))
-	if err == nil && !slices.Contains(earlier, file) {
-		k.unshrunk = file
-	}
 }
 
 // report repeats a simulated run to save it, and returns its failure report.

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"regexp"
@@ -16,7 +17,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/nemesis"
 )
 
 // flags are the -assay.* flags of go test.
@@ -28,6 +28,7 @@ type flags struct {
 	recoverWithin, startTimeout     time.Duration
 	world, nemesis, setting, claims string
 	out                             string
+	named                           string // the only run to make
 	checker                         checkers.Engine
 	twice, details                  bool
 	inspect                         inspectFlags
@@ -47,9 +48,10 @@ func init() {
 		"instead of testing, find the moment and the code that led to the failure in this run `directory`")
 	given.rerun.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
-	f.IntVar(&given.runs, "assay.runs", 0,
-		"ordinary runs of each assay.Test; 1 also omits the aimed runs (default: "+
-			usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
+	f.Func("assay.runs",
+		"`number` of ordinary runs of each assay.Test; 1 also omits the aimed runs, and the name that a failure prints "+
+			"selects its run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")",
+		given.setRuns)
 	f.IntVar(&given.jobs, "assay.jobs", 0,
 		"most runs at a time in each test (default: one per processor in a simulator, and otherwise as many as fit)")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
@@ -75,6 +77,21 @@ func init() {
 		"directory for the run directories of failures (default: the test's artifacts, with -artifacts)")
 }
 
+// setRuns parses -assay.runs.
+func (f *flags) setRuns(text string) error {
+	if _, isName := planner.SeedIn(text); isName {
+		f.named = text
+		return nil
+	}
+
+	runs, err := strconv.ParseInt(text, 0, 0)
+	if err != nil {
+		return errors.New("use a number, or the name of a run that a failure has printed")
+	}
+	f.runs = int(runs)
+	return nil
+}
+
 // sameFlag matches the command's flags that go test also has.
 var sameFlag = regexp.MustCompile(
 	`--(seed|jobs|duration|rate|op-timeout|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
@@ -98,7 +115,7 @@ func (f *flags) otherTest() bool {
 
 // replays reports whether the flags select one known run, as a printed replay command does. Nothing else should
 // then fail first.
-func (f *flags) replays() bool { return f.runs == 1 && isSet("assay.seed") }
+func (f *flags) replays() bool { return f.named != "" || (f.runs == 1 && isSet("assay.seed")) }
 
 // isSet reports whether the command line has a flag.
 func isSet(name string) (set bool) {
@@ -114,21 +131,27 @@ func (f *flags) fits(t *testing.T) error {
 	return nil
 }
 
-// command returns the command that repeats a run.
+// command returns the command that repeats a run which its seed determines.
 func (k *test) command(s *experiment.Spec) []string {
-	self, seed, runs := sources.Running(), s.Seed, 1
-	flags := *k.flags
-	faults, _ := k.base.FaultList() // it was validated
-	switch {
-	case k.hunts:
-		seed, runs = k.base.Seed, k.runs
-	case s.Sampled: // an aimed run, which only the whole test plans again
-		seed, runs = k.base.Seed, max(k.runs, planner.RunsToReach(s, k.base.Seed))
-	case s.Nemesis == k.base.Nemesis, s.Script != nil:
-	case slices.ContainsFunc(faults, nemesis.Spec.Leaves): // a shorter list might get a smaller cluster
-		seed, runs = k.base.Seed, int(s.Seed-k.base.Seed)+1
-	default:
-		flags.nemesis = s.Nemesis
+	if k.hunts {
+		return k.commandWith(k.base.Seed, strconv.Itoa(k.runs))
+	}
+	return k.commandWith(s.Seed, "1")
+}
+
+// commandOf returns the command that makes only one run of the series.
+func (k *test) commandOf(run *planner.Run) []string {
+	if run.Entry == nil && run.Spec.Nemesis == k.base.Nemesis {
+		return k.command(&run.Spec)
+	}
+	return k.commandWith(k.base.Seed, run.Name())
+}
+
+// commandWith returns the command of the test, with its values of -assay.seed and -assay.runs.
+func (k *test) commandWith(seed uint64, runs string) []string {
+	self, flags := sources.Running(), *k.flags
+	if k.severalWorlds {
+		flags.world = k.base.World
 	}
 	return slices.Concat([]string{"go", "test"}, self.Chdir(), []string{cmp.Or(self.Package, ".")}, self.Flags(),
 		[]string{"-run", k.pattern()}, flags.words(seed, runs))
@@ -140,8 +163,8 @@ func (k *test) pattern() string {
 }
 
 // words returns the command line that repeats some runs of a test.
-func (f *flags) words(seed uint64, runs int) []string {
-	words := []string{"-assay.seed=" + strconv.FormatUint(seed, 10), "-assay.runs=" + strconv.Itoa(runs)}
+func (f *flags) words(seed uint64, runs string) []string {
+	words := []string{"-assay.seed=" + strconv.FormatUint(seed, 10), "-assay.runs=" + runs}
 	for _, x := range []struct{ name, value string }{
 		{"world", f.world}, {"nemesis", f.nemesis}, {"setting", f.setting}, {"claims", f.claims},
 		{"checker", string(f.checker)},

@@ -107,7 +107,11 @@ type test struct {
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 
-	unshrunk string // the regression case that the shrunk run will replace
+	severalWorlds bool
+
+	// saved is the regression case of the first failure, before it is shrunk. If isNewCase, the shrunk run replaces it.
+	saved     string
+	isNewCase bool
 }
 
 // Run is assay.Test.
@@ -170,6 +174,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
 	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t), allowance: new(planner.Allowance)}
+	k.severalWorlds = len(worlds) > 1
 	if len(worlds) > 0 && k.deadline.expired() { // Even planning takes time, and many tests may follow.
 		k.failForTime()
 	}

@@ -153,6 +153,8 @@ func TestTooLittleFails(t *testing.T) {
 		"-assay.world=moon":        "unknown world",
 		"-assay.claims=perfection": "unknown claim",
 		"-assay.runs=-1":           "-assay.runs",
+		"-assay.runs=some":         "use a number, or the name of a run",
+		"-assay.runs=gone-7-0000":  "does not plan the run gone-7-0000",
 	} {
 		out, passed := planted(t, t.TempDir(), "abd", flag)
 		require.False(t, passed, "%s: %s", flag, out)
@@ -227,13 +229,20 @@ func TestCommandRepeatsTheRun(t *testing.T) {
 	require.NotNil(t, said, out)
 	require.NotEqual(t, "2", said[1], "it is not the first run that fails")
 	flags := again(t, out)
-	require.Contains(t, out, "the aimed run", "which the whole test repeats")
-	require.Equal(t, []string{"-assay.seed=2", "-assay.runs=100", "-assay.world=sim", "-assay.nemesis=partition,kill",
+	require.Contains(t, out, "the aimed run")
+	require.Regexp(t, `^-assay.runs=[a-z-]+-`+said[1]+`-\w+$`, flags[1])
+	require.Equal(t, []string{"-assay.seed=2", flags[1], "-assay.world=sim", "-assay.nemesis=partition,kill",
 		"-assay.setting=only", "-assay.claims=linearizable", "-assay.duration=2s"}, flags)
 	repeated, passed := planted(t, t.TempDir(), "majority-query-tag", flags...)
 	require.False(t, passed, repeated)
 	require.Contains(t, repeated, said[0]+"\n")
+	require.Equal(t, 1, strings.Count(repeated, "found a violation"), repeated)
 
+	fixed, passed := planted(t, t.TempDir(), "abd", flags...)
+	require.True(t, passed, fixed)
+	require.Contains(t, fixed, "held: only the run")
+
+	flags[1] = "-assay.runs=100"
 	out, passed = planted(t, t.TempDir(), "one-one", flags...) // an ordinary run fails, and is repeated alone
 	require.False(t, passed, out)
 	require.Equal(t, append([]string{"-assay.seed=2", "-assay.runs=1"}, flags[2:]...), again(t, out))

@@ -108,7 +108,12 @@ func (k *test) hunted(r *hunt.Report) {
 			k.Fatalf("assay: %v", err)
 		}
 		k.runs = found[0].Number + 1
-		k.broke(s, found[0].Claim)
+
+		// The hunt has kept no history, from which the steps are taken.
+		out, err := experiment.Execute(k.Context(), s, k.with(experiment.Options{Replay: k.command(&s)}))
+		k.require(err)
+		k.announce(s, out, found[0].Claim)
+		k.broke(s, out, found[0].Claim)
 	case k.opts.breaks != "":
 		k.Fatalf("no run broke %s, which was expected\n%s", k.opts.breaks, text)
 	case r.ExitStatus() != results.ExitHeld:

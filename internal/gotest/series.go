@@ -11,7 +11,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
@@ -34,7 +33,9 @@ type series struct {
 	leader      *harness.Leadership
 	code        coverage.Code
 	failing     []planner.Result
-	undecided   *planner.Result // the first such ordinary run
+	distinct    []planner.Result    // the unexpected violations that differ from all earlier ones
+	listed      []campaign.Identity // of those
+	undecided   *planner.Result     // the first such ordinary run
 }
 
 func (all *series) add(r planner.Result) {
@@ -74,15 +75,14 @@ func (k *test) runAll() {
 		charge()
 		all.add(r)
 		coverage.ExpectLogs(l, coverage.ExpectedIn(r.Outcome))
-		if all.failing == nil {
-			return true
-		}
-		proceed := k.seeksOthers(&r, len(all.failing))
-		if first := len(all.failing) == 1 && len(r.Findings) > 0; first && proceed {
-			k.announce(&r)
-		}
-		return proceed
+		k.noteFailure(&all, &r)
+		return all.failing == nil || k.seeksOthers(&r, len(all.failing))
 	}
+	if k.flags.named != "" {
+		k.runNamed(&request, &all)
+		return
+	}
+
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
 	if !request.AnyFault && !nemesis.IsAll(k.defaultFaults) {
 		planner.ExpectUnchosen(l, k.base, "partition", "kill", "power", "pause", "link", "disk", "clock")
@@ -95,7 +95,7 @@ func (k *test) runAll() {
 	runs.Run(k.Context())
 	runs.Conclude(k.Context())
 	if all.failing != nil {
-		k.reportFailures(all.failing)
+		k.reportFailures(&all)
 		return
 	}
 	k.failIfLate()
@@ -104,15 +104,47 @@ func (k *test) runAll() {
 	k.summarize(l, &all)
 }
 
-// announce saves and prints the first failure before the test goes on, in case the test is killed.
-func (k *test) announce(r *planner.Result) {
-	s, claim := r.Spec, k.decisive(r.Findings).Claim
-	s.Claims = []checkers.Claim{claim}
-	s.UntilExcepted = r.Outcome.Record().UntilExcepted
-	if k.savesCase(&s) {
-		k.saveUnshrunk(s)
+// runNamed makes only the run that -assay.runs names.
+func (k *test) runNamed(request *planner.Request, all *series) {
+	k.Helper()
+	name := k.flags.named
+	run, found := request.Named(k.Context(), name)
+	if !found {
+		k.expectOtherCall("assay: this test does not plan the run " + name + ": check -run and -assay.seed, " +
+			"or omit -assay.runs if the test or its subject has changed")
+		return
 	}
-	k.progress.print(fmt.Sprintf("found a violation of %s with seed %d; looking for other failures", claim, s.Seed))
+	claimed.Store(k.T, true)
+
+	r := k.runPlanned(k.Context(), run)
+	request.Each(r)
+	if all.failing != nil {
+		k.reportFailures(all)
+		return
+	}
+	k.failIfLate()
+	if r.Status() != tally.Held {
+		k.Fatalf("the run %s could not be decided: %s", name, r.Reason())
+	}
+	if k.opts.breaks != "" {
+		k.Fatalf("the run %s did not break %s, which was expected", name, k.opts.breaks)
+	}
+	k.Logf("held: only the run %s, in the %s world. For the whole test, omit -assay.runs.", name, k.base.World)
+}
+
+// noteFailure announces an unexpected violation, unless it resembles an earlier one.
+func (k *test) noteFailure(all *series, r *planner.Result) {
+	if len(r.Findings) == 0 {
+		return
+	}
+	claim, identities := k.decisive(r.Findings).Claim, k.identities(r)
+	if claim == "" || claim == k.opts.breaks || !identities[0].IsNew(all.listed) {
+		return
+	}
+
+	all.distinct = append(all.distinct, *r)
+	all.listed = append(all.listed, identities...)
+	k.announce(r.Spec, r.Outcome, claim)
 }
 
 // seeksOthers reports whether a test that has failed goes on after a run, because the store may have several bugs.
@@ -120,7 +152,7 @@ func (k *test) seeksOthers(last *planner.Result, failures int) bool {
 	const mostFailures = 20 // One bug may break every run.
 	leavesTime := k.deadline.limit(k.shrink) == k.shrink && k.flags.during == 0
 	return experiment.Simulated(k.base.World) && k.opts.breaks == "" && last.Err == nil && leavesTime &&
-		failures < mostFailures
+		failures < mostFailures && !k.flags.replays()
 }
 
 // identities returns the failures of a run, beginning with the decisive one. The codes of violations depend on the load,
@@ -148,45 +180,37 @@ func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
 }
 
 // reportFailures fails the test, unless the decisive failure of each run is the one that it expects.
-func (k *test) reportFailures(runs []planner.Result) {
+func (k *test) reportFailures(all *series) {
 	k.Helper()
-	var unexpected *planner.Result
-	var listed []campaign.Identity
-	for _, r := range runs {
+	for _, r := range all.failing {
 		if r.Err != nil && !r.Stopped {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
 			k.Errorf("assay: the run with seed %d failed: %v", r.Spec.Seed, r.Err)
 		}
-		switch f := k.decisive(r.Findings); {
-		case f.Claim == "":
-		case f.Claim == k.opts.breaks:
+		if f := k.decisive(r.Findings); f.Claim != "" && f.Claim == k.opts.breaks {
 			k.logWrapped(fmt.Sprintf("as expected, %s is broken with seed %d. %s", f.Claim, r.Spec.Seed, f.Sentence))
-		case unexpected == nil:
-			unexpected = &r
-			listed = append(listed, k.identities(&r)...)
-		case k.identities(&r)[0].IsNew(listed):
-			listed = append(listed, k.identities(&r)...)
-			run := fmt.Sprint("seed ", r.Spec.Seed)
-			if r.Entry != nil {
-				run = r.Entry.Name
-			}
-			line := fmt.Sprintf("%s is also broken (%s). %s", f.Claim, run, f.Sentence)
-			k.Errorf("%s", textfmt.Clip(line, firstLineWidth))
 		}
 	}
-	if unexpected != nil && unexpected.Entry != nil {
-		k.logWrapped(fmt.Sprintf("the aimed run %s failed. %s",
-			unexpected.Entry.Name, unexpected.Entry.Doc))
+	if all.distinct == nil {
+		if all.failing[0].Err != nil {
+			k.FailNow()
+		}
+		return
 	}
-	switch {
-	case unexpected != nil && experiment.Simulated(k.base.World):
-		unexpected.Spec.UntilExcepted = unexpected.Outcome.Record().UntilExcepted
-		k.broke(unexpected.Spec, k.decisive(unexpected.Findings).Claim)
-	case unexpected != nil:
-		k.Fatalf("\n%s", unexpected.Outcome.Story()) // it cannot be repeated
-	case runs[0].Err != nil:
-		k.FailNow()
+
+	for _, r := range all.distinct[1:] {
+		claim := k.decisive(r.Findings).Claim
+		k.Errorf("%s is also broken with seed %d\n%s", claim, r.Spec.Seed, brief(r.Outcome, claim))
 	}
+
+	first := all.distinct[0]
+	if first.Entry != nil {
+		k.logWrapped(fmt.Sprintf("the aimed run %s failed. %s", first.Entry.Name, first.Entry.Doc))
+	}
+	if !experiment.Simulated(k.base.World) {
+		k.Fatalf("\n%s", first.Outcome.Story()) // it cannot be repeated
+	}
+	k.broke(first.Spec, first.Outcome, k.decisive(first.Findings).Claim)
 }
 
 // undecidedReport returns a paragraph with the report of a run, or "" for nil.
@@ -204,7 +228,7 @@ func (k *test) undecidedReport(r *planner.Result) string {
 // runPlanned does one run of the series, on a worker.
 func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 	s := run.Spec
-	o := experiment.Options{Replay: k.command(&s), FailFast: k.opts.breaks == ""}
+	o := experiment.Options{Replay: k.commandOf(&run), FailFast: k.opts.breaks == ""}
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		o.Dir = k.directory(&s)
 	}

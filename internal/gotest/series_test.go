@@ -2,6 +2,7 @@ package gotest_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -123,6 +124,12 @@ func TestFurtherFailuresAreListed(t *testing.T) {
 	testsize.Long(t)
 	out, passed := planted(t, t.TempDir(), "majority-lww", "-assay.nemesis=partition,clock")
 	require.False(t, passed, out)
-	require.Contains(t, out, "is also broken (")
-	require.Equal(t, 1, strings.Count(out, "shrinking the run. To repeat"), out)
+	require.Equal(t, 1, strings.Count(out, "Below is the smallest"), out)
+
+	second := regexp.MustCompile(`is also broken with seed (\d+)\n(?s:.*?) 1\. (?s:.*?)Run it again: .*\$' (.*)`).FindStringSubmatch(out)
+	require.NotNil(t, second, out)
+	repeated, passed := planted(t, t.TempDir(), "majority-lww", strings.Fields(second[2])...)
+	require.False(t, passed, repeated)
+	require.Contains(t, repeated, " is broken with seed "+second[1]+"\n")
+	require.NotContains(t, repeated, "also broken")
 }

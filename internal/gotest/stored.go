@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// claimed has the tests in which a call has taken the stored run as its own.
+// claimed has the tests in which a call has taken the stored or named run as its own.
 var claimed sync.Map
 
 // made reports whether this call is the first of its test that could have made a stored run. It skips
@@ -24,16 +24,21 @@ func (k *test) made(run *results.Run, command, workload string) bool {
 		k.Skipf("another test made %s: %s", run.Path, textfmt.Printable(textfmt.Command(words)))
 	}
 	if run.Test.Subject != k.subject.Name || workload != "" && run.Test.Workload != workload {
-		k.Cleanup(func() {
-			if _, done := claimed.Load(k.T); !done && !k.Failed() {
-				k.Errorf("assay: %s is a run of another subject or workload than this test has", run.Path)
-			}
-		})
+		k.expectOtherCall("assay: " + run.Path + " is a run of another subject or workload than this test has")
 		return false
 	}
 	k.progress.set("repeating %s for -assay.%s", run.Path, command)
 	_, done := claimed.LoadOrStore(k.T, true)
 	return !done
+}
+
+// expectOtherCall fails the test at its end, unless another of its calls has taken the selected run.
+func (k *test) expectOtherCall(message string) {
+	k.Cleanup(func() {
+		if _, done := claimed.Load(k.T); !done && !k.Failed() {
+			k.Errorf("%s", message)
+		}
+	})
 }
 
 // storedSpec returns the spec of a run that this call made.

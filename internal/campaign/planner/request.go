@@ -74,13 +74,6 @@ func runsPerRound(world string) int {
 // RoundsFor returns the rounds that go with a number of ordinary runs.
 func RoundsFor(world string, runs int) int { return (runs-1)/runsPerRound(world) + 1 }
 
-// RunsToReach returns a number of ordinary runs, at least 2, whose rounds include an aimed run. first is the seed of
-// the request.
-func RunsToReach(aimed *experiment.Spec, first uint64) int {
-	round := int((aimed.Seed - first) / seedsPerRound)
-	return max(2, round*runsPerRound(aimed.World)+1)
-}
-
 func (r *Request) scope() ledger.Scope { return cmp.Or(r.Series.Scope, campaign.ScopeOf(&r.Spec)) }
 
 func (r *Request) world() experiment.World { return experiment.WorldNamed(r.Spec.World) }

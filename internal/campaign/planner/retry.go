@@ -88,8 +88,7 @@ func (p *Plan) retry() *retryRun {
 			if p.ledger.Evidence[o].Masked > 0 {
 				s = onlyFault(s, o.Fault)
 			}
-			run := Run{Spec: x.Spec, Flags: "--nemesis " + cmp.Or(s.Nemesis, catalogue.NoFault), series: x.series}
-			run.Spec.Nemesis, run.Spec.Schedule = s.Nemesis, s.Schedule
+			run := x.withFaultsOf(s)
 			if p.ledger.Evidence[o].Blocks() {
 				run.Priority = Needed
 			}
@@ -103,6 +102,14 @@ func (p *Plan) retry() *retryRun {
 		return &retryRun{Run: p.adapted[0]}
 	}
 	return nil
+}
+
+// withFaultsOf returns an ordinary run of the share with the faults of another spec.
+func (x *share) withFaultsOf(s experiment.Spec) Run {
+	run := Run{Spec: x.Spec, Flags: "--nemesis " + cmp.Or(s.Nemesis, catalogue.NoFault), series: x.series}
+	run.Spec.Nemesis = s.Nemesis
+	run.Spec.Schedule = s.Schedule
+	return run
 }
 
 // onlyFault returns a spec in which no other fault can mask the named one.
@@ -120,8 +127,8 @@ func (p *Plan) adapt(run *Run, r *Result) {
 	// A server with a bounded pool of workers never serves the connections beyond that bound.
 	starved := r.Status() == tally.Unknown && r.Outcome != nil &&
 		slices.Contains(r.Outcome.Result(checkers.Tested).Causes, verdict.IdleClients)
-	if starved && run.Spec.Clients > p.Spec.Clients && run.Spec.Clients > run.Spec.Nodes {
-		p.adapted = append(p.adapted, withClients(*run, max(run.Spec.Clients/2, p.Spec.Clients, run.Spec.Nodes)))
+	if fewer, ok := p.withFewerClients(*run); starved && ok {
+		p.adapted = append(p.adapted, fewer)
 		return
 	}
 
@@ -139,10 +146,12 @@ func (p *Plan) adapt(run *Run, r *Result) {
 	}
 }
 
-func withClients(run Run, clients int) Run {
-	run.Flags = strings.Replace(run.Flags, fmt.Sprint("--clients ", run.Spec.Clients), fmt.Sprint("--clients ", clients), 1)
-	run.Spec.Clients = clients
-	return run
+// withFewerClients halves the clients of a run, unless it has no more than the request or one for each node.
+func (r *Request) withFewerClients(run Run) (_ Run, ok bool) {
+	had := run.Spec.Clients
+	run.Spec.Clients = max(had/2, r.Spec.Clients, run.Spec.Nodes)
+	run.Flags = strings.Replace(run.Flags, fmt.Sprint("--clients ", had), fmt.Sprint("--clients ", run.Spec.Clients), 1)
+	return run, run.Spec.Clients < had
 }
 
 // mostWaitsInVain is how many patient runs in a row must fail before a store is taken to lack a failover.

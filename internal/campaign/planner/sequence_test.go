@@ -94,7 +94,6 @@ func TestLaterRoundsOfATestDrawOnlyWhatIsDeclared(t *testing.T) {
 	options, sizes := map[string]bool{}, map[int]bool{}
 	for _, run := range r.Aim(new(ledger.Ledger), 1, Abilities{}) {
 		require.True(t, run.Entry.Aimed())
-		require.Equal(t, 4, RunsToReach(&run.Spec, r.Spec.Seed))
 		require.Equal(t, run.Spec.With != "", strings.Contains(run.Flags, "--with "))
 		options[run.Spec.With] = true
 		sizes[run.Spec.Nodes] = true

@@ -1,0 +1,91 @@
+package gotest
+
+import (
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+	"syscall"
+	"testing"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/report"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+)
+
+// announce prints a violation at once, because the other runs and the shrinking may take minutes. It also saves the
+// first one as a regression case, in case the test is interrupted.
+func (k *test) announce(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) {
+	text := fmt.Sprintf("found a violation of %s with seed %d\n%s", claim, s.Seed, brief(out, claim))
+	if s = forClaim(s, out, claim); k.saved == "" && experiment.Simulated(s.World) && k.savesCase(&s) {
+		text += k.saveUnshrunk(s)
+	}
+
+	if testing.Verbose() { // go test -json then knows the test, even among parallel ones.
+		k.progress.print(text)
+	} else {
+		k.print(text)
+	}
+}
+
+// brief returns the sentence and the steps of a violation, and the command that repeats it.
+func brief(out *trial.Outcome, claim checkers.Claim) string {
+	d := results.Describe(trial.Report(out), claim)
+	text := textfmt.Wrap(lineWidth, "  ", "  ", d.Sentence)
+	for _, step := range report.Numbered(d.Steps) {
+		text += textfmt.Wrap(lineWidth, "  ", "     ", step)
+	}
+	return text + "  Run it again: " + textfmt.Command(out.Record().Replay)
+}
+
+// forClaim returns the spec that repeats a run, and checks only the claim that it broke.
+func forClaim(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) experiment.Spec {
+	s.Claims = []checkers.Claim{claim}
+	s.UntilExcepted = out.Record().UntilExcepted
+	return s
+}
+
+// saveUnshrunk saves a failing run as a regression case, and returns a further line that says so. An error recurs with
+// the shrunk run, and is reported then.
+func (k *test) saveUnshrunk(s experiment.Spec) string {
+	s.Schedule, _ = s.Faults() // the run has drawn them without an error
+	earlier, _ := campaign.CorpusFiles(k.caseDir())
+	file, err := campaign.WriteCase(k.caseDir(), hunt.Record(s))
+	if err != nil {
+		return ""
+	}
+
+	k.saved = file
+	k.isNewCase = !slices.Contains(earlier, file)
+	k.onInterrupt("interrupted; the failing run is saved in " + file + ", which every go test runs first")
+	return "\n  Saved in " + file + ". The test goes on, and then shrinks this run."
+}
+
+// onInterrupt prints a line if a signal ends the process during the test.
+func (k *test) onInterrupt(line string) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	go func() {
+		received, ok := <-signals
+		if !ok {
+			return
+		}
+		k.print(line)
+
+		// The signal now has its usual effect. Windows cannot send it.
+		signal.Stop(signals)
+		if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(received) != nil {
+			os.Exit(1)
+		}
+	}()
+
+	k.Cleanup(func() {
+		signal.Stop(signals)
+		close(signals)
+	})
+}
