@@ -416,6 +416,9 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	require.True(t, run.Test.Small)
 	require.Len(t, run.History.Ops, first.Failures[0].ShrunkTo)
 	require.Less(t, len(run.History.Ops), 100)
+	for _, f := range run.History.Faults {
+		require.Contains(t, strings.Join(first.Failures[0].Description.Steps, "\n"), fmt.Sprintf("%s #%d", f.Kind, f.ID))
+	}
 
 	cfg.Date, cfg.Budget = "2026-11-26", 3*time.Minute
 	second, err := Run(t.Context(), cfg)
