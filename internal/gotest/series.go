@@ -130,7 +130,7 @@ func (k *test) runNamed(request *planner.Request, all *series) {
 	if k.opts.breaks != "" {
 		k.Fatalf("the run %s did not break %s, which was expected", name, k.opts.breaks)
 	}
-	k.Logf("held: only the run %s, in the %s world. For the whole test, omit -assay.runs.", name, k.base.World)
+	k.Logf("held: only the run %s, in %s. For the whole test, omit -assay.runs.", name, label.World(k.base.World))
 }
 
 // noteFailure announces an unexpected violation, unless it resembles an earlier one.

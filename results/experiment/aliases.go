@@ -271,8 +271,8 @@ type Run = experiment.Run
 //		// is cut at its violation even if the time is up.
 //		Time time.Duration
 //		// Seeds is how many seeds each step may try while the run stays large. It is a power of 5, and
-//		// zero means 5. Rare violations need more. In the program world, the removal of a fault gets up
-//		// to five times as many attempts.
+//		// zero means 5. Rare violations need more. In the program world, a step of the search ends after
+//		// Seeds × (1 + the remaining faults) runs without a gain.
 //		Seeds uint64
 //		// Jobs is the number of concurrent runs in the program world; 0 means one per processor, and at
 //		// most four. The result does not depend on it.
@@ -348,6 +348,8 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //		InSeries bool
 //		// RejectMasked marks a run that is the only evidence about its faults; see checkers.TestedOptions.
 //		RejectMasked bool
+//		// OptionalActions marks a run whose actions come from a default list of faults; see checkers.TestedOptions.
+//		OptionalActions bool
 //		// CountSites gives real nodes the disks that record harness.Account.Sites, even if no fault needs them.
 //		CountSites bool
 //		// Cutoff ends the faults or the load early. It is not stored, so such a run cannot be saved.

@@ -14,7 +14,7 @@ import (
 // childEnv tells a child process what to test.
 const childEnv = "ASSAY_DEFAULTS_CHILD"
 
-var violation = regexp.MustCompile(`seed \d+ breaks (\S+); shrinking`)
+var violation = regexp.MustCompile(`found a violation of (\S+) with seed`)
 
 // goTest runs a test in a child process, and returns the claim that it broke, or "" if it passed. It does not wait for
 // shrinking.
