@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -55,8 +56,13 @@ func quorumStore() *assay.Subject {
 
 func TestQuorumsReachTheStore(t *testing.T) {
 	store := quorumStore()
-	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"))
+	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"), assay.Nemesis("none"))
 	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
+}
+
+func TestMajorityOfFiveHoldsUnderDefaultFaults(t *testing.T) {
+	testsize.Long(t)
+	assay.Test(t, quorumStore(), "register", assay.Quorums("5/quorum/quorum"))
 }
 
 func TestRegressionCasesFollowOnlyDefaultQuorums(t *testing.T) {

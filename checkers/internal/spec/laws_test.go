@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,7 +29,13 @@ func TestLawsHoldForRandomHistories(t *testing.T) {
 			r := rand.New(rand.NewPCG(3, 3))
 			for range testsize.Pick(3, 40) {
 				for _, size := range []int{8, 8, 12, 12, 20, 20, 40, 40, 300} {
-					checkLaws(t, &f, f.claims(), f.random(r, size))
+					in := f.random(r, size)
+					t.Run(strconv.Itoa(size), func(t *testing.T) {
+						if size == 300 && checkers.IsLevel(f.claims()[0]) {
+							testsize.Long(t) // Each level searches until its budget is spent.
+						}
+						checkLaws(t, &f, f.claims(), in)
+					})
 				}
 			}
 		})
