@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -46,6 +47,7 @@ func TestPatternThatClashesIsLeftOut(t *testing.T) {
 }
 
 func TestPatternThatNeverFitsIsAnError(t *testing.T) {
+	testsize.Long(t)
 	for tracks, want := range map[string]string{
 		"[kill:n0, kill:n3]":                  "kill:n3",
 		"pause, [kill@20s-30s, none]":         "kill@20s-30s",

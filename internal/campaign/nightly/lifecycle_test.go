@@ -130,6 +130,7 @@ func TestAcceptedFailure(t *testing.T) {
 
 // Earlier releases listed one bug once for each setting and claim, often without shrinking it.
 func TestUpgradeJoinsEntriesAndRenamingRetiresThem(t *testing.T) {
+	testsize.Long(t)
 	m, store := newTeam(t, "a", "b"), forwarder{cache: true}
 	var list []campaign.Known
 	for _, setting := range m.cfg.Settings {
@@ -185,6 +186,7 @@ func TestExaminationFindsWhatAFailureNeeds(t *testing.T) {
 }
 
 func TestEveryQuorumIsRun(t *testing.T) {
+	testsize.Long(t)
 	cfg := config(t)
 	cfg.Settings, cfg.Quorums = []string{"majority-lww"}, []matrix.Quorums{{N: 3, R: 1, W: 3}, {N: 5, R: 2, W: 4}}
 	s, err := Run(t.Context(), cfg)

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/serve"
 )
@@ -111,6 +112,7 @@ func imported(t *testing.T, path ...string) *history.History {
 }
 
 func TestChangedHistoryIsNoticed(t *testing.T) {
+	testsize.Long(t)
 	eachRelease(t, func(t *testing.T, _ release, dir string) {
 		path := filepath.Join(dir, "runs", "broken", "history.assay")
 		original := read(t, path)
