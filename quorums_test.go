@@ -60,9 +60,12 @@ func TestQuorumsReachTheStore(t *testing.T) {
 	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
 }
 
-func TestMajorityOfFiveHoldsUnderDefaultFaults(t *testing.T) {
+// The quorum tutorial shows these calls.
+func TestQuorumsUnderDefaultFaults(t *testing.T) {
 	testsize.Long(t)
-	assay.Test(t, quorumStore(), "register", assay.Quorums("5/quorum/quorum"))
+	store := quorumStore()
+	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"))
+	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
 }
 
 func TestRegressionCasesFollowOnlyDefaultQuorums(t *testing.T) {
