@@ -52,10 +52,12 @@ func onSample(t *testing.T, module fstest.MapFS, commands string) (string, error
 
 func TestOnlyTestsThatMayDifferAreRepeated(t *testing.T) {
 	out, err := onSample(t, sampleModule, `
+		go test -json ./... >/dev/null # A cached result must report its skips too.
 		go test -json ./... | once record passed
 		once plan passed >plan
 		go test -v -tags chaos -exec "remaining '$PWD/plan'" ./...`)
 	require.NoError(t, err, out)
+	require.Contains(t, out, "sample/sized\t(cached)")
 
 	var repeated []string
 	for _, m := range regexp.MustCompile(`(?m)^--- PASS: (\w+)`).FindAllStringSubmatch(out, -1) {
