@@ -60,12 +60,11 @@ func TestQuorumsReachTheStore(t *testing.T) {
 	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
 }
 
-// The quorum tutorial shows these calls.
+// The quorum tutorial shows this call.
 func TestQuorumsUnderDefaultFaults(t *testing.T) {
 	testsize.Long(t)
 	store := quorumStore()
 	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"))
-	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))
 }
 
 func TestRegressionCasesFollowOnlyDefaultQuorums(t *testing.T) {
