@@ -11,7 +11,6 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/weak"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // nonsense makes a history of anything from bytes: functions, outcomes and
@@ -80,8 +79,7 @@ func nonsense(data []byte) (Input, Options) {
 			o.F = []history.F{history.Add, history.ReadAll}[o.F%2]
 		}
 		if k := next(); k > 200 {
-			// The check of final reads allocates a row up to the highest key, which takes seconds for the full range.
-			o.Key = int32(k-240) << testsize.Pick(10, 20)
+			o.Key = int32(k-240) << 20
 		}
 		h.Ops = append(h.Ops, o)
 	}
