@@ -50,7 +50,7 @@ func TestDataOutsideIsReportedAlthoughFaultsWereVerified(t *testing.T) {
 	found := injected{outside: dataOutside(account)}
 	found.count("power", "")
 	for _, sampled := range []bool{false, true} {
-		why := found.missing(sampled)
+		why := found.missing(TestedOptions{Sampled: sampled})
 		require.Len(t, why, 1)
 		require.Regexp(t, `"/wal/1", "/raft/vote", .*key data, or to not-data`, why[0])
 	}
