@@ -249,14 +249,14 @@ func (d *Dir) readJSON(name string, format formats.Format, v any) (bool, error) 
 	return true, nil
 }
 
-// files lists the logs and the key pages in numerical order.
-func (d *Dir) files() (logs, keyPages []NumberedFile, err error) {
-	logs, err = d.numbered(logsDir, "node-", ".log")
-	if err != nil {
-		return nil, nil, err
+// readOptional decodes a file of the directory. It returns nil if the file is not there.
+func readOptional[T any](d *Dir, name string, format formats.Format) (*T, error) {
+	v := new(T)
+	there, err := d.readJSON(name, format, v)
+	if err != nil || !there {
+		return nil, err
 	}
-	keyPages, err = d.numbered(".", "key-", ".html")
-	return logs, keyPages, err
+	return v, nil
 }
 
 // NumberedFile is a file whose name carries a number.

@@ -175,9 +175,8 @@ type Suspect struct {
 func (d *Dir) WriteExplanation(e *Explanation) error { return d.writeJSON(ExplanationFile, e) }
 
 func (d *Dir) readExplanation() (*Explanation, error) {
-	var e Explanation
-	there, err := d.readJSON(ExplanationFile, formats.Explanation, &e)
-	if err != nil || !there {
+	e, err := readOptional[Explanation](d, ExplanationFile, formats.Explanation)
+	if err != nil || e == nil {
 		return nil, err
 	}
 	chances := slices.Concat(e.Points, e.Curve)
@@ -187,7 +186,7 @@ func (d *Dir) readExplanation() (*Explanation, error) {
 	if slices.ContainsFunc(chances, func(c Chance) bool { return !c.valid() }) {
 		return nil, rangecheck.InFile(filepath.Join(d.path, ExplanationFile), errors.New("a chance is out of range: delete the file"))
 	}
-	return &e, nil
+	return e, nil
 }
 
 func (c *Chance) valid() bool {

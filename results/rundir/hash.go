@@ -24,10 +24,7 @@ func (v hashVersion) check(path string) error {
 	if v.HashVersion == 0 {
 		return nil
 	}
-	if err := formats.HistoryHash.Check(path, v.HashVersion); err != nil {
-		return err
-	}
-	return nil
+	return formats.HistoryHash.Check(path, v.HashVersion)
 }
 
 // Judged reports whether h is the history that the verdicts are about.

@@ -34,12 +34,3 @@ func (d *Dir) WriteLogFrom(node int, write func(io.Writer) error) error {
 	}
 	return d.write(filepath.Join(logsDir, "node-"+strconv.Itoa(node)+".log"), write)
 }
-
-func (d *Dir) readLogInfo() (*LogInfo, error) {
-	var info LogInfo
-	there, err := d.readJSON(LogInfoFile, formats.Logs, &info)
-	if err != nil || !there {
-		return nil, err
-	}
-	return &info, nil
-}

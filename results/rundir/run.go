@@ -366,9 +366,8 @@ type accountJSON struct {
 }
 
 func (d *Dir) readAccount() (*harness.Account, error) {
-	var a accountJSON
-	there, err := d.readJSON(accountFile, formats.Account, &a)
-	if err != nil || !there {
+	a, err := readOptional[accountJSON](d, accountFile, formats.Account)
+	if err != nil || a == nil {
 		return nil, err
 	}
 	return &a.Account, nil
@@ -495,10 +494,10 @@ func Load(path string) (*Run, error) {
 	if run.Trace, err = d.readTrace(); err != nil {
 		return nil, err
 	}
-	if run.Stacks, err = d.readStacks(); err != nil {
+	if run.Stacks, err = readOptional[Stacks](d, StacksFile, formats.Stacks); err != nil {
 		return nil, err
 	}
-	if run.Statements, err = d.readStatements(); err != nil {
+	if run.Statements, err = readOptional[Statements](d, StatementsFile, formats.Statements); err != nil {
 		return nil, err
 	}
 	if run.Explanation, err = d.readExplanation(); err != nil {
@@ -512,10 +511,13 @@ func Load(path string) (*Run, error) {
 
 // list fills in which files are there.
 func (d *Dir) list(run *Run) (err error) {
-	if run.Logs, run.KeyPages, err = d.files(); err != nil {
+	if run.Logs, err = d.numbered(logsDir, "node-", ".log"); err != nil {
 		return err
 	}
-	if run.LogInfo, err = d.readLogInfo(); err != nil {
+	if run.KeyPages, err = d.numbered(".", "key-", ".html"); err != nil {
+		return err
+	}
+	if run.LogInfo, err = readOptional[LogInfo](d, LogInfoFile, formats.Logs); err != nil {
 		return err
 	}
 	_, err = regular(filepath.Join(d.path, ReportFile), mostData)
@@ -531,13 +533,12 @@ func (d *Dir) WriteTrace(t Trace) error {
 }
 
 func (d *Dir) readTrace() (*Trace, error) {
-	var t Trace
-	there, err := d.readJSON(TraceFile, formats.Trace, &t)
-	if err != nil || !there {
+	t, err := readOptional[Trace](d, TraceFile, formats.Trace)
+	if err != nil || t == nil {
 		return nil, err
 	}
 	t.Sort()
-	return &t, nil
+	return t, nil
 }
 
 // Peek reads the test and the verdicts, without the history.
@@ -587,9 +588,8 @@ func (d *Dir) readHistory() (*history.History, error) {
 }
 
 func (d *Dir) readVerdicts() (*Verdicts, error) {
-	var v verdictsJSON
-	there, err := d.readJSON(VerdictsFile, formats.Verdicts, &v)
-	if err != nil || !there {
+	v, err := readOptional[verdictsJSON](d, VerdictsFile, formats.Verdicts)
+	if err != nil || v == nil {
 		return nil, err
 	}
 	if err := v.check(filepath.Join(d.path, VerdictsFile)); err != nil {
@@ -599,9 +599,8 @@ func (d *Dir) readVerdicts() (*Verdicts, error) {
 }
 
 func (d *Dir) readReplicas() (*Replicas, error) {
-	var in replicasJSON
-	there, err := d.readJSON(ReplicasFile, formats.Replicas, &in)
-	if err != nil || !there {
+	in, err := readOptional[replicasJSON](d, ReplicasFile, formats.Replicas)
+	if err != nil || in == nil {
 		return nil, err
 	}
 	if err := in.check(filepath.Join(d.path, ReplicasFile)); err != nil {

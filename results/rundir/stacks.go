@@ -48,12 +48,3 @@ func (d *Dir) WriteStacks(run *Run, render func(io.Writer, *Run) error) error {
 	}
 	return d.write(StacksTextFile, func(w io.Writer) error { return render(w, run) })
 }
-
-func (d *Dir) readStacks() (*Stacks, error) {
-	var s Stacks
-	there, err := d.readJSON(StacksFile, formats.Stacks, &s)
-	if err != nil || !there {
-		return nil, err
-	}
-	return &s, nil
-}

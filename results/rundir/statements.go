@@ -39,12 +39,3 @@ func (d *Dir) WriteStatements(s Statements) error {
 	s.Schema = formats.Statements.Current
 	return d.writeJSON(StatementsFile, s)
 }
-
-func (d *Dir) readStatements() (*Statements, error) {
-	var s Statements
-	there, err := d.readJSON(StatementsFile, formats.Statements, &s)
-	if err != nil || !there {
-		return nil, err
-	}
-	return &s, nil
-}
