@@ -64,25 +64,28 @@ func (s *SlowDisk) Apply(ctx context.Context, w harness.World, lease time.Durati
 
 // ProveApplied verifies that probe syncs and the nodes' own syncs take at least Delay.
 func (s *SlowDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	evidence, err := s.probe(ctx, w, func(took time.Duration) bool { return took >= s.Delay })
-	if err != nil {
-		return "", err
-	}
-	_, own, err := s.own(ctx, w)
-	return proved(err, evidence+own)
+	_, evidence, err := s.delayed(ctx, w)
+	return proved(err, evidence)
 }
 
 // ProveInForce probes again and checks all of the nodes' syncs since the fault was applied.
 func (s *SlowDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
-	evidence, err := s.probe(ctx, w, func(took time.Duration) bool { return took >= s.Delay })
-	if err != nil {
-		return "", err
-	}
-	syncs, own, err := s.own(ctx, w)
+	syncs, evidence, err := s.delayed(ctx, w)
 	if err == nil && s.before != nil && syncs == 0 {
 		err = fmt.Errorf("%s made nothing durable%s meanwhile: no node noticed", nodeList(s.Targets), inFiles(s.Files))
 	}
-	return proved(err, evidence+own)
+	return proved(err, evidence)
+}
+
+// delayed verifies that probe syncs and the nodes' own syncs take at least Delay, and counts the latter.
+func (s *SlowDisk) delayed(ctx context.Context, w harness.World) (syncs uint64, evidence string, err error) {
+	probed, err := s.probe(ctx, w, func(took time.Duration) bool { return took >= s.Delay })
+	if err != nil {
+		return 0, "", err
+	}
+
+	syncs, own, err := s.own(ctx, w)
+	return syncs, probed + own, err
 }
 
 // own checks that the nodes' own syncs were delayed since the fault was applied.
