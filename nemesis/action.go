@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Action performs an operator's action of the system on one node; see [harness.Operable].
@@ -51,10 +52,7 @@ var actionKind = Kind{
 
 // action returns the action of the given name, or the zero Action.
 func (c Cluster) action(name string) harness.Action {
-	if i := slices.Index(c.ActionNames(), name); i >= 0 {
-		return harness.ActionsOf(c.System)[i]
-	}
-	return harness.Action{}
+	return xslices.Find(harness.ActionsOf(c.System), func(a harness.Action) bool { return a.Name == name })
 }
 
 // targetOf returns the entry of an action with its default target.

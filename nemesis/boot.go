@@ -91,7 +91,7 @@ func (c Cluster) bootEpisodes(seed uint64, specs []Spec) (episodes []harness.Epi
 		if slices.Contains(losses, s.Variant) {
 			b.Loss = harness.PowerLoss(s.Variant)
 		}
-		free = slices.DeleteFunc(free, func(n int) bool { return slices.Contains(b.Targets, n) })
+		free = allBut(free, b.Targets)
 		switch {
 		case b.Targets == nil:
 			return nil, fmt.Errorf("%s cannot be scheduled: a different entry interrupts the first start of its nodes",

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // builtInKinds lists the faults of this package; see docs/how-to/extend.md. Add a new kind or variant after
@@ -45,11 +46,7 @@ func init() { registered = slices.Clone(builtInKinds) }
 // any other type, including one that embeds a built-in fault.
 func definitionOf(f harness.Fault) Kind {
 	name := f.Kind()
-	i := slices.IndexFunc(builtInKinds, func(k Kind) bool { return k.Name == name })
-	if i < 0 {
-		return Kind{}
-	}
-	k := builtInKinds[i]
+	k := xslices.Find(builtInKinds, func(k Kind) bool { return k.Name == name })
 	if k.parts != nil {
 		k, _ = k.part(harness.VariantOf(f))
 	}

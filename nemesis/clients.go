@@ -49,11 +49,8 @@ func drawClientPartition(d Draw) harness.Fault {
 	return p
 }
 
-func clientLinks(nodes []int) (links []harness.Link) {
-	for _, n := range nodes {
-		links = append(links, harness.Link{From: harness.Clients, To: n}, harness.Link{From: n, To: harness.Clients})
-	}
-	return links
+func clientLinks(nodes []int) []harness.Link {
+	return linksBetween([]int{harness.Clients}, nodes)
 }
 
 // hinders reports whether an episode would obstruct one that changes the membership, looks for the leader or

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // A Cluster is what a fault list can refer to in one system at one size.
@@ -37,10 +38,7 @@ func ClusterOf(system harness.System, nodes int) Cluster {
 
 // RoleNames returns the names of the roles.
 func (c Cluster) RoleNames() (names []string) {
-	for _, r := range c.Roles {
-		names = append(names, r.Name)
-	}
-	return names
+	return xslices.Map(c.Roles, func(r harness.Role) string { return r.Name })
 }
 
 // States returns the states that faults can target, apart from the leader.
@@ -48,10 +46,7 @@ func (c Cluster) States() []string { return harness.StatesOf(c.System) }
 
 // ActionNames returns the names of all actions.
 func (c Cluster) ActionNames() (names []string) {
-	for _, a := range harness.ActionsOf(c.System) {
-		names = append(names, a.Name)
-	}
-	return names
+	return xslices.Map(harness.ActionsOf(c.System), func(a harness.Action) string { return a.Name })
 }
 
 // Routine returns the actions that an entry without a name draws from: those that do not need an
@@ -65,10 +60,7 @@ func (c Cluster) Routine() []harness.Action {
 
 // role returns the nodes of the role with the given name.
 func (c Cluster) role(name string) []int {
-	if i := slices.Index(c.RoleNames(), name); i >= 0 {
-		return c.Roles[i].Nodes
-	}
-	return nil
+	return xslices.Find(c.Roles, func(r harness.Role) bool { return r.Name == name }).Nodes
 }
 
 // Canonical returns a fault list in the form that [Parse] accepts without knowing the system. The
@@ -148,16 +140,11 @@ func (c Cluster) canonicalWord(k *Kind, word string, before []string) (string, e
 	case zones == nil && roles == nil && states == nil && !k.open:
 		return word, nil
 	}
-	known := slices.Concat(actions, k.Variants, zones, roles, states, allOf(targets, k.accepts))
+	known := slices.Concat(actions, k.Variants, zones, roles, states, xslices.Filter(targets, k.accepts))
 	if len(before) > 0 && textfmt.Nearest(word, known) == "" && !k.open && strings.ContainsAny(word, "0123456789=") {
 		return word, nil // a malformed amount, which Parse explains better
 	}
-	slices.Sort(known)
-	return "", textfmt.Unknown("variant or target of "+k.Name, word, slices.Compact(known))
-}
-
-func allOf(words []string, keep func(string) bool) []string {
-	return slices.DeleteFunc(slices.Clone(words), func(w string) bool { return !keep(w) })
+	return "", textfmt.Unknown("variant or target of "+k.Name, word, xslices.SortedSet(known))
 }
 
 func (c Cluster) led() bool {

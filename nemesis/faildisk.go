@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // FailingDisk makes reads, writes or syncs fail with EIO, or allocations fail with ENOSPC. A
@@ -81,12 +82,8 @@ func drawFailing(d Draw, calls ...harness.DiskCall) harness.Fault {
 	return nil
 }
 
-func callNames(calls []harness.DiskCall) []string {
-	names := make([]string, len(calls))
-	for i, c := range calls {
-		names[i] = c.String()
-	}
-	return names
+func callList(calls []harness.DiskCall) string {
+	return strings.Join(xslices.Map(calls, harness.DiskCall.String), ", ")
 }
 
 // Kind implements harness.Fault.
@@ -103,7 +100,7 @@ func (f *FailingDisk) Variant() string {
 func (f *FailingDisk) String() string {
 	text := f.Variant() + " " + nodeList(f.Targets)
 	if f.Variant() == eio {
-		text += " on " + strings.Join(callNames(f.Calls), ", ")
+		text += " on " + callList(f.Calls)
 	}
 	return text + inFiles(f.Files)
 }

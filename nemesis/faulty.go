@@ -5,6 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // MostFaulty returns the largest set of nodes that were faulty at once during a run, in ascending
@@ -79,10 +80,7 @@ type span struct {
 
 // confinedTo returns the part of a disk fault that acted on files, although the whole was not verified.
 func (s span) confinedTo(hits []harness.DiskHit) span {
-	var nodes []int
-	for _, h := range hits {
-		nodes = append(nodes, h.Node)
-	}
+	nodes := xslices.Map(hits, func(h harness.DiskHit) int { return h.Node })
 	if lasts(s.fault) {
 		s.to = history.Never
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // listedNodes returns the nodes that the entry names, in ascending order.
@@ -33,10 +34,7 @@ func (s Spec) TargetsGroup() bool { return s.draw().wholeGroup() }
 
 // zoneNodes returns the nodes of the zone with the given name.
 func zoneNodes(zones harness.Zones, name string) []int {
-	if i := slices.Index(zones.Names(), name); i >= 0 {
-		return zones[i].Nodes
-	}
-	return nil
+	return xslices.Find(zones, func(z harness.Zone) bool { return z.Name == name }).Nodes
 }
 
 // zones returns the cluster's zones, with the nodes that join during the plan.

@@ -52,8 +52,7 @@ func (h *HangingDisk) Kind() string { return diskKind }
 func (h *HangingDisk) Variant() string { return hangKind.Name }
 
 func (h *HangingDisk) String() string {
-	return fmt.Sprintf("%s %s on %s%s", h.Variant(), nodeList(h.Targets), strings.Join(callNames(h.Calls), ", "),
-		inFiles(h.Files))
+	return fmt.Sprintf("%s %s on %s%s", h.Variant(), nodeList(h.Targets), callList(h.Calls), inFiles(h.Files))
 }
 
 // Nodes implements harness.Fault.

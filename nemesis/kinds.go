@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Kind describes a type of fault that a schedule can draw. See [Register].
@@ -202,10 +203,7 @@ func (k *Kind) variantHelp() []string {
 	if k.Variants == nil {
 		return nil
 	}
-	var names []string
-	for _, v := range k.Variants {
-		names = append(names, starred(v, slices.Contains(k.OnlyNamed, v)))
-	}
+	names := xslices.Map(k.Variants, func(v string) string { return starred(v, slices.Contains(k.OnlyNamed, v)) })
 	return []string{"variants: " + strings.Join(names, ", ")}
 }
 
@@ -239,10 +237,7 @@ func kindNamed(name string) (Kind, error) {
 			return registered[i], nil
 		}
 	}
-	var names []string
-	for _, k := range registered {
-		names = append(names, k.Name)
-	}
+	names := xslices.Map(registered, func(k Kind) string { return k.Name })
 	return Kind{}, textfmt.Unknown("fault", name, append(names, "all", "none", survivable, beyond))
 }
 

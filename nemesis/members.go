@@ -99,11 +99,7 @@ func (m *Members) Change() harness.Change {
 
 // after returns the members after the change.
 func (m *Members) after() []int {
-	return sorted(append(m.without(m.Remove), m.Add...))
-}
-
-func (m *Members) without(gone []int) []int {
-	return allBut(m.Of, gone)
+	return sorted(append(allBut(m.Of, m.Remove), m.Add...))
 }
 
 const (
@@ -134,7 +130,7 @@ func (m *Members) Apply(ctx context.Context, w harness.World, lease time.Duratio
 				return err
 			}
 		}
-		asked = m.without(m.Remove)
+		asked = allBut(m.Of, m.Remove)
 	}
 	m.asked = true
 	return m.await(ctx, w, func() error {

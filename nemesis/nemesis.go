@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
@@ -34,7 +35,7 @@ type Spec struct {
 }
 
 func (s Spec) String() string {
-	fields := slices.DeleteFunc([]string{s.Kind, s.Variant, s.Options}, func(f string) bool { return f == "" })
+	fields := xslices.Without([]string{s.Kind, s.Variant, s.Options}, "")
 	return strings.Join(fields, ":") + s.When.String()
 }
 
@@ -262,14 +263,8 @@ func Check(w harness.World, episodes []harness.Episode) error {
 
 // nodeList writes nodes as "n0 n2".
 func nodeList(nodes []int) string {
-	var b strings.Builder
-	for i, n := range nodes {
-		if i > 0 {
-			b.WriteByte(' ')
-		}
-		fmt.Fprintf(&b, "n%d", n)
-	}
-	return b.String()
+	names := xslices.Map(nodes, func(n int) string { return fmt.Sprintf("n%d", n) })
+	return strings.Join(names, " ")
 }
 
 // each calls f concurrently for every node and its index, and joins the errors.

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // The shapes of a partition.
@@ -169,10 +171,7 @@ func NewPartition(id, shape string, order []int) *Partition {
 		p.split(order[:1], order[1:])
 	}
 	slices.SortFunc(p.Links, func(a, b harness.Link) int {
-		if a.From != b.From {
-			return a.From - b.From
-		}
-		return a.To - b.To
+		return cmp.Or(a.From-b.From, a.To-b.To)
 	})
 	return p
 }
@@ -184,9 +183,7 @@ func (p *Partition) split(a, b []int) {
 }
 
 func sorted(nodes []int) []int {
-	s := slices.Clone(nodes)
-	slices.Sort(s)
-	return s
+	return slices.Sorted(slices.Values(nodes))
 }
 
 // Kind implements harness.Fault.
@@ -204,9 +201,7 @@ func ends(links []harness.Link) []int {
 	for _, l := range links {
 		nodes = append(nodes, l.From, l.To)
 	}
-	nodes = slices.DeleteFunc(nodes, func(n int) bool { return n == harness.Clients })
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
+	return allBut(xslices.SortedSet(nodes), []int{harness.Clients})
 }
 
 // Partition implements harness.Partitioning.

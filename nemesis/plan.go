@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // plan is a schedule under construction. Its placed episodes determine which nodes are members, and which are
@@ -115,13 +116,8 @@ func (l *plan) persist(p planned) bool {
 }
 
 // count returns the number of placed episodes of an entry.
-func (l *plan) count(spec int) (n int) {
-	for i := range l.out {
-		if l.out[i].spec == spec {
-			n++
-		}
-	}
-	return n
+func (l *plan) count(spec int) int {
+	return xslices.Count(l.out, func(p planned) bool { return p.spec == spec })
 }
 
 // exhausted reports whether an entry has reached its maximum number of episodes.
@@ -196,7 +192,7 @@ func (l *plan) members(p *planned) []int {
 	for i := range l.out { // membership changes are in chronological order
 		q := &l.out[i]
 		if l.through(q, p) {
-			there = slices.DeleteFunc(there, func(n int) bool { return slices.Contains(q.change().Remove, n) })
+			there = allBut(there, q.change().Remove)
 		}
 		if q.at < p.at+p.length {
 			there = append(there, q.change().Add...)

@@ -31,7 +31,7 @@ func (retargeter) Avoid(f harness.Fault, stopped, live []int) (replacements []ha
 	if l, ok := f.(*Link); ok {
 		return l.avoid(stopped, live)
 	}
-	left := slices.DeleteFunc(slices.Clone(f.Nodes()), func(n int) bool { return slices.Contains(stopped, n) })
+	left := allBut(f.Nodes(), stopped)
 	k := definitionOf(f)
 	switch {
 	case k.Traits.Any(harness.Corrupts | forgetting): // damage to a further disk could destroy the last copy

@@ -13,6 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Schedule draws the episodes of a fault phase. It is a pure function of its arguments.
@@ -133,10 +134,7 @@ func newPlan(possible func(Spec) bool, specs []Spec, nodes int, length time.Dura
 		limit: LimitOf(specs), possible: possible,
 	}
 	if draft%2 == 1 {
-		turns := 0
-		for _, s := range specs {
-			turns += s.least()
-		}
+		turns := xslices.Sum(specs, Spec.least)
 		l.longest = length / time.Duration(2*turns)
 		l.margin = min(l.margin, l.longest/2)
 	}

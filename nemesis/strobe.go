@@ -23,7 +23,7 @@ const leastPeriod, mostPeriod = time.Millisecond, time.Second
 // always read the same side.
 func drawPeriod(d Draw) time.Duration {
 	const least, most = 2 * time.Millisecond, 100 * time.Millisecond
-	return least + time.Duration(d.Rand.Int64N(int64(most-least)))
+	return d.Between(least, most)
 }
 
 func (c *Clock) validateStrobe() error {
