@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -62,10 +63,7 @@ func DrawDiagram(run *rundir.Run, t *story.Telling, number int) *Diagram {
 	if t.Circle != nil {
 		d.Because = t.Because
 	}
-	var ops []int
-	for _, s := range t.Steps {
-		ops = append(ops, s.Op)
-	}
+	ops := xslices.Map(t.Steps, func(s story.Step) int { return s.Op })
 	s := d.layOut(h, ops)
 	d.Right = s[len(s)-1].X1
 	d.Width = d.Right + 36 // half a label of the axis
@@ -113,8 +111,7 @@ func (d *Diagram) layOut(h *history.History, ops []int) plot.Scale {
 		call, end := ends(&h.Ops[i])
 		times = append(times, call, end)
 	}
-	slices.Sort(times)
-	times = slices.Compact(times)
+	times = xslices.SortedSet(times)
 	place := make(map[int64]int, len(times))
 	for i, at := range times {
 		place[at] = i
@@ -125,8 +122,7 @@ func (d *Diagram) layOut(h *history.History, ops []int) plot.Scale {
 	}
 	// A bar must hold its label: what ends later moves to the right, until
 	// all fit. Ends are looked at from left to right, so once is enough.
-	order := slices.Clone(ops)
-	slices.SortStableFunc(order, func(a, b int) int {
+	order := slices.SortedStableFunc(slices.Values(ops), func(a, b int) int {
 		_, x := ends(&h.Ops[a])
 		_, y := ends(&h.Ops[b])
 		return max(-1, min(1, place[x]-place[y]))
@@ -228,9 +224,7 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 
 // instantTicks labels the instants for which there is room.
 func instantTicks(times []int64, s plot.Scale) []plot.Tick {
-	times = slices.Clone(times)
-	slices.Sort(times)
-	times = slices.DeleteFunc(slices.Compact(times), func(at int64) bool { return at == history.Never })
+	times = xslices.Without(xslices.SortedSet(times), history.Never)
 	decimals := story.DecimalsFor(times)
 	free := 0.0
 	var ticks []plot.Tick
@@ -326,10 +320,7 @@ func (a *orderArrow) draw(from, to *bar) {
 // describe says in words what the picture shows.
 func (d *Diagram) describe(t *story.Telling) {
 	d.Title = fmt.Sprintf("The %s of the violation of %s", textfmt.Plural(len(d.Bars), "operation"), story.ClaimText(t.Result.Claim))
-	var steps []string
-	for _, s := range t.Steps {
-		steps = append(steps, story.StepName(s.Number)+": "+s.Text)
-	}
+	steps := xslices.Map(t.Steps, func(s story.Step) string { return story.StepName(s.Number) + ": " + s.Text })
 	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.",
 		textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
 	if len(d.Arrows) > 0 {

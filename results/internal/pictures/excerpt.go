@@ -1,6 +1,7 @@
 package pictures
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +10,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -132,15 +135,10 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 		return nil
 	}
 	involved := make(map[int]int, len(t.Steps))
-	var points []int64
 	for _, s := range t.Steps {
 		involved[s.Op] = s.Number
-		o := &h.Ops[s.Op]
-		points = append(points, o.Call)
-		if o.Return != history.Never {
-			points = append(points, o.Return)
-		}
 	}
+	points := instantsOf(h, t.Steps)
 	key := int32(-1)
 	if t.HasKey {
 		key = t.Result.Key
@@ -314,14 +312,10 @@ func pickOps(h *history.History, s plot.Scale, involved map[int]int, key int32, 
 	var rest, own []int
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		end := o.Return
-		if end == history.Never {
-			end = o.Call
-		}
 		switch {
 		case involved[i] > 0:
 			shown = append(shown, i)
-		case !s.Shows(o.Call, end), only != nil && !only(o):
+		case !s.Shows(o.Call, violation.LastEvent(o)), only != nil && !only(o):
 		case o.Key == key:
 			own = append(own, i)
 		default:
@@ -351,6 +345,14 @@ type pickedLane struct {
 	ops      int
 }
 
+// instantsOf returns when the operations of some steps were called, and when they returned if they did.
+func instantsOf(h *history.History, steps []story.Step) (times []int64) {
+	for _, s := range steps {
+		times = append(times, h.Ops[s.Op].Call, h.Ops[s.Op].Return)
+	}
+	return xslices.Without(times, history.Never)
+}
+
 // pickLanes returns the lanes to draw: those involved, then the busiest.
 func pickLanes(h *history.History, shown []int, involved map[int]int, clients int) []pickedLane {
 	var lanes []pickedLane
@@ -366,17 +368,8 @@ func pickLanes(h *history.History, shown []int, involved map[int]int, clients in
 		lanes[k].ops++
 		lanes[k].involved = lanes[k].involved || involved[i] > 0
 	}
-	slices.SortFunc(lanes, func(a, b pickedLane) int {
-		switch {
-		case a.involved != b.involved && a.involved:
-			return -1
-		case a.involved != b.involved:
-			return 1
-		case a.ops != b.ops:
-			return b.ops - a.ops
-		}
-		return int(a.id) - int(b.id)
-	})
+	slices.SortFunc(lanes, func(a, b pickedLane) int { return cmp.Or(b.ops-a.ops, cmp.Compare(a.id, b.id)) })
+	lanes = xslices.MatchingFirst(lanes, func(l pickedLane) bool { return l.involved })
 	lanes = lanes[:min(len(lanes), mostLanes)]
 	slices.SortFunc(lanes, func(a, b pickedLane) int { return int(a.id) - int(b.id) })
 	return lanes

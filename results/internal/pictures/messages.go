@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -59,15 +60,7 @@ func (p *Spacetime) draw(h *history.History, events []rundir.TraceEvent) {
 			p.drawEvent(e)
 		}
 	}
-	slices.SortStableFunc(p.labels, func(a, b spaceLabel) int {
-		switch {
-		case a.version == b.version:
-			return 0
-		case a.version:
-			return -1
-		}
-		return 1
-	})
+	p.labels = xslices.MatchingFirst(p.labels, func(l spaceLabel) bool { return l.version })
 	for _, l := range p.labels {
 		p.label(l.text, l.points)
 	}
@@ -212,9 +205,7 @@ func (p *Spacetime) list(title string, traced int) (tip string, stack int) {
 			tip += "\n" + f.Brief()
 		}
 		text := s.String()
-		if !slices.Contains(p.Stacks, text) {
-			p.Stacks = append(p.Stacks, text)
-		}
+		p.Stacks = xslices.AppendNew(p.Stacks, text)
 		stack = slices.Index(p.Stacks, text) + 1
 	}
 	if len(p.Listed) == mostMessages {

@@ -278,20 +278,16 @@ func (o *Overview) drawDelay(t *Timeline, s plot.Scale) {
 	x := t.edges(s)
 	line := func(q func(b *bin) int64) string {
 		var p plot.Path
-		gap := true
+		command := byte('M')
 		for i := range t.bins {
 			v := q(&t.bins[i])
 			if v < 0 {
-				gap = true
+				command = 'M' // The line has a gap.
 				continue
-			}
-			command := byte('L')
-			if gap {
-				command = 'M'
 			}
 			p.To(command, x(i), y(v))
 			p.To('L', x(i+1), y(v))
-			gap = false
+			command = 'L'
 		}
 		return p.String()
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/results/internal/story"
@@ -130,12 +131,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 // mainOps selects the steps whose messages are drawn. Of a long counterexample it selects those that
 // expose the violation.
 func mainOps(t *story.Telling) (steps []story.Step) {
-	named := 0
-	for _, s := range t.Steps {
-		if slices.Contains(t.Result.Ops, s.Op) {
-			named++
-		}
-	}
+	named := xslices.Count(t.Steps, func(s story.Step) bool { return slices.Contains(t.Result.Ops, s.Op) })
 	for i, s := range t.Steps {
 		counts := i >= len(t.Steps)-mostMessaged
 		if len(t.Steps) > mostMessaged && named > 0 && named <= mostMessaged {
@@ -213,10 +209,7 @@ func worthDrawing(h *history.History, all []rundir.TraceEvent, steps []story.Ste
 		events = append(events, e)
 	}
 	others := map[uint64]bool{} // messages that changed it, and are of no operation that is told
-	last := int64(0)
-	for _, s := range steps {
-		last = max(last, h.Ops[s.Op].Return)
-	}
+	last := xslices.Max(steps, func(s story.Step) int64 { return h.Ops[s.Op].Return })
 	for _, e := range events {
 		if e.Kind == "held" || len(e.Ops) > 0 {
 			last = max(last, e.At)
@@ -252,20 +245,8 @@ func between(h *history.History, steps []story.Step, at int64) (calls int, idle 
 
 // layOut assigns a position to every instant, compressing long gaps.
 func (p *Spacetime) layOut(h *history.History, steps []story.Step, events []rundir.TraceEvent) {
-	var times, ends []int64
-	for _, s := range steps {
-		o := &h.Ops[s.Op]
-		ends = append(ends, o.Call)
-		if o.Return != history.Never {
-			ends = append(ends, o.Return)
-		}
-	}
-	for _, e := range events {
-		times = append(times, e.At)
-	}
-	times = append(times, ends...)
-	slices.Sort(times)
-	times = slices.Compact(times)
+	ends := instantsOf(h, steps)
+	times := xslices.SortedSet(ends, xslices.Map(events, func(e rundir.TraceEvent) int64 { return e.At }))
 	gaps := make([]float64, len(times))
 	total := 0.0
 	for i := 1; i < len(times); i++ {

@@ -3,6 +3,7 @@ package pictures
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -56,7 +58,7 @@ func DrawReach(run *rundir.Run) *Strips {
 	p := &Strips{Frame: plot.NewFrame(), Top: 4}
 	p.Ticks = s.TimeTicks(90)
 	rows := map[[2]int]*strip{}
-	row := func(a, b int) *strip {
+	add := func(a, b int, bar stripBar) {
 		if a > b {
 			a, b = b, a
 		}
@@ -71,7 +73,7 @@ func DrawReach(run *rundir.Run) *Strips {
 			}
 			rows[[2]int{a, b}] = r
 		}
-		return r
+		r.Bars = append(r.Bars, bar)
 	}
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
@@ -81,14 +83,12 @@ func DrawReach(run *rundir.Run) *Strips {
 		if run.Account.Traits(f).Any(harness.Kills | harness.Pauses) {
 			for _, n := range f.Nodes {
 				bar.Class = "down"
-				r := row(n, n)
-				r.Bars = append(r.Bars, bar)
+				add(n, n, bar)
 			}
 		}
 		for _, l := range f.Impaired {
 			if b, own := bar.impaired(f, l); own {
-				r := row(l.From, l.To)
-				r.Bars = append(r.Bars, b)
+				add(l.From, l.To, b)
 			}
 		}
 		if f.Partition == nil {
@@ -110,31 +110,19 @@ func DrawReach(run *rundir.Run) *Strips {
 			default:
 				b.Class, b.Title = "half", fmt.Sprintf("no traffic from %d to %d\n%s", l.From, l.To, bar.Title)
 			}
-			r := row(l.From, l.To)
-			r.Bars = append(r.Bars, b)
+			add(l.From, l.To, b)
 		}
 	}
 	if len(rows) == 0 {
 		return nil
 	}
-	var keys [][2]int
-	for k := range rows {
-		keys = append(keys, k)
-	}
-	slices.SortFunc(keys, func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
+	keys := slices.SortedFunc(maps.Keys(rows), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
 	y := p.Top
 	for i, k := range keys {
 		r := rows[k]
 		r.Y, r.Middle, r.Odd = y, y+stripHeight/2+4, i%2 == 1
-		slices.SortStableFunc(r.Bars, func(a, b stripBar) int { // no other bar hides the edge of one that is not proved
-			switch {
-			case a.Unproved == b.Unproved:
-				return 0
-			case b.Unproved:
-				return -1
-			}
-			return 1
-		})
+		// No other bar may hide the edge of one that is not proved.
+		r.Bars = xslices.MatchingFirst(r.Bars, func(b stripBar) bool { return !b.Unproved })
 		for j := range r.Bars {
 			b := &r.Bars[j]
 			p.Unproved = p.Unproved || b.Unproved

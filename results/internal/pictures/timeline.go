@@ -6,6 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
@@ -28,11 +30,8 @@ func SameScales(all ...*Timeline) {
 func (t *Timeline) alike() []*Timeline { return append([]*Timeline{t}, t.others...) }
 
 // until is where the axis of time ends.
-func (t *Timeline) until() (end int64) {
-	for _, o := range t.alike() {
-		end = max(end, o.end)
-	}
-	return end
+func (t *Timeline) until() int64 {
+	return xslices.Max(t.alike(), func(o *Timeline) int64 { return o.end })
 }
 
 // most is the highest rate, in operations a second.
@@ -60,11 +59,7 @@ func TimelineOf(h *history.History) Timeline {
 	n := max(20, min(mostBins, len(h.Ops)/8))
 	t.bins = make([]bin, n)
 	at := func(o *history.Op) int {
-		when := o.Return
-		if when == history.Never {
-			when = o.Call
-		}
-		return max(0, min(n-1, int(float64(when)/float64(t.end)*float64(n))))
+		return max(0, min(n-1, int(float64(violation.LastEvent(o))/float64(t.end)*float64(n))))
 	}
 	for i := range h.Ops {
 		t.bins[at(&h.Ops[i])].Count(&h.Ops[i])

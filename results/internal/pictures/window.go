@@ -2,12 +2,15 @@ package pictures
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -39,16 +42,7 @@ func (v Window) Clip(h *history.History) Window {
 // counts reports whether an operation of the history is one to be shown.
 func (v Window) counts(o *history.Op, clients int) bool {
 	return (v.Key < 0 || o.Key == v.Key) && (v.Node < 0 || int(o.Node) == v.Node) && (v.Client < 0 || laneOf(o, clients) == v.Client) &&
-		o.Call < v.To && end(o) > v.From
-}
-
-// end is when an operation is over in a picture: a call that never returned is a
-// point.
-func end(o *history.Op) int64 {
-	if o.Return == history.Never {
-		return o.Call + 1
-	}
-	return o.Return + 1
+		o.Call < v.To && violation.LastEvent(o) >= v.From
 }
 
 // cell is a stretch of a lane in which there are too many operations to draw each.
@@ -90,10 +84,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 		column := min(max(int(float64(max(o.Call, v.From)-v.From)*perNano), 0), cellColumns-1)
 		table[lane*cellColumns+column].Count(o)
 	}
-	busiest := 1
-	for _, t := range table {
-		busiest = max(busiest, t.Total())
-	}
+	busiest := max(1, xslices.Max(table, func(t optext.Tally) int { return t.Total() }))
 	top := e.Top
 	wide := (plot.Right - plot.Left) / cellColumns
 	for i, id := range lanes {
@@ -158,10 +149,7 @@ func (v Window) lanes(h *history.History, clients int) (lanes []int32, per int32
 			seen[laneOf(o, clients)] = true
 		}
 	}
-	for id := range seen {
-		lanes = append(lanes, id)
-	}
-	slices.Sort(lanes)
+	lanes = slices.Sorted(maps.Keys(seen))
 	per = 1
 	if n := len(lanes); n > cellLanes {
 		per = (lanes[n-1] + cellLanes) / cellLanes
@@ -178,12 +166,7 @@ func DrawWindow(run *rundir.Run, v Window) *Excerpt {
 	h := run.History
 	v = v.Clip(h)
 	clients := clientsOf(run)
-	n := 0
-	for i := range h.Ops {
-		if v.counts(&h.Ops[i], clients) {
-			n++
-		}
-	}
+	n := xslices.Count(h.Ops, func(o history.Op) bool { return v.counts(&o, clients) })
 	e := &Excerpt{end: h.End()}
 	if n <= mostBars {
 		e.only = func(o *history.Op) bool { return v.counts(o, clients) }
