@@ -54,10 +54,8 @@ func (q query) during(t time.Time) bool {
 }
 
 func (q query) matches(f *found) bool {
-	for _, x := range facets {
-		if want := q.Get(x.name); want != "" && x.of(f) != want {
-			return false
-		}
+	if !q.selects(facets, f) {
+		return false
 	}
 	if q.Get("text") == "" {
 		return q.during(f.When)
@@ -79,8 +77,13 @@ func (q query) covers(r *report) bool {
 }
 
 func (q query) inScope(f found) bool {
-	for _, x := range facets[:mainFacets] {
-		if want := q.Get(x.name); want != "" && x.of(&f) != want {
+	return q.selects(facets[:mainFacets], &f)
+}
+
+// selects reports whether a run has the value that the query asks for in each of some facets.
+func (q query) selects(of []facet, f *found) bool {
+	for _, x := range of {
+		if want := q.Get(x.name); want != "" && x.of(f) != want {
 			return false
 		}
 	}

@@ -2,8 +2,8 @@ package serve
 
 import (
 	"path"
-	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results/serve/internal/triage"
 )
@@ -21,12 +21,8 @@ func (s *Server) markUnfinished(c *contents, marker triage.Source) {
 	case campaign.MatrixMarker:
 		list, name = &c.Matrices, path.Join(dir, matrixFile)
 	}
-	at := slices.IndexFunc(*list, func(r report) bool { return r.Path == name })
-	if at < 0 {
-		at = len(*list)
-		*list = append(*list, report{Source: triage.Source{Path: dir, When: marker.When}, About: "It has no report."})
-	}
-	r := &(*list)[at]
+	absent := report{Source: triage.Source{Path: dir, When: marker.When}, About: "It has no report."}
+	r := xslices.FindOrAppend(list, absent, func(r report) bool { return r.Path == name })
 	r.Verdict = aborted
 	if kind.Running(s.onDisk(dir)) {
 		r.Verdict = running

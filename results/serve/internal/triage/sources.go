@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -66,7 +67,7 @@ func (l *Log) AddNightly(from Source, s *nightly.Summary, passed []campaign.Know
 	l.nights = append(l.nights, night{from, s})
 	for _, f := range s.Failures {
 		dir := path.Join(from.Path, "runs", path.Base(f.Path)) // The directory may have been moved.
-		o := l.find(func(o *Occurrence) bool { return o.Path == dir })
+		o := xslices.Find(l.occurrences, func(o *Occurrence) bool { return o.Path == dir })
 		keys := nightly.Keys(&f)
 		if o == nil {
 			o = l.addOccurrence(from, &f.Test, ledger.Finding{Kind: keys[0].Kind, Reason: f.Reason})
@@ -137,7 +138,7 @@ func (l *Log) AddHunt(from Source, r *hunt.Report, cases []campaign.Known) (only
 
 // addHunted counts a hunt's failure for its saved run, if there is one. Hunts save failures in order.
 func (l *Log) addHunted(from Source, f *hunt.Failure, group int) *Occurrence {
-	o := l.find(func(o *Occurrence) bool {
+	o := xslices.Find(l.occurrences, func(o *Occurrence) bool {
 		saved := path.Dir(o.Path) == from.Path || f.Path != "" && o.When.Equal(f.Test.Started)
 		sameClaim := func(k ledger.Key) bool { return k.Claim == f.Claim }
 		return saved && o.cause == huntCause{} && slices.ContainsFunc(o.Keys, sameClaim)
@@ -175,13 +176,6 @@ func (l *Log) addOccurrence(from Source, t *results.Test, findings ...ledger.Fin
 
 func (o *Occurrence) describe(d rundir.Description) {
 	o.Reason, o.Steps = cmp.Or(d.Sentence, o.Reason), d.Steps
-}
-
-func (l *Log) find(match func(*Occurrence) bool) *Occurrence {
-	if at := slices.IndexFunc(l.occurrences, match); at >= 0 {
-		return l.occurrences[at]
-	}
-	return nil
 }
 
 func (l *Log) advance(to Source) {

@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
@@ -105,10 +106,7 @@ func (f *Failure) admits(o *Occurrence) bool {
 // assign adds an occurrence to the latest failure with one of its keys, or to a new one if it has a new key.
 func assign(all []*Failure, o *Occurrence) []*Failure {
 	var byKey, byCause *Failure
-	var unseen []campaign.Identity
-	for _, k := range o.Keys {
-		unseen = append(unseen, campaign.Identity{Key: k})
-	}
+	unseen := xslices.Map(o.Keys, func(k ledger.Key) campaign.Identity { return campaign.Identity{Key: k} })
 
 	sameCause := func(x *Occurrence) bool { return x.cause == o.cause }
 	for _, f := range all {
