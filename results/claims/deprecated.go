@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/store/theory"
@@ -122,9 +123,5 @@ func Sorted(cs []checkers.Claim) []checkers.Claim { return checkers.SortClaims(c
 //
 // Deprecated: Use [strings.Join].
 func List(cs []checkers.Claim) string {
-	names := make([]string, len(cs))
-	for i, c := range cs {
-		names[i] = string(c)
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(xslices.Strings(cs), ", ")
 }

@@ -52,11 +52,6 @@ func (t *Timeline) Line(e Entry) string { return string(t.AppendLine(nil, e)) }
 // node cannot imitate an event.
 func (t *Timeline) AppendLine(b []byte, e Entry) []byte {
 	const sourceWidth = len(Restart)
-	pad := func(n int) {
-		for range n {
-			b = append(b, ' ')
-		}
-	}
 	when, source, bar := t.Time(e.At), e.Source(), " * "
 	if e.Kind == Log {
 		bar = " | "
@@ -64,9 +59,9 @@ func (t *Timeline) AppendLine(b []byte, e Entry) []byte {
 	for text, more := Display(e.Text), true; more; when = "" {
 		var line string
 		line, text, more = strings.Cut(text, "\n")
-		pad(t.Decimals + len("-000.") - len(when))
+		b = append(b, textfmt.Spaces(t.Decimals+len("-000.")-len(when))...)
 		b = append(append(append(b, when...), ' '), source...)
-		pad(sourceWidth - len(source))
+		b = append(b, textfmt.Spaces(sourceWidth-len(source))...)
 		if b = append(append(b, bar...), line...); more {
 			b = append(b, '\n')
 		}

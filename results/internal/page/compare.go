@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -64,9 +65,7 @@ func compareTests(a, b *rundir.Run) ComparisonPart {
 		m := map[string]string{}
 		for _, f := range append(testFacts(r), fact{"assay", r.Test.Assay.String()}) {
 			m[f.Name] = f.Value
-			if !slices.Contains(names, f.Name) {
-				names = append(names, f.Name)
-			}
+			names = xslices.AppendNew(names, f.Name)
 		}
 		return m
 	}
@@ -116,13 +115,8 @@ func compareClaims(a, b *rundir.Run) ComparisonPart {
 		return nil
 	}
 	var claims []checkers.Claim
-	for _, r := range a.Verdicts.Results {
-		claims = append(claims, r.Claim)
-	}
-	for _, r := range b.Verdicts.Results {
-		if find(a, r.Claim) == nil {
-			claims = append(claims, r.Claim)
-		}
+	for _, r := range slices.Concat(a.Verdicts.Results, b.Verdicts.Results) {
+		claims = xslices.AppendNew(claims, r.Claim)
 	}
 	verdict := func(r *checkers.Result) string {
 		if r == nil {
@@ -218,11 +212,7 @@ func (c *Comparison) Text(w io.Writer, width int) error {
 		fmt.Fprintf(&b, "\n%s\n", p.Heading)
 		rows := [][]string{slices.Clone(p.Columns)}
 		for _, r := range p.Rows {
-			row := make([]string, len(r.Cells))
-			for i, text := range r.Cells {
-				row[i] = textfmt.Printable(text)
-			}
-			rows = append(rows, row)
+			rows = append(rows, xslices.Map(r.Cells, textfmt.Printable))
 		}
 		for i, row := range rows {
 			mark := "  "

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -63,7 +64,7 @@ func replicasOf(run *rundir.Run) *replicaTable {
 		if r.Key < 0 || int(r.Key) >= len(h.Keys) {
 			continue
 		}
-		keys = slices.DeleteFunc(keys, func(k int) bool { return k == int(r.Key) })
+		keys = xslices.Without(keys, int(r.Key))
 		keys = slices.Insert(keys, 0, int(r.Key))
 	}
 	t.More = max(0, len(keys)-mostReplicaRows)
@@ -124,10 +125,7 @@ func replicaRowOf(run *rundir.Run, key int) replicaRow {
 		}
 		row.Cells = append(row.Cells, c)
 	}
-	most := 0
-	for i := range row.Cells {
-		most = max(most, votes[row.Cells[i].Text])
-	}
+	most := xslices.Max(row.Cells, func(c replicaCell) int { return votes[c.Text] })
 	for i := range row.Cells {
 		c := &row.Cells[i]
 		c.Odd = row.Differ && !c.Unread && !c.Elsewhere && votes[c.Text] < most

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -172,7 +173,7 @@ func (r *report) counterexample(t *story.Telling) {
 		lines = append(lines, "The "+read.Text+":")
 		sent(read.Sent)
 	}
-	notes := slices.DeleteFunc([]string{t.Result.Rule, t.Ending, t.Unsent}, func(s string) bool { return s == "" })
+	notes := xslices.Without([]string{t.Result.Rule, t.Ending, t.Unsent}, "")
 	rest := slices.Concat(wrapped("- ", t.Because), wrapped("", notes),
 		wrapped("preceded by  ", t.Earlier), wrapped("during       ", t.Meanwhile), wrapped("followed by  ", t.Later))
 	if t.Caveat != "" {

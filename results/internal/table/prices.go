@@ -119,9 +119,7 @@ func (t *Prices) print(b *strings.Builder, o TableOptions, label func(row string
 	for i, r := range t.Rows {
 		rows[i] = sheetRow{head: o.clean(label(r.Name)), cells: make([]sheetCell, len(t.Columns))}
 		for j := range r.Cells {
-			for _, l := range r.Cells[j].lines() {
-				rows[i].cells[j].lines = append(rows[i].cells[j].lines, o.clean(l))
-			}
+			rows[i].cells[j].lines = xslices.Map(r.Cells[j].lines(), o.clean)
 		}
 	}
 	o.heading(b, t.Title+"; r: reads, w: writes")

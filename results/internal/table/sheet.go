@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // sheetRow is a row of a table of words and numbers. group is a heading over it and its
@@ -53,10 +54,7 @@ func (o TableOptions) sheet(b *strings.Builder, columns []string, rows []sheetRo
 				group = r.group
 				b.WriteString(o.paint("1", group) + "\n")
 			}
-			high := 0
-			for _, j := range block {
-				high = max(high, len(r.cells[j].lines))
-			}
+			high := xslices.Max(block, func(j int) int { return len(r.cells[j].lines) })
 			for k := range high {
 				head := r.head
 				if k > 0 {
