@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // The limits of a scenario file.
@@ -107,10 +108,7 @@ func Parse(text []byte, parse FaultParser) (all []*Entry, err error) {
 
 // Find returns the entry with a name, or nil.
 func Find(all []*Entry, name string) *Entry {
-	if i := slices.IndexFunc(all, func(e *Entry) bool { return e.Name == name }); i >= 0 {
-		return all[i]
-	}
-	return nil
+	return xslices.Find(all, func(e *Entry) bool { return e.Name == name })
 }
 
 // The largest values of Weight and Repeat.

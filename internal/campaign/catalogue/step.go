@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -110,10 +111,7 @@ func Compile(steps []Step) (list []nemesis.Spec, length time.Duration) {
 
 // Shortened returns steps whose sleeps are shorter by a total, as far as that is possible.
 func Shortened(steps []Step, by time.Duration) []Step {
-	var total time.Duration
-	for _, s := range steps {
-		total += s.Sleep
-	}
+	total := xslices.Sum(steps, func(s Step) time.Duration { return s.Sleep })
 	share := float64(max(0, total-by)) / float64(max(1, total))
 	steps = slices.Clone(steps)
 	for i, s := range steps {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -89,7 +90,7 @@ func ExpectDefaults(l *ledger.Ledger, s experiment.Spec, defaultFaults string) {
 		claims = append(claims, o.Claim)
 	}
 	counted := countedClaims(&s)
-	expectClaims(l, s, slices.DeleteFunc(claims, func(c checkers.Claim) bool { return slices.Contains(counted, c) }))
+	expectClaims(l, s, xslices.Without(claims, counted...))
 }
 
 func expectClaims(l *ledger.Ledger, s experiment.Spec, claims []checkers.Claim) {

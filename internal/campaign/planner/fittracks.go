@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -84,7 +85,7 @@ func (c *chooser) addPattern(p catalogue.Pattern) error {
 	}
 
 	// One fault of the user may stand for several of the scenario.
-	faults = slices.DeleteFunc(faults, func(f nemesis.Spec) bool { return slices.Contains(c.faults, f) })
+	faults = xslices.Without(faults, c.faults...)
 	return c.add(faults, origins)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/workpool"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
@@ -59,10 +60,7 @@ func missedBound(r *Result) string {
 
 // overloaded reports whether the nodes may have lost a quarter of a run's time. If strict is set, any loss counts.
 func overloaded(run *harness.Result, strict bool) bool {
-	var lost time.Duration
-	for _, o := range run.Account.Overloads {
-		lost += o.Lost()
-	}
+	lost := xslices.Sum(run.Account.Overloads, harness.Overload.Lost)
 	return lost > time.Duration(run.History.End())/4 || (strict && lost > 0)
 }
 

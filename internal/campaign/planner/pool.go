@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -101,9 +102,7 @@ func plain(f nemesis.Spec) bool { return f == f.Told() }
 // namesOf returns the kinds and variants of some faults.
 func namesOf(faults []nemesis.Spec) (names []string) {
 	for _, f := range faults {
-		if name := f.Told().String(); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = xslices.AppendNew(names, f.Told().String())
 	}
 	return names
 }
@@ -115,15 +114,11 @@ func (w *Space) Faults() []nemesis.Spec { return w.pool.faults() }
 func (w *Space) RandomFaults() []string { return namesOf(w.pool.faults()) }
 
 // NamedFaults returns the [ledger.FaultName] of each fault that the user has named.
-func (w *Space) NamedFaults() (names []string) {
+func (w *Space) NamedFaults() []string {
 	if w.DefaultFaults != "" {
 		return nil
 	}
-	for _, f := range w.pool.faults() {
-		names = append(names, ledger.FaultName(f))
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return xslices.SortedSet(xslices.Map(w.pool.faults(), ledger.FaultName))
 }
 
 // Offer returns the entry that stands for a fault of a scenario, if a run may inject it. A fault that the user has

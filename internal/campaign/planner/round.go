@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
@@ -96,10 +97,7 @@ const mostTurns = 3
 
 // assignTurns gives a scenario as many turns as its weight. Without one, it gets about the work of a median run.
 func (q *Sequence) assignTurns(scenarios []*Scenario) {
-	var works []float64
-	for _, x := range scenarios {
-		works = append(works, x.sample.work())
-	}
+	works := xslices.Map(scenarios, func(x *Scenario) float64 { return x.sample.work() })
 	sorted := slices.Sorted(slices.Values(works))
 
 	// The weights follow the finds on large servers, whose actions and workloads give a scenario many different runs.

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
@@ -107,9 +108,7 @@ func (q *Sequence) Run(ctx context.Context, slot Slot, seed uint64) (Run, error)
 	var studies []*Study
 	consult := func(of topic) Abilities {
 		s := q.study(ctx, of)
-		if !slices.Contains(studies, s) {
-			studies = append(studies, s)
-		}
+		studies = xslices.AppendNew(studies, s)
 		return s.can
 	}
 

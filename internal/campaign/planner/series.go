@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/workpool"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -180,9 +181,6 @@ func (s *Series) Done(scope ledger.Scope) bool {
 }
 
 // Left estimates how many planned runs have not ended.
-func (s *Series) Left() (runs int) {
-	for _, p := range s.plans {
-		runs += p.Left()
-	}
-	return runs
+func (s *Series) Left() int {
+	return xslices.Sum(s.plans, (*Plan).Left)
 }

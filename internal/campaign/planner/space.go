@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -159,7 +160,7 @@ func (w *Space) Resolve(s experiment.Spec, among ...checkers.Claim) (experiment.
 
 	claims := run.Claims()
 	if len(among) > 0 {
-		claims = slices.DeleteFunc(slices.Clone(claims), func(c checkers.Claim) bool { return !slices.Contains(among, c) })
+		claims = xslices.Intersect(claims, among)
 	}
 	if w.explores && !slices.ContainsFunc(claims, func(c checkers.Claim) bool { return w.Counts(run, c) }) {
 		return s, fmt.Errorf("nothing promises %s", checkers.ListClaims(run.Claims()))

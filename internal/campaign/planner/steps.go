@@ -91,12 +91,7 @@ func (p *prober) probeProcedure(of catalogue.Procedure, run experiment.Spec) {
 
 // firstService returns when the first served operation returned, or 0.
 func firstService(h *history.History) int64 {
-	for _, op := range h.Ops {
-		if op.Served() {
-			return op.Return
-		}
-	}
-	return 0
+	return xslices.Find(h.Ops, func(op history.Op) bool { return op.Served() }).Return
 }
 
 // learnSteps keeps the rarest steps among the sites that a probe has passed, each with a node that performs it.

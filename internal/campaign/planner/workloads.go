@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/workloads"
@@ -74,10 +75,5 @@ func (q *Sequence) SpaceOf(t *results.Test) *Space {
 	setting, _ := of.Setting(q.Main().Spec.Setting) // The space has resolved it.
 	its, _ := of.Workload(t.Workload, setting)
 
-	for _, w := range q.Spaces {
-		if w.Workload().Name == its.Name {
-			return w
-		}
-	}
-	return nil
+	return xslices.Find(q.Spaces, func(w *Space) bool { return w.Workload().Name == its.Name })
 }

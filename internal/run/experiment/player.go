@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -127,9 +128,7 @@ func (p *player) acceptFault(step *harness.Step) error {
 	}
 	extended := *p
 	extended.steps = append(extended.steps, *step)
-	if !slices.Contains(extended.faults, f) {
-		extended.faults = append(extended.faults, f)
-	}
+	extended.faults = xslices.AppendNew(extended.faults, f)
 	spec := extended.played()
 	run, err := spec.Resolve()
 	if err != nil {

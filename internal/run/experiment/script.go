@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -158,10 +159,5 @@ func (r *Run) preparedFor(other *Run) bool {
 	if !maps.Equal(both, nemesis.Lingering(r.schedule)) {
 		return false
 	}
-	for _, f := range other.prepared() {
-		if !slices.Contains(r.prepared(), f) {
-			return false
-		}
-	}
-	return true
+	return xslices.Without(other.prepared(), r.prepared()...) == nil
 }

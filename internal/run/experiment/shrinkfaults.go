@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -78,11 +79,8 @@ func (k *shrinker) recovery(length time.Duration) time.Duration {
 	return min(s.Recovery, length)
 }
 
-func scheduleEnd(schedule []harness.Episode) (end time.Duration) {
-	for _, e := range schedule {
-		end = max(end, e.At+e.For)
-	}
-	return end
+func scheduleEnd(schedule []harness.Episode) time.Duration {
+	return xslices.Max(schedule, func(e harness.Episode) time.Duration { return e.At + e.For })
 }
 
 // subset returns the candidates that keep some episodes of the base, with their lengths, targets and overlaps. There

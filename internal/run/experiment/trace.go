@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -322,12 +323,7 @@ func (c *collector) answered(node, to int) {
 }
 
 func opsOf(causes []cause) []int {
-	var ops []int
-	for _, x := range causes {
-		ops = append(ops, x.op)
-	}
-	slices.Sort(ops)
-	return slices.Compact(ops)
+	return xslices.SortedSet(xslices.Map(causes, func(x cause) int { return x.op }))
 }
 
 // look records the acting node's value if it has changed. The diagram then includes the message that changed it,
