@@ -1,5 +1,7 @@
 package subject
 
+import "github.com/assay-chaos/assay/internal/base/xslices"
+
 // Variation is an optional change to a setting that exercises further code in its nodes or
 // clients. A run requests it with --with, and hunts draw it.
 type Variation struct {
@@ -18,8 +20,5 @@ const (
 
 // VariationNames returns the names of the variations, in order.
 func (s *Subject) VariationNames() (names []string) {
-	for _, v := range s.Variations {
-		names = append(names, v.Name)
-	}
-	return names
+	return xslices.Map(s.Variations, func(v Variation) string { return v.Name })
 }

@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -33,9 +34,7 @@ const Glance history.Value = 1
 // glance is a read with the Arg [Glance]. What replicas are to other workloads,
 // the caches are to this one: what is shown until somebody opens the details.
 func Balance(o BalanceOptions) Layered {
-	if o.GlanceFraction == 0 {
-		o.GlanceFraction = 0.5
-	}
+	o.GlanceFraction = cmp.Or(o.GlanceFraction, 0.5)
 	return Layered{
 		Workload: reshaped("balance", "a", &o.RegisterOptions, func(op gen.Op, r *gen.Rand) gen.Op {
 			if op.F == history.Read && r.Float64() < o.GlanceFraction {

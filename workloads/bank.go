@@ -3,6 +3,7 @@ package workloads
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
@@ -30,11 +31,7 @@ type BankOptions struct {
 // Balances gives the balances of a bank before the first transfer.
 func (o BankOptions) Balances() history.List {
 	o.setDefaults()
-	all := make(history.List, o.Accounts)
-	for i := range all {
-		all[i] = history.Value(o.Initial)
-	}
-	return all
+	return slices.Repeat(history.List{history.Value(o.Initial)}, o.Accounts)
 }
 
 func (o *BankOptions) setDefaults() {

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Open returns a workload of a user's model, under the model's name, for [Define]. It is judged
@@ -75,11 +76,8 @@ func (noCAS) CAS(context.Context, string, string, string) (bool, error) {
 // kindsDrawn returns the kinds of a thousand open operations, each once.
 func kindsDrawn(draw func(*gen.Rand, int) gen.Op) (kinds []string) {
 	var r gen.Rand
-	seen := make(map[string]bool)
 	for n := range 1000 {
-		if kind := draw(&r, n+1).Input.(gen.Request).Kind; !seen[kind] {
-			kinds, seen[kind] = append(kinds, kind), true
-		}
+		kinds = xslices.AppendNew(kinds, draw(&r, n+1).Input.(gen.Request).Kind)
 	}
 	return kinds
 }

@@ -1,6 +1,8 @@
 package workloads
 
 import (
+	"cmp"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
@@ -54,9 +56,7 @@ func (o *RegisterOptions) setDefaults() {
 	if o.Keys <= 0 {
 		o.Keys = 8
 	}
-	if o.ReadFraction == 0 {
-		o.ReadFraction = 0.5
-	}
+	o.ReadFraction = cmp.Or(o.ReadFraction, 0.5)
 	o.ReadFraction = min(max(o.ReadFraction, 0), 1)
 	o.DeleteFraction = min(max(o.DeleteFraction, 0), 1-o.ReadFraction)
 	if o.Window <= 0 || o.Window > o.Keys {

@@ -1,6 +1,8 @@
 package workloads
 
 import (
+	"cmp"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
@@ -25,9 +27,7 @@ type SiblingsOptions struct {
 // less. Each Delete is checked only with [harness.Account.WholeContexts].
 func Siblings(o SiblingsOptions) harness.Workload {
 	o.RegisterOptions.setDefaults()
-	if o.BlindFraction == 0 {
-		o.BlindFraction = 0.25
-	}
+	o.BlindFraction = cmp.Or(o.BlindFraction, 0.25)
 	return harness.Workload{
 		Name:      "siblings",
 		Keys:      o.WriteOnce.names("s", o.Keys),

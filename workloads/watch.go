@@ -39,10 +39,7 @@ const (
 // for the keys that are written once.
 func watchLoad(o Options) harness.Workload {
 	o.setDefaults()
-	var keys []string
-	for i := range o.Window {
-		keys = append(keys, watchPrefix+strconv.Itoa(i))
-	}
+	keys := keyNames(watchPrefix, o.Window)
 	g := &watchGenerator{keys: keys, healed: o.Healed}
 	return harness.Workload{Name: checkers.ModelWatch, Model: watchop.Model, Keys: append(slices.Clip(keys), watchPrefix), Generator: gen.Rate(o.Rate, g)}
 }

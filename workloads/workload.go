@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // Workload is a workload with a name, and everything that has to be known of it: what
@@ -148,10 +149,7 @@ func ByName(name string) (Workload, error) {
 			}
 		}
 	}
-	var names []string
-	for _, w := range All() {
-		names = append(names, w.Name)
-	}
+	names := xslices.Map(All(), func(w Workload) string { return w.Name })
 	return Workload{}, textfmt.Unknown("workload", name, names)
 }
 

@@ -3,6 +3,7 @@ package sut
 import (
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/store/replica"
 	"github.com/assay-chaos/assay/store/theory"
@@ -51,10 +52,7 @@ type Profile struct {
 
 // Profiles gives all profiles for three nodes, the weakest first.
 func Profiles() (all []Profile) {
-	for _, p := range simstore.Profiles() {
-		all = append(all, profileOf(p))
-	}
-	return all
+	return xslices.Map(simstore.Profiles(), profileOf)
 }
 
 // ProfileByName gives one of Profiles.
