@@ -7,7 +7,7 @@ command: |-
   go -C bench/etcd run . run --nodes 1 --nemesis power:torn:100ms@1x --claims no-lost-write --duration 3s --rate 60 --reads 0.1 --keys 200 --with value-size=1500,heartbeat-interval=20,election-timeout=200,backend-batch-interval=1m --release v3.5.4 --runs 6 --keep-going
 claim: no-lost-write
 evidence:
-  - report: '✗ no-lost-write broken Lost write: process 4 wrote 23, but the write is missing at the end. 1 acknowledged write lost.'
+  - report: '✗ no-lost-write broken Lost write: client 4 wrote 23, but the write is missing at the end. 1 acknowledged write lost.'
   - report: 'Lost to power faults: 753 bytes of "/data/member/wal/0000000000000000-0000000000000000.wal" on node 0.'
 reason: |-
   The only fault removes bytes of the WAL that were not synced, and a write that the single node had
@@ -18,9 +18,9 @@ measured:
   runs: 6
   broken: 5
   finds: 5
-  per-run: 2.2 s CPU
-  first-find: 3.1 s CPU
-  commit: bfc498b1
+  per-run: 1.0 s CPU
+  first-find: 1.7 s CPU
+  commit: 901eca5c
   hardware: 2 cores of AMD EPYC, linux, go1.26.8
 fix:
   command: |-
@@ -28,7 +28,7 @@ fix:
   held: 6
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-14370/no-lost-write-1-eec972.json
-  operations: 3
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-14370/no-lost-write-5-0978c2.json
+  operations: 2
   faults: 1
   shrunk: true
