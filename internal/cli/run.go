@@ -190,7 +190,8 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	case interrupted && out != nil: // the report mentions the interruption
 		return ended(run.Status(), report(os.Stdout, dir, f.asJSON))
 	case interrupted && logs != nil:
-		return errors.New("interrupted before the clients started; the nodes' logs are in " + dir.Path())
+		return errors.New("interrupted before the clients started (if a node does not become ready, a short " +
+			"--start-timeout shows why); the nodes' logs are in " + dir.Path())
 	case interrupted:
 		return errors.Join(errors.New("interrupted before any node started"), os.RemoveAll(dir.Path()))
 	case seeds.Refused(dir, out, err):

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -21,11 +23,42 @@ import (
 // announce prints a violation at once, because the other runs and the shrinking may take minutes. It also saves the
 // first one as a regression case, in case the test is interrupted.
 func (k *test) announce(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) {
-	text := fmt.Sprintf("found a violation of %s with seed %d\n%s", claim, s.Seed, brief(out, claim))
+	k.announced.Store(true)
+	text := finding(s.Seed, out, claim)
 	if s = forClaim(s, out, claim); k.saved == "" && experiment.Simulated(s.World) && k.savesCase(&s) {
 		text += k.saveUnshrunk(s)
 	}
+	k.printNow(text)
+}
 
+// longestDelay is how long a violation may wait for earlier runs before it is printed.
+const longestDelay = 10 * time.Second
+
+// announceIfDelayed is called on a worker. Simulated runs are entered in the order of their starts, so that a test always
+// has the same first failure, but one slow run must not hide what a later one has found.
+func (k *test) announceIfDelayed(r *planner.Result) {
+	if len(r.Findings) == 0 || k.opts.breaks != "" || k.announced.Load() {
+		return
+	}
+	claim := k.decisive(r.Findings).Claim
+	if claim == "" {
+		return
+	}
+
+	text := finding(r.Spec.Seed, r.Outcome, claim) + "\n  The test waits for an earlier run."
+	timer := time.AfterFunc(longestDelay, func() {
+		if !k.announced.Swap(true) {
+			k.printNow(text)
+		}
+	})
+	k.Cleanup(func() { timer.Stop() })
+}
+
+func finding(seed uint64, out *trial.Outcome, claim checkers.Claim) string {
+	return fmt.Sprintf("found a violation of %s with seed %d\n%s", claim, seed, brief(out, claim))
+}
+
+func (k *test) printNow(text string) {
 	if testing.Verbose() { // go test -json then knows the test, even among parallel ones.
 		k.progress.print(text)
 	} else {

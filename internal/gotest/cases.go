@@ -84,9 +84,9 @@ func (k *test) savesCase(s *experiment.Spec) bool {
 }
 
 // report repeats a simulated run to save it, and returns its failure report.
-func (k *test) report(s experiment.Spec, replay []string) string {
+func (k *test) report(s experiment.Spec, o campaign.SaveOptions) string {
 	k.Helper()
-	saved, err := campaign.Save(k.Context(), s, k.saveOptions(replay))
+	saved, err := campaign.Save(k.Context(), s, o)
 	if err != nil {
 		k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
 	}
@@ -198,7 +198,9 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) (fixed bool) {
 	if len(last.run.Findings) > 0 {
 		report := last.out.Story()
 		if experiment.Simulated(stored.World) {
-			report = k.report(last.spec, k.caseCommand())
+			o := k.saveOptions(k.caseCommand())
+			o.Run.Small = true // A case is a shrunk run, so it gets the same report as when it was saved.
+			report = k.report(last.spec, o)
 		}
 		k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, last.spec.Seed, report)
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -108,6 +109,7 @@ type test struct {
 	defaultFaults string
 
 	severalWorlds bool
+	announced     *atomic.Bool // a violation has been printed
 
 	// saved is the regression case of the first failure, before it is shrunk. If isNewCase, the shrunk run replaces it.
 	saved     string
@@ -175,6 +177,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	}
 	k := test{T: t, subject: s, call: name, opts: o, flags: &given, deadline: deadlineOf(t), allowance: new(planner.Allowance)}
 	k.severalWorlds = len(worlds) > 1
+	k.announced = new(atomic.Bool)
 	if len(worlds) > 0 && k.deadline.expired() { // Even planning takes time, and many tests may follow.
 		k.failForTime()
 	}

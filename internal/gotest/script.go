@@ -254,7 +254,7 @@ func (k *scriptTest) reportScript(r *scriptRun) {
 	switch {
 	case r.Outcome != nil && r.Outcome.Verdict == checkers.Held: // Only the recorded calls have failed.
 	case r.Err == nil && experiment.Simulated(r.Spec.World):
-		report = k.report(r.Spec, k.command(&r.Spec))
+		report = k.report(r.Spec, k.saveOptions(k.command(&r.Spec)))
 	case r.Outcome != nil:
 		report = r.Outcome.Story()
 	}

@@ -221,7 +221,7 @@ func (k *test) undecidedReport(r *planner.Result) string {
 	case r == nil:
 		return ""
 	case experiment.Simulated(r.Spec.World):
-		return "\n\n" + k.report(r.Spec, k.command(&r.Spec))
+		return "\n\n" + k.report(r.Spec, k.saveOptions(k.command(&r.Spec)))
 	}
 	return "\n\n" + r.Outcome.Story()
 }
@@ -244,6 +244,7 @@ func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 	r := run.Classify(ctx, out, err)
 	r.Dir = o.Dir
 	r.Cover = o.Cover
+	k.announceIfDelayed(&r)
 	return r
 }
 

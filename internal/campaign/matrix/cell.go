@@ -139,7 +139,7 @@ func noteGap(l *ledger.Ledger, cl *cell, claim string, e results.Cell) {
 
 // tested describes how much some runs tested.
 func tested(all ledger.Sum) string {
-	text := textfmt.Plural(all.Runs, "run") + ", " + textfmt.Plural(all.Ops, "operation")
+	text := textfmt.Plural(all.Runs, "run") + " including the aimed ones, " + textfmt.Plural(all.Ops, "operation")
 	if all.Undecided > 0 { // The ledger reports undecided aimed runs as omissions.
 		text += "; " + textfmt.Plural(all.Undecided, "ordinary run") + " undecided"
 	}

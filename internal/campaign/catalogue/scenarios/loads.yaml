@@ -98,6 +98,6 @@
   name: extreme-options
   situation: extreme values of the server's options
   doc: The limits of the server are at their lowest or their highest, and its other options take each of their values.
-  load: {rate: 40, keys: 30, reads: 0.2, deletes: 0.15}
+  load: {rate: 40, keys: 150, reads: 0.2, deletes: 0.15} # A high limit matters only with many keys.
   needs: []
   options: true

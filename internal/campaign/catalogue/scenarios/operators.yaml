@@ -155,7 +155,10 @@
     - &alone {for each action: [briefly action or none, sleep 1.5s]}
     - *alone
     - *alone
-    - *alone
+    - await read-back
+    # In one node, the other replicas would hide the damage of an action.
+    - for each action: [briefly action or none, briefly action or none, briefly action or none, sleep 1s]
+    - briefly power:all or kill:all or none
     - await read-back
     - for each action: [briefly action or none, sleep 1.5s, briefly power:all or kill:all or none, await read-back]
   load: {rate: 15, burst: 3, keys: 80, reads: 0.2, deletes: 0.1}
@@ -297,6 +300,7 @@
     - await 20-writes
     - briefly power:part=lead or kill:part=lead
     - await agreed
+    - await 20-writes # so that writes are in flight during the shutdown
     - briefly kill:stop:all:grace=10s
     - briefly power:all or kill:all # before a write can sync what the shutdown has left unsynced
     - await read-back

@@ -50,7 +50,7 @@ func TestEachActionIsPlannedAndExpected(t *testing.T) {
 	runs, l := firstRound(s)
 
 	for _, action := range []string{"action:cleanup", "action:decommission", "action:join"} {
-		require.Equal(t, 5, strings.Count(runs["each-action"].Spec.Nemesis, action))
+		require.Equal(t, 7, strings.Count(runs["each-action"].Spec.Nemesis, action))
 		require.Regexp(t, action+"@[^,]*underway", runs["interrupted-actions"].Spec.Nemesis)
 		require.Regexp(t, "the action "+strings.TrimPrefix(action, "action:")+".* it failed in every run", l.Omissions())
 	}
