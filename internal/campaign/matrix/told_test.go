@@ -46,7 +46,7 @@ func TestWhatIsToldOfRunsIsTheirs(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, Progress{Runs: 3, Of: 3, Work: 1}, last, "as many as the matrix tells of")
 	require.Contains(t, m.Title, "seeds 1 to 3")
-	require.Equal(t, "3 runs, 21 operations; 1 ordinary run undecided; faults that took effect and were healed: 3 clock", m.Tested)
+	require.Equal(t, "3 runs including the aimed ones, 21 operations; 1 ordinary run undecided; faults that took effect and were healed: 3 clock", m.Tested)
 	for _, r := range m.Rows {
 		switch cell := r.Cells[0]; checkers.Claim(r.Group) {
 		case checkers.Linearizable:
