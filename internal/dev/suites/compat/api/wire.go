@@ -149,7 +149,7 @@ func jsonFields(t types.Type) (keys []string, tagged bool) {
 var handCoded = map[string]bool{"history.jsonEvent": true}
 
 // templateData are private types that embed a JSON object, but were only ever rendered as HTML or text.
-var templateData = map[string]bool{"nightly.pageModel": true, "nightly.pageFailure": true, "story.SuspectRow": true}
+var templateData = map[string]bool{"table.costBars": true, "nightly.pageModel": true, "nightly.pageFailure": true, "story.SuspectRow": true}
 
 // jsonBreaks returns the JSON keys that have disappeared from an object. An
 // object whose type is anonymous, moved or renamed is compared with the most
