@@ -73,8 +73,8 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 	notice := regexp.MustCompile("Not tested: .*(compaction|reach that step).*")
 	for variant, want := range map[string]string{
 		"none":             "^$",
-		"marks-small-data": "interrupted-recovery at .*/data/small .* did not reach that step",
-		"compacts-late":    "unsynced-replacement at after-rename/data/snapshot .* did not reach that step",
+		"marks-small-data": `a crash while a recovery rewrites files \(\S*/data/small\).* did not reach that step`,
+		"compacts-late":    `a power loss [^()]*\(after-rename/data/snapshot\).* did not reach that step`,
 		"compacts-rarely":  "compactions, because no node renamed, shortened or removed a file",
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)

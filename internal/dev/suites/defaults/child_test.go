@@ -30,7 +30,11 @@ func goTest(t *testing.T, name string, env ...string) (broken, output string) {
 	var text strings.Builder
 	for lines := bufio.NewScanner(pipe); lines.Scan(); {
 		text.WriteString(lines.Text() + "\n")
-		if match := violation.FindStringSubmatch(lines.Text()); match != nil {
+		if !strings.Contains(lines.Text(), "Run it again:") { // That line ends the report of a violation.
+			continue
+		}
+
+		if match := violation.FindStringSubmatch(text.String()); match != nil {
 			_ = child.Process.Kill() // it may have ended already
 			_ = child.Wait()
 			return match[1], text.String()
