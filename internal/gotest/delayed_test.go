@@ -26,6 +26,13 @@ func TestSlowRunDoesNotHideALaterViolation(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		k.T = t
+		inContainers := result
+		inContainers.Spec.World = experiment.Docker
+		k.announceIfDelayed(&inContainers)
+		time.Sleep(longestDelay)
+		synctest.Wait()
+		require.False(t, k.announced.Load(), "its repetition on an idle machine may hold")
+
 		k.announceIfDelayed(&result)
 		require.False(t, k.announced.Load(), "the runs before it may still end soon")
 
