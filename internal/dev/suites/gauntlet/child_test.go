@@ -13,11 +13,13 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/internal/domain/linked"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 // The environment of a child process.
@@ -45,7 +47,11 @@ func TestChild(t *testing.T) {
 	}
 	// The goroutines of package signal must start outside the bubble.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGUSR1)
+	now := time.Now()
 	synctest.Test(t, func(*testing.T) {
+		// The cache of programs records when each was last used, and other processes share it.
+		time.Sleep(time.Until(now))
+
 		// The bubble's T has no Deadline, so the outer one is used. Its FailNow ends the calling goroutine.
 		var wg sync.WaitGroup
 		wg.Go(func() { runFrontEnd(t, s) })
@@ -63,15 +69,29 @@ func runFrontEnd(t *testing.T, s script) {
 	if s.Nemesis != "" {
 		options = append(options, assay.Nemesis(s.Nemesis))
 	}
+
+	subject := s.subject(t)
 	switch flag.Arg(0) {
 	case "Test":
-		assay.Test(t, newSubject(s), "", options...)
+		assay.Test(t, subject, "", options...)
 	case "Hunt":
-		assay.Hunt(t, newSubject(s), "", options...)
+		assay.Hunt(t, subject, "", options...)
 	default:
 		os.Args = append(os.Args[:1], flag.Args()...)
-		assay.Main(newSubject(s))
+		assay.Main(subject)
 	}
+}
+
+func (s script) subject(t *testing.T) *assay.Subject {
+	switch {
+	case s.Generated == nil:
+		return newDirectedSubject(s)
+	case s.World == "sim":
+		return newObservedSubject(s)
+	}
+
+	watchServers(s)
+	return subjectfile.Must(t, subjectFileName)
 }
 
 // A workspace is the working directory of child processes.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -92,7 +91,7 @@ func nightly(w workspace, s script) outcome {
 // rerun stores a stale read and its rate, and then replaces that defect by the script's.
 func rerun(w workspace, s script) outcome {
 	original := newWorkspace(w.T)
-	stale := script{World: s.World, Nemesis: s.Nemesis, Defect: replica.StaleReads}
+	stale := script{World: s.World, Nemesis: s.Nemesis, Defect: staleReads}
 	single(original, stale).requireStatus(results.ExitBroken)
 	dir := filepath.Dir(original.find(`/verdicts\.json$`)[0])
 	original.start(stale, "rerun", dir, "--"+stale.budget(8, 5)).requireStatus(results.ExitBroken)
@@ -106,11 +105,11 @@ func rerun(w workspace, s script) outcome {
 // merge combines a shard of the healthy store with one that follows the script.
 func merge(w workspace, s script) outcome {
 	shards := newWorkspace(w.T)
-	healthy := script{World: s.World, Nemesis: s.Nemesis, Except: s.Except, Defect: replica.None}
+	sound := script{World: s.World, Nemesis: s.Nemesis, Except: s.Except, Defect: healthy}
 	if s.Stop == deadline {
-		healthy.Stop, healthy.StopRun = deadline, 20
+		sound.Stop, sound.StopRun = deadline, 20
 	}
-	for i, shard := range []script{healthy, s} {
+	for i, shard := range []script{sound, s} {
 		shards.command(shard, "hunt", "--"+s.budget(20, 10), "--block=5", "--shrink-time=0",
 			fmt.Sprintf("--shard=%d/2", i))
 	}

@@ -10,13 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
-var defects = []replica.Defect{
-	replica.None, replica.StaleReads, replica.NoSync, replica.Panic, replica.Divergence, replica.NoAnswers,
+var defects = []defect{
+	healthy, staleReads, noSync, panics, divergence, noAnswers,
 }
 
 // row runs a parallel subtest in a new workspace.
@@ -28,9 +27,9 @@ func row(t *testing.T, name string, test func(workspace)) {
 }
 
 // exposing returns a script in which every run shows a defect.
-func exposing(world string, d replica.Defect) script {
+func exposing(world string, d defect) script {
 	s := script{World: world, Defect: d, Nemesis: "partition"}
-	if d == replica.NoSync {
+	if d == noSync {
 		s.Nemesis = "power:unsynced:n0"
 	}
 	return s
@@ -44,7 +43,7 @@ func TestDefects(t *testing.T) {
 				s = exposing("sim", d)
 			}
 			row(t, f.name+"/"+string(d), func(w workspace) {
-				if !f.is("run") && d != replica.StaleReads {
+				if !f.is("run") && d != staleReads {
 					testsize.Long(w.T)
 				}
 				f.run(w, s).requireVerdict(d)
@@ -60,7 +59,7 @@ func TestPromiseExceptsClock(t *testing.T) {
 		if f.is("run", "rerun") { // They cannot choose their faults.
 			continue
 		}
-		for _, d := range []replica.Defect{replica.None, replica.StaleReads} {
+		for _, d := range []defect{healthy, staleReads} {
 			s := script{World: "sim", Defect: d, Nemesis: "partition,clock,kill", Except: "clock"}
 			row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, s).requireVerdict(d) })
 		}
@@ -68,7 +67,7 @@ func TestPromiseExceptsClock(t *testing.T) {
 }
 
 // evidentFrom is the phase from which a stopped run proves a defect. The other defects need a whole run.
-var evidentFrom = map[replica.Defect]phase{replica.StaleReads: before, replica.Panic: before, replica.NoSync: recovery}
+var evidentFrom = map[defect]phase{staleReads: before, panics: before, noSync: recovery}
 
 var phases = []phase{connecting, before, faults, recovery, settling}
 
@@ -110,7 +109,7 @@ func TestStops(t *testing.T) {
 func TestDeadlineInLaterStages(t *testing.T) {
 	testsize.Long(t)
 	for run := 23; run <= 49; run += testsize.Pick(10, 2) {
-		s := exposing("sim", replica.Panic)
+		s := exposing("sim", panics)
 		s.Onset, s.Stop, s.StopRun, s.Phase = run, deadline, run, recovery
 		row(t, fmt.Sprint(run), func(w workspace) { nightly(w, s).requireVerdict(s.Defect) })
 	}
@@ -121,14 +120,14 @@ func TestDeadlineInLaterStages(t *testing.T) {
 func testStop(w workspace, f frontEnd, s script, healthyRuns int) {
 	from, provable := evidentFrom[s.Defect]
 	evident := provable && s.Phase >= from
-	if !f.is("run") && (evident || s.Defect == replica.None) {
+	if !f.is("run") && (evident || s.Defect == healthy) {
 		s.Onset, s.StopRun = healthyRuns, healthyRuns
 	}
 	o := f.run(w, s)
 	switch {
 	case evident:
 		o.requireVerdict(s.Defect)
-	case s.Defect == replica.None:
+	case s.Defect == healthy:
 		o.requireStatus(results.ExitHeld, results.ExitUnknown, results.ExitInterrupted)
 		require.Empty(w, o.savedViolations())
 	default:
@@ -143,7 +142,7 @@ func TestKilledAfterFailure(t *testing.T) {
 		if !slices.Contains(f.stops, kill) {
 			continue
 		}
-		s := exposing("sim", replica.StaleReads)
+		s := exposing("sim", staleReads)
 		s.Stop, s.StopRun = kill, 8
 		row(t, f.name, func(w workspace) { testKill(w, f, s) })
 	}
@@ -159,29 +158,29 @@ func testKill(w workspace, f frontEnd, s script) {
 func TestSuccessiveNights(t *testing.T) {
 	testsize.Long(t)
 	w := newWorkspace(t)
-	night := func(d replica.Defect) *ledger.Ledger {
+	night := func(d defect) *ledger.Ledger {
 		o := nightly(w, exposing("sim", d))
 		o.requireVerdict(d)
 		r := o.report()
 		require.NotNil(t, r.Ledger)
 		return r.Ledger
 	}
-	night(replica.StaleReads)
+	night(staleReads)
 
-	l := night(replica.NoAnswers)
+	l := night(noAnswers)
 	require.NotEmpty(t, l.Cases)
 	for c := range l.Cases {
 		require.NotEqual(t, ledger.Fixed, l.Standing(c), c)
 	}
 
-	l = night(replica.Divergence)
+	l = night(divergence)
 	require.True(t, slices.ContainsFunc(l.Failures.Keys(), l.IsNew))
 }
 
 // The program world has a planner of its own.
 func TestPrograms(t *testing.T) {
 	testsize.Long(t)
-	for _, d := range testsize.Pick([]replica.Defect{replica.NoSync}, defects) {
+	for _, d := range testsize.Pick([]defect{noSync}, defects) {
 		row(t, string(d), func(w workspace) { hunt(w, exposing("program", d)).requireVerdict(d) })
 	}
 }

@@ -14,19 +14,21 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/testdata/faulty"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/behavior"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
-var pairsSeed = flag.Uint64("seed", 1, "selects the combinations of the generated failures")
-
-// campaigns are the front ends that must not pass a generated failure.
-var campaigns = []string{"Test", "matrix", "nightly"}
+var pairsSeed = flag.Uint64("seed", 1, "selects the combinations of the generated stores")
 
 // run runs a campaign with its default faults and one round of aimed runs.
 func (c combination) run(w workspace, world string) outcome {
-	s := script{World: world, Failure: c.failure}
+	s := script{World: world, Generated: &c.variant}
+	if c.Protocol != "" {
+		w.writeSubjectFile(c.variant)
+	}
+
 	switch c.frontEnd {
 	case "Test":
 		s.RunCost = 5 * time.Second // The clock limits only the shrinking, which then ends after a few runs.
@@ -37,61 +39,98 @@ func (c combination) run(w workspace, world string) outcome {
 	return w.start(s, "nightly", "-q", "--world="+world, "--date=2026-01-01", fmt.Sprint("--for=", 80*runCost))
 }
 
-func TestGeneratedHealthy(t *testing.T) {
+func TestCorrectStoresPass(t *testing.T) {
 	testsize.Long(t)
-	for i, d := range dataTypes {
-		inTurn := campaigns[i%len(campaigns)]
-		for _, frontEnd := range testsize.Pick([]string{inTurn}, campaigns) {
-			testHealthy(t, "sim", d, frontEnd)
+	stores := correctStores(*pairsSeed)
+	for _, c := range testsize.Pick(stores[:4], stores) {
+		testCorrect(t, "program", c)
+	}
+}
+
+// This test names the habit that makes a combination fail.
+func TestEachHabitPasses(t *testing.T) {
+	if !testsize.Full() {
+		t.Skipf("TestCorrectStoresPass has many habits at once: set %s=full for one at a time", testsize.Variable)
+	}
+
+	testCorrect(t, "program", registers("Test"))
+	for _, g := range habitGroups {
+		for _, h := range g.habits {
+			testCorrect(t, "program", registers("Test", h))
 		}
 	}
 }
 
-func TestGeneratedFailures(t *testing.T) {
+func registers(frontEnd string, habits ...behavior.Habit) combination {
+	return combination{variant{Type: "register", Behavior: behavior.Behavior{Protocol: behavior.HTTP, Habits: habits}}, frontEnd}
+}
+
+func TestTheFirstReportShowsANeededLine(t *testing.T) {
 	testsize.Long(t)
-	pairs := allPairs(combinations(dataTypes, campaigns), *pairsSeed)
-	testFailures(t, "sim", testsize.Pick(pairs[:24], pairs))
+	for _, h := range slices.Sorted(maps.Keys(neededLines)) {
+		row(t, string(h), func(w workspace) {
+			c := registers("Test", h)
+			c.FirstAttempt = true
+			o := c.run(w, "program")
+
+			require.NotEqual(w, results.ExitHeld, o.status, "the habit does not need its line")
+			require.Contains(w, o.stdout+o.stderr, neededLines[h].key()+": ")
+		})
+	}
+}
+
+func TestCorrectStoresPassInProcess(t *testing.T) {
+	testsize.Long(t)
+	for i, d := range inProcessTypes {
+		inTurn := campaigns[i%len(campaigns)]
+		for _, frontEnd := range testsize.Pick([]string{inTurn}, campaigns) {
+			testCorrect(t, "sim", combination{variant{Type: d.name}, frontEnd})
+		}
+	}
+}
+
+// testCorrect also tests the observer of a store in this process, which must find no contradiction.
+func testCorrect(t *testing.T, world string, c combination) {
+	row(t, c.String(), func(w workspace) {
+		o := c.run(w, world)
+		require.NotContains(w, o.stderr, behavior.ContradictionNotice)
+		o.requireStatus(results.ExitHeld)
+	})
+}
+
+func TestNoHabitHidesAFailure(t *testing.T) {
+	testsize.Long(t)
+	stores := failingStores(serverTypes, serverOnsets, habitDimensions(), *pairsSeed)
+	testFailures(t, "program", testsize.Pick(stores[:6], stores))
+}
+
+func TestGeneratedFailuresInProcess(t *testing.T) {
+	testsize.Long(t)
+	stores := failingStores(inProcessTypes, commonOnsets, nil, *pairsSeed)
+	testFailures(t, "sim", testsize.Pick(stores[:10], stores))
 }
 
 func TestFailuresOfKeysWithoutAValue(t *testing.T) {
 	testsize.Long(t)
+	const all, one = behavior.AllNodes, behavior.OneNode
+
 	var selected []combination
-	for _, f := range []failure{
-		{"register", "write", faulty.Error, onset{}, allNodes, fewKeys},
-		{"register", "write", faulty.Error, onset{Writes: 200}, allNodes, newKeys},
-		{"register", "delete", faulty.Error, onset{}, allNodes, fewKeys},
-		{"cas-register", "cas", faulty.Hang, onset{}, allNodes, fewKeys},
-		{"register", "read", faulty.Error, onset{Restart: true}, oneNode, newKeys},
+	for _, f := range []behavior.Failure{
+		{Op: "write", Symptom: store.Error, Onset: behavior.Start, Scope: all, Keys: behavior.FewKeys},
+		{Op: "write", Symptom: store.Error, Onset: behavior.SomeWrites, Scope: all, Keys: behavior.NewKeys},
+		{Op: "delete", Symptom: store.Error, Onset: behavior.Start, Scope: all, Keys: behavior.FewKeys},
+		{Op: "cas", Symptom: store.Hang, Onset: behavior.Start, Scope: all, Keys: behavior.FewKeys},
+		{Op: "read", Symptom: store.Error, Onset: behavior.Restart, Scope: one, Keys: behavior.NewKeys},
 	} {
+		v := variant{Type: "register", Behavior: behavior.Behavior{Failure: f}}
+		if f.Op == "cas" {
+			v.Type = "cas-register"
+		}
 		for _, frontEnd := range campaigns {
-			selected = append(selected, combination{f, frontEnd})
+			selected = append(selected, combination{v, frontEnd})
 		}
 	}
 	testFailures(t, "sim", selected)
-}
-
-// Only programs get the probes of deletes and of procedures. Their budgets use the real clock, so the extent of a
-// nightly run would depend on the machine.
-func TestGeneratedPrograms(t *testing.T) {
-	if !testsize.Full() {
-		t.Skipf("each campaign takes many seconds: set %s=full", testsize.Variable)
-	}
-
-	registers := dataTypes[:1]
-	frontEnds := []string{"Test", "matrix"}
-	for _, frontEnd := range frontEnds {
-		testHealthy(t, "program", registers[0], frontEnd)
-	}
-	testFailures(t, "program", allPairs(combinations(registers, frontEnds), *pairsSeed))
-}
-
-// testHealthy also tests the observer, which must find no contradiction.
-func testHealthy(t *testing.T, world string, d dataType, frontEnd string) {
-	row(t, d.name+",healthy,"+frontEnd, func(w workspace) {
-		o := combination{failure{Type: d.name}, frontEnd}.run(w, world)
-		require.NotContains(w, o.stderr, contradictionNotice)
-		o.requireStatus(results.ExitHeld)
-	})
 }
 
 // testFailures runs combinations, and logs how many had each result.
@@ -101,11 +140,11 @@ func testFailures(t *testing.T, world string, selected []combination) {
 	for _, c := range selected {
 		row(t, c.String(), func(w workspace) {
 			o := c.run(w, world)
-			result, acceptable := classify(o)
+			result, acceptable := c.classify(o)
 			if !acceptable {
 				w.Error(result)
 			}
-			if c.Onset == (onset{}) && !strings.Contains(o.stderr, triggerNotice) {
+			if c.mustBeTriggered() && !strings.Contains(o.stderr, behavior.TriggerNotice) {
 				w.Error("the campaign never sent this kind of operation")
 			}
 
@@ -124,10 +163,17 @@ func testFailures(t *testing.T, world string, selected []combination) {
 	})
 }
 
-// classify compares the exit status of a campaign with the findings of its observers.
-func classify(o outcome) (result string, acceptable bool) {
-	triggered := strings.Contains(o.stderr, triggerNotice)
-	contradicted := strings.Contains(o.stderr, contradictionNotice)
+// mustBeTriggered reports whether every campaign has to reach a failure.
+func (c combination) mustBeTriggered() bool {
+	passive := c.Has(behavior.Redirects) || c.Has(behavior.RedirectsWithoutScheme) || c.Has(behavior.RefusesAsFollower)
+	unreachable := passive && !c.Failure.Scope.Includes(store.Primary)
+	return c.Failure.Onset == behavior.Start && !unreachable
+}
+
+// classify compares the exit status of a campaign with the notices of its store.
+func (c combination) classify(o outcome) (result string, acceptable bool) {
+	triggered := strings.Contains(o.stderr, behavior.TriggerNotice)
+	contradicted := strings.Contains(o.stderr, behavior.ContradictionNotice)
 	passed := o.status == results.ExitHeld
 
 	switch {
@@ -139,7 +185,7 @@ func classify(o outcome) (result string, acceptable bool) {
 		return "failed although never triggered", false
 	case passed:
 		return "passed without a proven contradiction", true
-	case strings.Contains(o.stdout+o.stderr, "has accepted no change"):
+	case o.status == results.ExitFailed && c.Failure.Onset == behavior.Start: // A node has never served.
 		return "ended as a problem of the setup", true
 	case o.status != results.ExitBroken && o.status != results.ExitUnknown:
 		return "ended without a verdict", false

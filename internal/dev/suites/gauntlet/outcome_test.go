@@ -15,7 +15,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -28,23 +27,23 @@ type outcome struct {
 }
 
 // breaks is the claim that each defect violates. A store without answers may also be untested.
-var breaks = map[replica.Defect]checkers.Claim{
-	replica.StaleReads: checkers.Linearizable,
-	replica.NoSync:     checkers.Linearizable,
-	replica.Panic:      checkers.NoCrash,
-	replica.Divergence: checkers.Converges,
+var breaks = map[defect]checkers.Claim{
+	staleReads: checkers.Linearizable,
+	noSync:     checkers.Linearizable,
+	panics:     checkers.NoCrash,
+	divergence: checkers.Converges,
 }
 
 // requireVerdict checks a campaign that had the time to find a defect.
-func (o outcome) requireVerdict(d replica.Defect) {
+func (o outcome) requireVerdict(d defect) {
 	// In real time, overload makes a missed bound unknown.
-	excused := d == replica.Divergence && strings.Contains(o.stdout, "overloaded")
+	excused := d == divergence && strings.Contains(o.stdout, "overloaded")
 	switch {
-	case d == replica.None:
+	case d == healthy:
 		o.requireStatus(results.ExitHeld)
 		// A matrix also saves counterexamples to available, which the store does not promise.
 		require.Subset(o, []checkers.Claim{checkers.Available}, o.savedViolations())
-	case d == replica.NoAnswers, excused:
+	case d == noAnswers, excused:
 		o.requireStatus(results.ExitBroken, results.ExitUnknown)
 	default:
 		o.requireStatus(results.ExitBroken)

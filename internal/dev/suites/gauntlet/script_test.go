@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
 )
 
 // A script says what happens to a campaign.
@@ -23,16 +23,36 @@ type script struct {
 	World   string
 	Nemesis string // "": the front end's default
 	Except  string // the faults under which linearizability is not promised
-	Defect  replica.Defect
+	Defect  defect
 	Onset   int // the number of healthy runs before the defect
 	// Stop happens in a phase of the run with the number StopRun, counted from 0.
 	Stop    stop
 	StopRun int
 	Phase   phase
-	// Failure, if it has a Type, selects the faulty store instead of the one with defects.
-	Failure failure `json:",omitzero"`
-	// RunCost replaces runCost for the faulty store.
+	// Generated, if it is not nil, replaces the store with defects.
+	Generated *variant `json:",omitempty"`
+	// RunCost replaces runCost for a generated store.
 	RunCost time.Duration `json:",omitzero"`
+}
+
+// A defect is a way to misbehave in every request.
+type defect string
+
+const (
+	healthy    defect = "none"
+	staleReads defect = "stale-reads"
+	noSync     defect = "no-sync"
+	panics     defect = "panic"
+	divergence defect = "divergence"
+	noAnswers  defect = "no-answers" // to reads and writes
+)
+
+var symptomOf = map[defect]store.Symptom{
+	staleReads: store.Stale,
+	noSync:     store.Unsynced,
+	panics:     store.Panic,
+	divergence: store.Withheld,
+	noAnswers:  store.Hang,
 }
 
 type stop string
@@ -63,7 +83,12 @@ const stopNotice = "gauntlet: stopping the campaign"
 func (s script) simulated() bool { return s.World == "sim" || s.World == "program" }
 
 // fakesTime reports whether the campaign runs in a synctest bubble, which can receive no signal.
-func (s script) fakesTime() bool { return s.World == "sim" && s.Stop != interrupt }
+func (s script) fakesTime() bool {
+	if s.Generated != nil {
+		return s.simulated()
+	}
+	return s.World == "sim" && s.Stop != interrupt
+}
 
 func (s script) duration() time.Duration {
 	if s.simulated() {
@@ -118,26 +143,29 @@ func (d *director) connecting(w harness.World) {
 	}
 }
 
-func (d *director) call(ctx context.Context, w harness.World, node int, q replica.Request) (replica.Values, error) {
+func (d *director) call(ctx context.Context, w harness.World, node int, m store.Message) (store.Answer, error) {
 	run, p, _ := d.position(w)
-	q.Defect = d.defectAt(run, p)
+	current := d.defectAt(run, p)
+	m.Symptom = symptomOf[current]
+
 	// A stopped run has no final reads, so a lost write must not be overwritten.
-	preservesLoss := q.Defect == replica.NoSync && d.Phase >= recovery && p >= before
-	if preservesLoss && q.Op == replica.Put {
+	preservesLoss := current == noSync && d.Phase >= recovery && p >= before
+	if preservesLoss && m.Kind == store.Execute && !m.Steps[0].Reads() {
 		return nil, harness.Definite(errors.New("the script allows no more writes"))
 	}
-	values, err := call(ctx, w, node, q)
-	if d.isDue(run, p) && (q.Defect != replica.Panic || hasCrashed(ctx, w)) {
+
+	reply, err := call(ctx, w, node, m)
+	if d.isDue(run, p) && (current != panics || hasCrashed(ctx, w)) {
 		d.stop()
 	}
-	return values, err
+	return reply.Answer, err
 }
 
 // defectAt delays a panic until the phase of the stop, or else until the recovery.
-func (d *director) defectAt(run int, p phase) replica.Defect {
-	tooEarly := d.Defect == replica.Panic && p < cmp.Or(d.Phase, recovery)
+func (d *director) defectAt(run int, p phase) defect {
+	tooEarly := d.Defect == panics && p < cmp.Or(d.Phase, recovery)
 	if run < d.Onset || tooEarly {
-		return replica.None
+		return healthy
 	}
 	return d.Defect
 }

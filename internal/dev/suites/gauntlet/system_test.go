@@ -4,7 +4,7 @@ package gauntlet
 
 import (
 	"context"
-	"net/netip"
+	"net/url"
 	"os"
 	"slices"
 	"time"
@@ -16,16 +16,13 @@ import (
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
 )
 
 const serverPackage = "github.com/assay-chaos/assay/internal/dev/suites/gauntlet/server"
 
-func newSubject(s script) *assay.Subject {
-	if s.Failure.Type != "" {
-		return newFaultySubject(s)
-	}
-
+// newDirectedSubject returns the store whose clients follow a script.
+func newDirectedSubject(s script) *assay.Subject {
 	promises := []assay.Promise{{Claim: checkers.Linearizable, Except: s.Except}, {Claim: checkers.NoLostWrites},
 		{Claim: checkers.Converges}, {Claim: checkers.Recovers}}
 	if s.Except != "" { // Stale reads must break no other promise.
@@ -46,6 +43,8 @@ func (system) Name() string { return "gauntlet" }
 // ClientsFailOver declares that every client uses the primary, whichever node it was opened for.
 func (system) ClientsFailOver() bool { return true }
 
+func (system) Boot(h sim.Host) (sim.Node, error) { return boot(h) }
+
 func (system) Program() program.Program {
 	return program.Program{Package: serverPackage, Dir: os.Getenv(sourceVariable)}
 }
@@ -56,21 +55,22 @@ func (system) Image(ctx context.Context, arch string) (docker.Image, error) {
 	return docker.Image{Files: []docker.File{file}, Entrypoint: []string{file.Path}}, err
 }
 
+// Container has the port for peers, because only those messages can carry a symptom.
 func (system) Container(node int, peers []docker.Peer) docker.Container {
-	c := docker.Container{Ports: []int{replica.Port}, DataDir: replica.DataDir}
-	if node != replica.Primary {
-		c.Cmd = []string{netip.AddrPortFrom(peers[replica.Primary].Addr, replica.Port).String()}
+	c := docker.Container{Ports: []int{store.PeerPort}, DataDir: store.DataDir}
+	if node != store.Primary {
+		c.Cmd = []string{peers[store.Primary].Addr.String()}
 	}
 	return c
 }
 
 func (system) Ready(ctx context.Context, addr string) error {
-	_, err := replica.Call(ctx, addr, replica.Request{Op: replica.Inspect})
+	_, err := store.Call(ctx, addr, store.Message{Kind: store.Inspect})
 	return err
 }
 
 func (system) Serves(ctx context.Context, w *program.World, node int) error {
-	_, err := call(ctx, w, node, replica.Request{Op: replica.Inspect})
+	_, err := call(ctx, w, node, store.Message{Kind: store.Inspect})
 	return err
 }
 
@@ -80,31 +80,35 @@ func (s system) Open(_ context.Context, w harness.World, _ int) (harness.Client,
 }
 
 func (s system) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	values, err := s.director.call(ctx, w, node, replica.Request{Op: replica.Inspect})
+	m := store.Message{Kind: store.Inspect}
+	for _, key := range keys {
+		m.Steps = append(m.Steps, store.Step{Op: "read", Key: key})
+	}
+
+	answer, err := s.director.call(ctx, w, node, m)
 	if err != nil {
 		return nil, err
 	}
+
 	replicas := make([]harness.Replica, len(keys))
-	for i, key := range keys {
-		kv.Held(&replicas[i], values[key])
+	for i, result := range answer {
+		kv.Held(&replicas[i], textOf(result))
 	}
 	return replicas, nil
 }
 
-func call(ctx context.Context, w harness.World, node int, q replica.Request) (replica.Values, error) {
+func call(ctx context.Context, w harness.World, node int, m store.Message) (store.Reply, error) {
 	switch w := w.(type) {
 	case *sim.World:
-		answer, err := w.Call(ctx, node, q)
-		values, _ := answer.(replica.Values)
-		return values, err
+		return callMachine(ctx, w, node, m, func() {})
 	case *program.World:
 		conn, err := w.Dial(ctx, w.Addr(node))
 		if err != nil {
-			return nil, err
+			return store.Reply{}, err
 		}
-		return replica.Exchange(conn, q)
+		return store.Exchange(conn, m)
 	}
-	return replica.Call(ctx, harness.Addr(w, node), q)
+	return store.Call(ctx, harness.Addr(w, node), m)
 }
 
 type client struct {
@@ -118,13 +122,32 @@ func (c client) Get(ctx context.Context, key string) (string, error) {
 	if err := c.world.Sleep(ctx, 10*time.Millisecond); err != nil {
 		return "", err
 	}
-	values, err := c.director.call(ctx, c.world, replica.Primary, replica.Request{Op: replica.Get, Key: key})
-	return values[key], err
+
+	answer, err := c.perform(ctx, store.Step{Op: "read", Key: key})
+	if err != nil {
+		return "", err
+	}
+	return textOf(answer[0]), nil
 }
 
 func (c client) Put(ctx context.Context, key, value string) error {
-	_, err := c.director.call(ctx, c.world, replica.Primary, replica.Request{Op: replica.Put, Key: key, Value: value})
+	_, err := c.perform(ctx, store.Step{Op: "write", Key: key, Args: store.State{url.QueryEscape(value)}})
 	return err
 }
 
+func (c client) perform(ctx context.Context, step store.Step) (store.Answer, error) {
+	m := store.Message{Request: store.Request{Steps: []store.Step{step}}}
+	return c.director.call(ctx, c.world, store.Primary, m)
+}
+
 func (client) Close() error { return nil }
+
+// textOf returns the value of a register, or "".
+func textOf(r store.Result) string {
+	if len(r.Values) == 0 {
+		return ""
+	}
+
+	text, _ := url.QueryUnescape(r.Values[0]) // Put has escaped it.
+	return text
+}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -31,10 +30,10 @@ func TestLocalInterrupts(t *testing.T) {
 		if !f.is("run", "series", "matrix", "hunt", "nightly") {
 			continue
 		}
-		for _, d := range []replica.Defect{replica.None, replica.StaleReads, replica.Panic} {
+		for _, d := range []defect{healthy, staleReads, panics} {
 			s := exposing("local", d)
 			s.Stop, s.Phase = interrupt, recovery
-			if f.is("hunt") && d == replica.StaleReads {
+			if f.is("hunt") && d == staleReads {
 				// A hunt ends a run at its first stale read, so the interrupt has to come in a later run.
 				s.Onset, s.StopRun, s.Phase = 1, 2, connecting
 				row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, s).requireVerdict(d) })
@@ -48,7 +47,7 @@ func TestLocalInterrupts(t *testing.T) {
 func TestLocalKilledAfterFailure(t *testing.T) {
 	for _, f := range frontEnds {
 		if f.is("series", "matrix", "hunt", "nightly") { // The others end with the failure.
-			s := exposing("local", replica.StaleReads)
+			s := exposing("local", staleReads)
 			s.Stop, s.StopRun = kill, 2
 			row(t, f.name, func(w workspace) { testKill(w, f, s) })
 		}
@@ -58,7 +57,7 @@ func TestLocalKilledAfterFailure(t *testing.T) {
 // The run with the panic waits for its node until the deadline stops it.
 func TestLocalPanicAtDeadline(t *testing.T) {
 	t.Parallel()
-	s := exposing("local", replica.Panic)
+	s := exposing("local", panics)
 	s.Onset, s.Stop, s.StopRun, s.Phase = 3, deadline, 3, recovery
 	newWorkspace(t).command(s, "hunt", "--for=3m", "--recover-within=10m").requireVerdict(s.Defect)
 }
@@ -70,7 +69,7 @@ func TestLocalDefaultsHavePower(t *testing.T) {
 			continue
 		}
 		row(t, f.name, func(w workspace) {
-			o := f.run(w, script{World: "local", Defect: replica.NoSync})
+			o := f.run(w, script{World: "local", Defect: noSync})
 			o.requireStatus(results.ExitHeld, results.ExitBroken, results.ExitUnknown)
 			require.NotNil(w, o.report().Ledger)
 			var faults []string

@@ -1,100 +1,139 @@
-// Command server is a node of the gauntlet's store. Its argument is the primary's address; the primary
-// has none.
+// Command server is a node of the gauntlet's store. Its argument is the primary's host; the primary has none. Its
+// protocol, its habits and its failure come from the environment; see package behavior.
 package main
 
 import (
-	"context"
+	"cmp"
 	"encoding/json"
+	"flag"
 	"fmt"
-	"io"
 	"log"
 	"net"
 	"os"
-	"sync"
+	"os/signal"
+	"syscall"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/replica"
+	"golang.org/x/net/netutil"
+
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/behavior"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
 )
 
-type server struct {
-	mu      sync.Mutex
-	replica *replica.Replica
-	file    *os.File
-}
+// The parameters of habits.
+const (
+	startDelay     = 3 * time.Second
+	stopDelay      = 5 * time.Second
+	idleTimeout    = time.Second
+	workers        = 20
+	maxConnections = 64
+)
+
+// retryPause separates the attempts at something that a fault prevents.
+const retryPause = 100 * time.Millisecond
+
+// config is set once, at the start.
+var config behavior.Behavior
 
 func main() {
-	s := open()
-	if len(os.Args) > 1 {
-		go s.follow(os.Args[1])
+	id := flag.Int("id", store.Primary, "the number of this node")
+	flag.Parse()
+	check(json.Unmarshal([]byte(cmp.Or(os.Getenv(behavior.Variable), "{}")), &config))
+
+	stop := stopSignals()
+	if config.Has(behavior.SlowStart) {
+		time.Sleep(startDelay)
 	}
-	listener, err := net.Listen("tcp", fmt.Sprint(":", replica.Port))
+
+	n := newNode(*id, flag.Arg(0))
+	go accept(listen(store.PeerPort), n.servePeer)
+	if !n.isPrimary() {
+		go n.follow()
+	}
+
+	clients := limited(listen(store.ClientPort))
+	if config.Protocol == behavior.Redis {
+		go accept(clients, n.serveRedis)
+	} else {
+		go n.serveHTTP(clients)
+	}
+
+	<-stop
+	shutDown(n)
+}
+
+func stopSignals() <-chan os.Signal {
+	stop := make(chan os.Signal, 1)
+	if config.Has(behavior.NoSignals) {
+		return stop
+	}
+
+	switch {
+	case config.Has(behavior.InterruptOnly):
+		signal.Notify(stop, os.Interrupt)
+	case config.Has(behavior.IgnoresSigterm):
+		signal.Ignore(syscall.SIGTERM)
+	case config.Has(behavior.StopsOnSigquit):
+		signal.Notify(stop, syscall.SIGQUIT)
+	default:
+		signal.Notify(stop, syscall.SIGTERM, os.Interrupt)
+	}
+	return stop
+}
+
+func shutDown(n *node) {
+	if config.Has(behavior.SlowStop) {
+		time.Sleep(stopDelay)
+	}
+
+	n.mu.Lock() // No change is in progress from now on.
+	if config.Has(behavior.LockFile) {
+		os.Remove(lockPath) // The next start replaces a lock file that remains.
+	}
+
+	switch {
+	case config.Has(behavior.StopsWithStatus):
+		os.Exit(143)
+	case config.Has(behavior.StopsByLogFatal):
+		log.Fatal("http: Server closed")
+	}
+}
+
+func listen(port int) net.Listener {
+	l, err := net.Listen("tcp", fmt.Sprint(":", port))
 	check(err)
+	return l
+}
+
+// accept serves each connection in a goroutine of its own.
+func accept(l net.Listener, serve func(net.Conn)) {
 	for {
-		conn, err := listener.Accept()
-		check(err)
-		go s.serve(conn)
-	}
-}
-
-func open() *server {
-	file, err := os.OpenFile(replica.DataDir+"/log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
-	check(err)
-	records, err := io.ReadAll(file)
-	check(err)
-	r, intact := replica.Recover(records)
-	check(file.Truncate(int64(intact)))
-	check(file.Sync())
-	dir, err := os.Open(replica.DataDir)
-	check(err)
-	defer dir.Close()
-	check(dir.Sync())
-	return &server{replica: r, file: file}
-}
-
-func (s *server) follow(primary string) {
-	for range time.Tick(replica.CopyInterval) {
-		ctx, cancel := context.WithTimeout(context.Background(), 4*replica.CopyInterval)
-		values, err := replica.Call(ctx, primary, replica.Request{Op: replica.Copy})
-		cancel()
-		if err == nil {
-			s.mu.Lock()
-			s.replica.Adopt(values)
-			s.mu.Unlock()
+		conn, err := l.Accept()
+		if err != nil { // A fault may have limited the number of descriptors.
+			time.Sleep(retryPause)
+			continue
 		}
+
+		go func() {
+			defer conn.Close()
+			serve(conn)
+		}()
 	}
 }
 
-// serve handles one request. Errors of the connection are left to the client.
-func (s *server) serve(conn net.Conn) {
-	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(time.Minute))
-	var q replica.Request
-	if err := json.NewDecoder(conn).Decode(&q); err != nil {
-		return
+// limited applies the habits that bound the number of connections.
+func limited(l net.Listener) net.Listener {
+	switch {
+	case config.Has(behavior.BoundedPool):
+		return netutil.LimitListener(l, workers)
+	case config.Has(behavior.RejectsExcess):
+		return rejectingListener{l, make(chan struct{}, maxConnections)}
 	}
-	effects := s.apply(q)
-	if effects.Sync {
-		check(s.file.Sync())
-	}
-	if effects.Answer != nil {
-		json.NewEncoder(conn).Encode(effects.Answer)
-	}
-	io.Copy(io.Discard, conn)
-}
-
-func (s *server) apply(q replica.Request) replica.Effects {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	effects := s.replica.Handle(q)
-	if effects.Append != nil {
-		_, err := s.file.Write(effects.Append)
-		check(err)
-	}
-	return effects
+	return l
 }
 
 func check(err error) {
 	if err != nil {
-		log.Fatal(err)
+		log.Fatal("FATAL: ", err)
 	}
 }

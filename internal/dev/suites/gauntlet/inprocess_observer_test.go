@@ -4,24 +4,17 @@ package gauntlet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
 	"maps"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/testdata/faulty"
-)
-
-// A child process prints each of these notices at most once.
-const (
-	triggerNotice       = "gauntlet: the failure was triggered"
-	contradictionNotice = "gauntlet: a promise is contradicted"
+	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/behavior"
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
 )
 
 // findings are what the observers of all runs of a campaign have seen.
@@ -30,9 +23,9 @@ type findings struct{ triggered, contradicted atomic.Bool }
 // An observer injects a failure into the requests of one run, and decides without assay's history and checkers whether
 // it contradicts a promise. It needs no lock, because a simulator runs one client at a time.
 type observer struct {
-	failure  failure
+	variant
 	findings *findings
-	world    harness.World
+	world    *sim.World
 	run      int
 
 	clients   int // that are open
@@ -42,52 +35,49 @@ type observer struct {
 
 // An exchange is a request as its client saw it.
 type exchange struct {
-	faulty.Request
-	answer     faulty.Answer
+	access
 	err        error
 	start, end int64
 }
 
-// call sends a request of some kind of operation to a node.
-func (o *observer) call(ctx context.Context, node int, kind string, steps ...faulty.Step) (faulty.Answer, error) {
-	x := &exchange{Request: faulty.Request{ID: len(o.exchanges), Steps: steps}, start: o.world.Now()}
+// call sends a step to a node.
+func (o *observer) call(ctx context.Context, node int, step store.Step) (store.Result, error) {
+	x := &exchange{access: access{step: step}, start: o.world.Now()}
 	o.exchanges = append(o.exchanges, x)
-	if kind == o.failure.Op && o.failure.Scope.includes(node) && o.hasBegun(ctx) && o.affects(steps[0].Key) {
-		x.Symptom = o.failure.Symptom
+
+	q := store.Request{ID: len(o.exchanges), Steps: []store.Step{step}}
+	if step.Op == o.Failure.Op && o.Failure.Scope.Includes(node) && o.hasBegun(ctx) && o.affects(step.Key) {
+		q.Symptom = o.Failure.Symptom
 	}
 
-	x.answer, x.err = send(ctx, o.world, node, x.Request, func() { o.received(x.Symptom) })
+	reply, err := callMachine(ctx, o.world, node, store.Message{Request: q}, func() { o.received(q.Symptom) })
 	x.end = o.world.Now()
-	if x.err == nil && len(x.answer) == 0 {
-		x.err = harness.Definite(errors.New("internal error"))
+	x.err = err
+	if err != nil {
+		return store.Result{}, err
 	}
 
-	if x.err == nil && !isReadOnly(kind) {
+	x.result = &reply.Answer[0]
+	if !step.Reads() {
 		o.writes++
 	}
-	return x.answer, x.err
+	return *x.result, nil
 }
 
 func (o *observer) affects(key string) bool {
-	switch o.failure.Keys {
-	case fewKeys:
-		return strings.HasSuffix(key, "3")
-	case newKeys:
-		wrote := func(x *exchange) bool { return x.Steps[0].Key == key && !x.Steps[0].Reads() && len(x.answer) > 0 }
-		return !slices.ContainsFunc(o.exchanges, wrote)
-	}
-	return true
+	wrote := func(x *exchange) bool { return x.step.Key == key && !x.step.Reads() && x.result != nil }
+	return o.Failure.Keys.Includes(key, slices.ContainsFunc(o.exchanges, wrote))
 }
 
 // hasBegun reports whether the run has reached the onset of the failure, which then lasts for the rest of the run.
 func (o *observer) hasBegun(ctx context.Context) bool {
-	if !o.failure.Onset.Restart {
-		return o.writes >= o.failure.Onset.Writes
+	if o.Failure.Onset != behavior.Restart {
+		return o.Failure.Onset.ReachedAfter(o.writes)
 	}
 
 	for node := range o.world.Nodes() {
 		status, err := o.world.Status(ctx, node)
-		if err == nil && status.Incarnation > 1 && o.failure.Scope.includes(node) {
+		if err == nil && status.Incarnation > 1 && o.Failure.Scope.Includes(node) {
 			return true
 		}
 	}
@@ -95,19 +85,19 @@ func (o *observer) hasBegun(ctx context.Context) bool {
 }
 
 // received notes that a request has reached its node.
-func (o *observer) received(symptom faulty.Symptom) {
+func (o *observer) received(symptom store.Symptom) {
 	if symptom == "" {
 		return
 	}
 	if !o.findings.triggered.Swap(true) {
-		log.Printf("%s in run %d", triggerNotice, o.run)
+		log.Printf("%s in run %d", behavior.TriggerNotice, o.run)
 	}
 
 	switch symptom {
-	case faulty.Panic:
+	case store.Panic:
 		o.contradict("a node crashed")
-	case faulty.Hang, faulty.Error:
-		if slices.Contains(promisesOf(o.failure.Type), assay.Promise{Claim: checkers.Recovers}) {
+	case store.Hang, store.Error:
+		if slices.Contains(promisesOf(o.Type), assay.Promise{Claim: checkers.Recovers}) {
 			o.contradict("a node will never serve the operation again")
 		}
 	}
@@ -130,6 +120,6 @@ func (o *observer) checkAnswers() {
 
 func (o *observer) contradict(reason string) {
 	if !o.findings.contradicted.Swap(true) {
-		log.Printf("%s in run %d: %s", contradictionNotice, o.run, reason)
+		log.Printf("%s in run %d: %s", behavior.ContradictionNotice, o.run, reason)
 	}
 }
