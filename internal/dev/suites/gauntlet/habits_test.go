@@ -56,7 +56,9 @@ func (l line) key() string { return l.path[strings.LastIndex(l.path, "/")+1:] }
 
 // neededLines has the line that a habit may need. The first report without that line has to show it.
 var neededLines = map[behavior.Habit]line{
-	behavior.RefusesAsFollower: {"driver/DRIVER/not-leader", "this replica is passive"},
+	behavior.RefusesAsFollower:      {"driver/DRIVER/not-leader", "this replica is passive"},
+	behavior.ReadOnlyAfterDiskError: {"restart-after-disk-error", true},
+	behavior.LockFile:               {"not-sites", []string{"server.pid"}},
 }
 
 // habitDimensions returns a dimension for each group. Its first value stands for none of the group's habits.

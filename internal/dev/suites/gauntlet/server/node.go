@@ -26,9 +26,10 @@ var (
 
 // A node executes the requests of all protocols.
 type node struct {
-	id      int
-	primary string // its host, or "" if this node is the primary
-	warm    <-chan struct{}
+	id        int
+	primary   string // its host, or "" if this node is the primary
+	toPrimary peerPool
+	warm      <-chan struct{}
 
 	mu        sync.Mutex
 	data      *durableStore
@@ -43,6 +44,8 @@ func newNode(id int, primary string) *node {
 	}
 
 	n := &node{id: id, primary: primary, committed: make(chan struct{})}
+	n.toPrimary.addr = n.primaryAddr(store.PeerPort)
+
 	data, found := recoverStore()
 	n.data = data
 	n.injector.start(id, data.Store, found)
@@ -110,7 +113,7 @@ func (n *node) perform(ctx context.Context, q store.Request) (store.Answer, erro
 	if n.isPrimary() {
 		return n.execute(q)
 	}
-	reply, err := n.callPrimary(store.Message{Request: q})
+	reply, err := n.toPrimary.call(store.Message{Request: q})
 	return reply.Answer, err
 }
 

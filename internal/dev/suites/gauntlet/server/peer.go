@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	peerTimeout = 2 * time.Second
+	longestHang = time.Minute // of a request whose sender may have gone
+
 	// A follower waits for records for at most pollTimeout. It pauses for copyInterval, so that it gets several at once.
 	pollTimeout  = time.Second
 	copyInterval = 50 * time.Millisecond
@@ -20,37 +21,33 @@ const (
 	batchSize    = 200
 )
 
-func (n *node) callPrimary(m store.Message) (store.Reply, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
-	defer cancel()
-	return store.Call(ctx, n.primaryAddr(store.PeerPort), m)
+// servePeer answers the messages of a connection. Its errors are left to the sender.
+func (n *node) servePeer(conn net.Conn) {
+	messages := json.NewDecoder(conn)
+	replies := json.NewEncoder(conn)
+	for {
+		var m store.Message
+		if messages.Decode(&m) != nil || replies.Encode(n.answerPeer(m)) != nil {
+			return
+		}
+	}
 }
 
-// servePeer answers one message. Errors of the connection are left to the sender.
-func (n *node) servePeer(conn net.Conn) {
-	conn.SetDeadline(time.Now().Add(time.Minute))
-	var m store.Message
-	if err := json.NewDecoder(conn).Decode(&m); err != nil {
-		return
-	}
-
-	var reply store.Reply
-	var err error
+func (n *node) answerPeer(m store.Message) store.Reply {
 	switch m.Kind {
 	case store.Inspect:
-		reply.Answer = n.inspect(m.Steps)
+		return store.Reply{Answer: n.inspect(m.Steps)}
 	case store.Follow:
-		reply.Records = n.awaitRecords(m.Index)
-	default:
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		reply.Answer, err = n.perform(ctx, m.Request)
+		return store.Reply{Records: n.awaitRecords(m.Index)}
 	}
 
+	ctx, cancel := context.WithTimeout(context.Background(), longestHang)
+	defer cancel()
+	answer, err := n.perform(ctx, m.Request)
 	if err != nil {
-		reply.Error = err.Error()
+		return store.Reply{Error: err.Error()}
 	}
-	json.NewEncoder(conn).Encode(reply)
+	return store.Reply{Answer: answer}
 }
 
 // awaitRecords returns some records after an index, or none if there are none for a while.
@@ -96,7 +93,7 @@ func (n *node) copyRecords() error {
 	index := n.data.Index()
 	n.mu.Unlock()
 
-	reply, err := n.callPrimary(store.Message{Kind: store.Follow, Index: index})
+	reply, err := n.toPrimary.call(store.Message{Kind: store.Follow, Index: index})
 	if err != nil || len(reply.Records) == 0 {
 		return err
 	}
