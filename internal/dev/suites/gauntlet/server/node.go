@@ -16,6 +16,9 @@ import (
 // warmUp is how long a node loads its data, or lacks a leader, if it has one of those habits.
 const warmUp = 1500 * time.Millisecond
 
+// serviceTime bounds the throughput. Some scenarios send as much as a store accepts, and would dominate the cost.
+const serviceTime = time.Millisecond
+
 // The errors that clients may see. The texts are the server's own, which assay must not depend on.
 var (
 	errLoading   = errors.New("the data is being loaded")
@@ -125,6 +128,7 @@ func (n *node) execute(q store.Request) (store.Answer, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
+	time.Sleep(serviceTime)
 	answer, record := n.data.Prepare(q)
 	if len(record.Changes) > 0 {
 		if err := n.commit([]store.Record{record}, q.Symptom != store.Unsynced); err != nil {
