@@ -18,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
@@ -151,7 +152,7 @@ func (a *adopter) change(do func() error) error {
 // exitWait is how long a container that was signalled delays the changes of the others.
 const exitWait = 500 * time.Millisecond
 
-func (a *adopter) Signal(ctx context.Context, id string, s backend.Signal) error {
+func (a *adopter) Signal(ctx context.Context, id string, s linuxsig.Signal) error {
 	if err := a.Supports(harness.CanKill); err != nil {
 		return err
 	}

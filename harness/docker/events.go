@@ -10,6 +10,7 @@ import (
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/api/types/filters"
 
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -55,7 +56,7 @@ func translateEvent(m events.Message) (event backend.Event, relevant bool) {
 		event.ExitCode = status
 	}
 	if signal, err := strconv.Atoi(attributes["signal"]); err == nil {
-		event.Signal = backend.Signal(signal)
+		event.Signal = linuxsig.Signal(signal)
 	}
 	return event, event.Action != ""
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -353,7 +354,7 @@ func FuzzEngineText(f *testing.F) {
 		for _, id := range containerIDs(text) {
 			require.Len(t, id, 64)
 		}
-		if signal, err := backend.ParseStopSignal(text); err == nil {
+		if signal, err := linuxsig.ParseStop(text); err == nil {
 			require.NotEmpty(t, signal.Name())
 		}
 	})

@@ -18,6 +18,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -54,7 +55,7 @@ func (e *engine) RemoveVolume(ctx context.Context, name string) error {
 	return err
 }
 
-func (e *engine) Signal(ctx context.Context, id string, s backend.Signal) error {
+func (e *engine) Signal(ctx context.Context, id string, s linuxsig.Signal) error {
 	err := e.ContainerKill(ctx, id, s.Name())
 	if cerrdefs.IsConflict(err) {
 		return backend.ErrNotRunning

@@ -21,8 +21,8 @@
 // A node's node.Container works as it does in containers, including After, Variants and WorkDir.
 // Image names a program of a [ProgramSet], and Init holds arguments for the node's own program. The
 // default host name is "node" and the node's number. All machines resolve the host names, the aliases,
-// and n0, n1 and so on. Of the Ulimits only the hard limit of nofile applies. ShmSize, User and
-// StopSignal are ignored.
+// and n0, n1 and so on. Of the Ulimits only the hard limit of nofile applies. ShmSize and User
+// are ignored.
 //
 // The system's NodeReady, Setup, Act, InState and Version run in the client program, like Open and
 // Leader; Roles, States and Actions run in this process. Setup and Act may stop and start nodes
@@ -33,8 +33,9 @@
 //   - partition: TCP segments on a cut link are retransmitted with backoff, at least once per
 //     second, and connections survive a cut of 13 s. UDP datagrams are lost.
 //   - link: a sender blocks when 256 KiB are in flight or unread.
-//   - kill: the kernel closes the process's connections. kill:stop delivers SIGTERM through
-//     os/signal; a program without a handler exits immediately.
+//   - kill: the kernel closes the process's connections. kill:stop sends the StopSignal, or SIGTERM.
+//     Package os/signal works, and a signal without a handler has the effect that it has on a Go program
+//     on Linux. That also applies to a signal that a process sends to itself.
 //   - power: unsynced data is lost, and peers are not notified that their connections are gone.
 //   - pause: incoming data waits in the machine.
 //   - clock: time.Now is wrong. The timer variants affect time.Since, time.Sleep, tickers and

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/distance"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
@@ -76,18 +77,24 @@ func (w network) setDistance(l harness.Link, d *distance.Link) {
 // WideArea implements [harness.ZoneWorld].
 func (w *World) WideArea() harness.WideArea { return w.wideArea }
 
-// sigterm is the number of SIGTERM on the simulated host.
-const sigterm = 15
-
-// Terminate implements [harness.World]. The process is stopped even if ctx is done first.
+// Terminate implements [harness.World]. It sends the container's StopSignal, or SIGTERM.
+// The process is stopped even if ctx is done first.
 func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration) (harness.Ending, error) {
 	n, err := w.node(i)
 	if err != nil {
 		return harness.Ending{}, err
 	}
+	signal, err := linuxsig.ParseStop(w.container(i).StopSignal)
+	if err != nil {
+		return harness.Ending{}, fmt.Errorf("program: stop node %d: %w", i, err)
+	}
+
 	before := n.Felt().Signals
-	how, err := w.life.Terminate(ctx, i, grace, lease, func() error { return n.Signal(sigterm) })
-	return harness.Ending{How: how, Signalled: n.Felt().Signals > before}, err
+	how, err := w.life.Terminate(ctx, i, grace, lease, func() error {
+		n.stopSignal = signal
+		return n.Signal(signal)
+	})
+	return harness.Ending{How: how, Signalled: n.Felt().Signals > before, Signal: signal.InEnding()}, err
 }
 
 const (

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
@@ -32,6 +33,8 @@ type node struct {
 	requested   string   // the variant that StartVariant is starting
 	variants    []string // of its latest start
 	generation  int      // changes when the result of a running Init becomes void
+
+	stopSignal linuxsig.Signal // with which it was last asked to stop, or 0
 }
 
 // bootTime is how long a machine takes until its program starts.
@@ -125,7 +128,8 @@ func (n *node) exited(e machine.Exit) {
 		How: e.How, Status: max(e.Status, 0), Signal: e.Signal, Panicked: e.Status < 0, Log: string(e.Log),
 		DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf,
 	}
-	n.life.Exited(crash, harness.Panicked(e.Status, crash.Log))
+	panicked := n.stopSignal != 0 && n.stopSignal.Crashed(e.Status, crash.Log)
+	n.life.Exited(crash, panicked)
 	n.revive()
 }
 

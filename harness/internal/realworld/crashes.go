@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/domain/logline"
@@ -67,7 +68,7 @@ func (ev *events) seeAgent(e backend.Event) {
 		ev.losses.add(vital, what+" was paused externally (docker pause)")
 	case e.Action == backend.Resumed:
 		ev.losses.add(false, what+" was resumed externally (docker unpause)")
-	case e.Action == backend.Signalled && e.Signal == backend.SigStop:
+	case e.Action == backend.Signalled && e.Signal == linuxsig.Stop:
 		ev.losses.add(vital, what+" was stopped externally (docker kill --signal STOP)")
 	}
 }
@@ -131,7 +132,7 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 		c.How += ": " + last
 	}
 	c.Log = text
-	if c.stopping && !harness.Panicked(e.ExitCode, text) {
+	if c.stopSignal != 0 && !c.stopSignal.Crashed(e.ExitCode, string(log)) {
 		c.void = true
 		return
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -115,7 +116,7 @@ func TestAgentsAreHeldUp(t *testing.T) {
 	for _, c := range []struct {
 		run, role string
 		act       backend.Action
-		signal    backend.Signal
+		signal    linuxsig.Signal
 		want      []harness.Loss
 	}{
 		{"a", agent.RoleHost, backend.Paused, 0, []harness.Loss{{What: "the agent that cuts links between nodes was paused externally (docker pause)"}}},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -60,7 +61,7 @@ func (ps *processes) killFor(ctx context.Context, n *member, lease time.Duration
 }
 
 // signal sends a terminating signal to a node's process, if it has one.
-func (ps *processes) signal(ctx context.Context, n *member, signal backend.Signal) error {
+func (ps *processes) signal(ctx context.Context, n *member, signal linuxsig.Signal) error {
 	ps.watcher.expect(n.number, backend.Signalled)
 	if n.turns.last() { // the engine resumes it first
 		n.turns.note(false)
@@ -79,7 +80,7 @@ func (ps *processes) signal(ctx context.Context, n *member, signal backend.Signa
 
 // kill ends a node's process, if there is one, and waits for its end.
 func (ps *processes) kill(ctx context.Context, n *member) error {
-	if err := ps.signal(ctx, n, backend.SigKill); err != nil {
+	if err := ps.signal(ctx, n, linuxsig.Kill); err != nil {
 		return err
 	}
 	if err := ps.awaitEnd(ctx, n); err != nil {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
-	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // statusKilled is the exit status that the engine reports after SIGKILL.
-const statusKilled = 128 + int(backend.SigKill)
+const statusKilled = 128 + int(linuxsig.Kill)
 
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.
 // That is process 1 of its namespace, which gets only the signals that it has asked for.
@@ -50,7 +50,7 @@ func (ps *processes) terminate(
 	if err != nil {
 		return e, err
 	}
-	signal, err := backend.ParseStopSignal(c.StopSignal)
+	signal, err := linuxsig.ParseStop(c.StopSignal)
 	if err != nil {
 		return e, err
 	}
@@ -70,10 +70,8 @@ func (ps *processes) terminate(
 	if c, err = ps.runtime.Inspect(ctx, n.id()); err != nil {
 		return e, err
 	}
-	if signal != backend.SigTerm {
-		e.Signal = "SIG" + signal.Name()
-	}
-	if c.ExitCode != statusKilled || signal == backend.SigKill {
+	e.Signal = signal.InEnding()
+	if c.ExitCode != statusKilled || signal == linuxsig.Kill {
 		e.How, e.Signalled = ending(c), true
 		return e, nil
 	}
@@ -85,8 +83,8 @@ func (ps *processes) terminate(
 }
 
 // askToEnd sends the signal, and waits until the process is gone or the grace period is over.
-func (ps *processes) askToEnd(ctx context.Context, n *member, signal backend.Signal, grace time.Duration) error {
-	ps.watcher.expectStop(n.number)
+func (ps *processes) askToEnd(ctx context.Context, n *member, signal linuxsig.Signal, grace time.Duration) error {
+	ps.watcher.expectStop(n.number, signal)
 	if err := ps.signal(ctx, n, signal); err != nil {
 		return err
 	}

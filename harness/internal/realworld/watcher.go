@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
@@ -33,10 +34,10 @@ type crash struct {
 	// records it after the process has begun to run.
 	since, until int64
 	told         chan struct{}
-	read         bool // its container is no longer needed; under the watcher's lock
-	stopping     bool // it had been asked to stop
-	oomKilled    bool // according to the runtime
-	void         bool // not a crash: a clean stop, a job, or a lost disk
+	read         bool            // its container is no longer needed; under the watcher's lock
+	stopSignal   linuxsig.Signal // with which it had been asked to stop, or 0
+	oomKilled    bool            // according to the runtime
+	void         bool            // not a crash: a clean stop, a job, or a lost disk
 }
 
 // asked holds the requested changes and the observed state of one node.
@@ -46,9 +47,9 @@ type asked struct {
 	acts []backend.Action
 	up   bool
 	// ended is set if the latest process was signalled through the runtime.
-	ended    bool
-	stopping bool  // by SIGTERM, after which it may still crash
-	last     int64 // the latest exit, on the runtime's clock; 0 if there was none
+	ended      bool
+	stopSignal linuxsig.Signal // 0 unless it was asked to stop, after which it may still crash
+	last       int64           // the latest exit, on the runtime's clock; 0 if there was none
 }
 
 func (s *watcher) of(n int) *asked {
@@ -73,11 +74,11 @@ func (s *watcher) assumeUp(node int) {
 	s.of(node).up = true
 }
 
-// expectStop must be called before a node is sent SIGTERM.
-func (s *watcher) expectStop(node int) {
+// expectStop must be called before a node is sent its stop signal.
+func (s *watcher) expectStop(node int, signal linuxsig.Signal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.of(node).stopping = true
+	s.of(node).stopSignal = signal
 }
 
 // ask runs f, which classifies an event, without delaying later events.
@@ -127,14 +128,16 @@ func (s *watcher) see(node int, act backend.Action, at, engineAt int64) (other *
 			other = &interference{"killed", "docker kill, stop or restart", true}
 		}
 	case backend.Exited:
-		if a.up && (!a.ended || a.stopping) {
+		if a.up && (!a.ended || a.stopSignal != 0) {
 			own = &crash{
 				Crash: harness.Crash{Node: node, At: at}, since: a.last, until: engineAt,
-				stopping: a.stopping, told: make(chan struct{}),
+				stopSignal: a.stopSignal, told: make(chan struct{}),
 			}
 			s.crashes = append(s.crashes, own)
 		}
-		a.up, a.stopping, a.last = false, false, engineAt
+		a.up = false
+		a.stopSignal = 0
+		a.last = engineAt
 	case backend.Paused:
 		if !a.met(act) {
 			other = &interference{"paused", "docker pause", true}

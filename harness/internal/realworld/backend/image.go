@@ -11,6 +11,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/rootfs"
 	"github.com/assay-chaos/assay/harness/node"
 )
@@ -35,7 +36,7 @@ func CheckImage(img node.Image) error {
 	case img.WorkDir != "" && !path.IsAbs(img.WorkDir):
 		return fmt.Errorf("WorkDir is %q: use an absolute path", img.WorkDir)
 	}
-	_, err := ParseStopSignal(img.StopSignal)
+	_, err := linuxsig.ParseStop(img.StopSignal)
 	return err
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
 	"github.com/assay-chaos/assay/harness/node"
 )
@@ -44,7 +45,7 @@ type Runtime interface {
 	// Exec runs a command in a running container, and returns its exit status.
 	Exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (status int, err error)
 	// Signal signals the main process, and resumes the container if it is paused.
-	Signal(ctx context.Context, id string, s Signal) error
+	Signal(ctx context.Context, id string, s linuxsig.Signal) error
 	// Wait waits until a container is not running, and returns its exit status.
 	Wait(ctx context.Context, id string) (status int, err error)
 	Pause(ctx context.Context, id string) error

@@ -3,13 +3,15 @@ package backend
 import (
 	"net/netip"
 	"time"
+
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 )
 
 // State describes a container and its latest main process.
 type State struct {
 	ID         string
 	Labels     map[string]string
-	StopSignal string                // see [ParseStopSignal]
+	StopSignal string                // see [linuxsig.ParseStop]
 	Published  map[int]string        // the host:port at which this process reaches each port of [Spec.Publish]
 	Addrs      map[string]netip.Addr // by network; only a [Daemon] reports them
 
@@ -28,9 +30,9 @@ type Event struct {
 	Labels map[string]string // not for Disconnected
 	At     int64             // on the runtime's clock, in Unix nanoseconds
 
-	ExitCode int    // for Exited; -1 if unknown
-	Signal   Signal // for Signalled; 0 if unknown
-	Network  string // for Disconnected: the name that was passed to [Runtime.CreateNetwork]
+	ExitCode int             // for Exited; -1 if unknown
+	Signal   linuxsig.Signal // for Signalled; 0 if unknown
+	Network  string          // for Disconnected: the name that was passed to [Runtime.CreateNetwork]
 }
 
 // Action is the kind of an [Event].

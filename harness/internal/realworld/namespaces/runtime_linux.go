@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor"
@@ -136,7 +137,7 @@ func (r *localRuntime) Attach(ctx context.Context, id string) (backend.Input, ba
 	}, err
 }
 
-func (r *localRuntime) Signal(ctx context.Context, id string, s backend.Signal) error {
+func (r *localRuntime) Signal(ctx context.Context, id string, s linuxsig.Signal) error {
 	return r.Runtime.Signal(ctx, id, unix.Signal(s))
 }
 

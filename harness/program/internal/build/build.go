@@ -42,14 +42,20 @@
 //	munmap(*memory)
 //	flock(fd, operation)           as flock(2), but EAGAIN instead of waiting
 //	lock(fd, command, *flock)      a record lock as in fcntl(2), but EAGAIN instead of waiting
-//	signals(*fd)                   the program handles signals from now on; readable if there is one
-//	signal(fd, *number)            the next signal, or EAGAIN
+//	signals(*fd)                   readable while a signal that the program handles is pending
+//	signal(fd, *number)            the next such signal, or EAGAIN; fd is ignored
+//	raise(number)                  sends the process a signal
 //	preempt(site, kind, *skip, *delay)
 //	                               at a preemption point, if $ASSAY_PREEMPT is set: the goroutine sleeps
 //	                               for delay ns unless that is negative, and skips that many passes of the site
 //
-// Two more functions take no time. failpoint(*name, n) returns for how many microseconds the goroutine has
-// to sleep, and refused(*name, n, number, fatal) notes a call that the simulator lacks.
+// These functions take no time, and return no error:
+//
+//	failpoint(*name, n)            returns for how many microseconds the goroutine has to sleep
+//	refused(*name, n, number, fatal)
+//	                               notes a call that the simulator lacks
+//	sigaction(number, action)      gives a signal its default action (0), ignores it (1) or handles it (2),
+//	                               and returns how many signals are pending
 //
 // The machine's name is in /etc/hostname, its addresses and other machines' names are
 // in /etc/hosts.

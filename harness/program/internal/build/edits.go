@@ -69,9 +69,10 @@ var edits = []edit{
 	{"syscall/syscall_wasip1.go", "RLIMIT_NOFILE = iota", "RLIMIT_NOFILE = 7"},
 	// Databases adopt the page size. WebAssembly's would make each of their writes 16 times as large as on Linux.
 	{"runtime/runtime.go", "return int(physPageSize)", "return 4096"},
-	// Signal 0 tests whether a process exists.
-	prologue("syscall/syscall_wasip1.go", "func Kill(pid int, signum Signal) error {",
-		"if signum == 0 && pid == Getpid() { return nil }"),
+	// Servers send signals to themselves in order to shut down.
+	{"syscall/syscall_wasip1.go", "func Kill(", "func stdKill("},
+	// With this one, all signals have Linux's numbers.
+	{"syscall/syscall_wasip1.go", "\tSIGTERM\n", "\tSIGTERM; SIGSTKFLT\n"},
 	// These types get their fields from Linux (surface.go).
 	{"syscall/syscall_wasip1.go", "type SysProcAttr struct", "type stdSysProcAttr struct"},
 	{"syscall/syscall_wasip1.go", "type Rusage struct", "type stdRusage struct"},
@@ -113,8 +114,11 @@ var edits = []edit{
 	prologue("os/executable_wasm.go", "func executable() (string, error) {", `syscall.AssayRefuse("os.Executable")`),
 	// Signals come from the host. The runtime would wait for them busily.
 	{"os/signal/signal_unix.go", "func loop(", "func stdLoop("},
-	// Stop would wait for ever until the runtime, which delivers none, is ready for the next.
-	{"os/signal/signal.go", "\tsignalWaitUntilIdle()\n", ""},
+	{"os/signal/signal_unix.go", "func enableSignal(", "func stdEnableSignal("},
+	{"os/signal/signal_unix.go", "func disableSignal(", "func stdDisableSignal("},
+	{"os/signal/signal_unix.go", "func ignoreSignal(", "func stdIgnoreSignal("},
+	{"os/signal/signal_unix.go", "func signalIgnored(", "func stdSignalIgnored("},
+	{"os/signal/signal.go", "\tsignalWaitUntilIdle()\n", "\tdeliverPending()\n"},
 	// The order in which goroutines run is drawn, as it is in builds for the race detector.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = true"},
 	// Goroutines that are always ready do not keep the others from the network and the disk.

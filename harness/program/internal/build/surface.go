@@ -282,12 +282,9 @@ func (s *surface) copied(name string, d declaration) string {
 	if d.typ != nil {
 		typ = d.source(d.typ)
 	}
-	// wasip1 numbers errors and signals differently, so the additional ones follow its own.
-	switch conversion, _, _ := strings.Cut(strings.TrimPrefix(value, "syscall."), "("); conversion {
-	case "Errno":
+	// wasip1 numbers errors differently, so the additional ones follow its own.
+	if strings.HasPrefix(strings.TrimPrefix(value, "syscall."), "Errno(") {
 		value += " + 1000"
-	case "Signal":
-		value += " + 32"
 	}
 	return fmt.Sprintf("const %s %s = %s", name, typ, value)
 }

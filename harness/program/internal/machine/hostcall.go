@@ -86,6 +86,7 @@ var hostCalls = []hostCall{
 	{"sim", "lock", "iii", lockRecord},
 	{"sim", "mmap_window", "iilll", mmapWindow},
 	{"sim", "mmap_fixed", "iilli", mmapFixed},
+	{"sim", "raise", "i", raise},
 }
 
 // ignored is for what makes no difference here.
@@ -104,6 +105,7 @@ func export(ctx context.Context, r wazero.Runtime) error {
 		if module == "sim" {
 			exportFailpoint(b)
 			exportRefused(b)
+			exportSigaction(b)
 		}
 		if _, err := b.Instantiate(ctx); err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
@@ -196,13 +197,12 @@ func (m *Machine) Resume() {
 	}
 }
 
-// Signal sends the process a signal. One that does not ask for signals is ended by it.
-// While the process is paused it waits.
-func (m *Machine) Signal(number int) error {
+// Signal sends the process a signal. Unless it is SIGKILL, it waits while the process is paused.
+func (m *Machine) Signal(s linuxsig.Signal) error {
 	if m.process == nil {
 		return ErrDown
 	}
-	m.process.signal(uint32(number))
+	m.process.receive(signal{number: s, external: true})
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 )
 
 // events is a Clock that stands still but for run.
@@ -197,7 +198,7 @@ func TestExits(t *testing.T) {
 	require.Contains(t, string((*hang)[0].Log), "main.hang")
 
 	m := c.Machine(0)
-	for _, signal := range []int{15, 1, 2} {
+	for _, signal := range []linuxsig.Signal{15, 1, 2} {
 		require.NoError(t, m.Signal(signal))
 	}
 	clock.run(2 * time.Second)
@@ -214,6 +215,16 @@ func TestExits(t *testing.T) {
 	m.Resume()
 	clock.run(5 * time.Second)
 	require.Equal(t, "ended by signal 15", (*exits)[0].How, "it does not read its signals")
+
+	exits = start(t, m, "ops")
+	clock.run(6 * time.Second)
+	require.NoError(t, m.Signal(10))
+	clock.run(7 * time.Second)
+	require.Empty(t, exits, "Go does nothing about SIGUSR1")
+	require.NoError(t, m.Signal(3))
+	clock.run(8 * time.Second)
+	require.Equal(t, "exited with status 2", (*exits)[0].How)
+	require.Contains(t, string((*exits)[0].Log), "SIGQUIT: quit\n")
 }
 
 func TestAProgramThatNeverBlocks(t *testing.T) {

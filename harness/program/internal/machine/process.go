@@ -57,8 +57,7 @@ type process struct {
 
 	outside func() // is told in its place, where it only stands for the caller: see [Conn]
 
-	signals *signals // nil: it does not ask for them
-	fatal   uint32   // the signal that ends it
+	signals signals
 
 	stepped func(action, path string) func() // see Program.Stepped
 	sites   Sites                            // nil: nobody counts them
@@ -113,7 +112,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 	p.ended = true
 	p.release(p.now)
 	p.m.vacate()
-	exit, bug := describe(err)
+	exit, bug := p.describe(err)
 	if bug != nil {
 		p.c.fail(p.m, bug)
 		return
@@ -134,7 +133,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 }
 
 // describe tells how a program has ended, or what is wrong with this package.
-func describe(err error) (_ Exit, bug error) {
+func (p *process) describe(err error) (_ Exit, bug error) {
 	var exit *sys.ExitError
 	var panicked runtime.Error
 	switch {
@@ -142,7 +141,7 @@ func describe(err error) (_ Exit, bug error) {
 		return Exit{How: "exited with status 0"}, nil
 	case errors.As(err, &exit):
 		status := int(exit.ExitCode() & 0xff)
-		if signal := status - 128; signal > 0 && signal < 32 {
+		if signal := status - 128; signal > 0 && (signal < 32 || signal == int(p.signals.fatal.number)) {
 			return Exit{Status: status, Signal: signal, How: fmt.Sprintf("ended by signal %d", signal)}, nil
 		}
 		return Exit{Status: status, How: fmt.Sprintf("exited with status %d", status)}, nil
@@ -208,10 +207,7 @@ func (p *process) wait(until int64, polling bool) {
 	if !p.yield(struct{}{}) {
 		panic(killed)
 	}
-	if p.fatal != 0 {
-		p.m.felt.Signals++
-		panic(sys.NewExitError(128 + p.fatal))
-	}
+	p.dieOfSignal()
 	p.checkMemory()
 	if polling {
 		p.sentTo = nil

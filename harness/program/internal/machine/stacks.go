@@ -38,7 +38,7 @@ func lazySymbols(name string) func() (*unwind.Program, error) {
 		if err != nil {
 			return nil, err
 		}
-		return unwind.Read(module, nil)
+		return unwind.Read(module, func(file string) (string, stacks.Origin) { return file, "" })
 	})
 }
 

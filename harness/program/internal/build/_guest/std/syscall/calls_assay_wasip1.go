@@ -45,6 +45,24 @@ func refuseNumber(trap uintptr) {
 	sim_refused(unsafe.StringData(name), uint32(len(name)), int32(trap), 0)
 }
 
+//go:wasmimport sim raise
+func sim_raise(number uint32) Errno
+
+// Kill can reach only the calling process, because a machine has no other.
+func Kill(pid int, signum Signal) error {
+	const lastSignal = 64
+	ownGroup := pid == 0 || pid == -Getpgrp()
+	switch {
+	case signum > lastSignal:
+		return EINVAL
+	case pid != Getpid() && !ownGroup:
+		return ESRCH
+	case signum == 0: // tests whether the process exists
+		return nil
+	}
+	return errnoErr(sim_raise(uint32(signum)))
+}
+
 // Access finds every file accessible, as there are no users.
 func Access(path string, mode uint32) error { return Stat(path, new(Stat_t)) }
 
