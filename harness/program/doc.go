@@ -106,6 +106,9 @@
 // goroutines. All host calls and their arguments are hashed, and two runs with one seed have the
 // same hash.
 //
+// A panic in the added code or in the host ends the run with an error, even if the program would recover it, and
+// is never a crash of a node. The innermost frame outside the standard library decides whose panic it is.
+//
 // Package internal/evict limits the build cache, and spares files that may be in use. Programs share its machine code
 // if they have the same versions of assay and wazero, and wazero is not vendored.
 //

@@ -266,7 +266,8 @@ func (w *World) clientsExited(e machine.Exit) {
 			"without this process's flags, environment and files: make it reach that call without them, " +
 			"or use a different program (see program.WithClients)"
 	}
-	w.loop.Fail(fmt.Errorf("the client program %s; the end of its log:\n%s", how, e.Log))
+	w.loop.Fail(fmt.Errorf("the client program %s; this is an error in assay or in the test's own code, "+
+		"not a crash of the store; the end of its log:\n%s", how, e.Log))
 }
 
 // awaitReady polls a node until it is ready.

@@ -70,7 +70,7 @@ func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w := &World{cfg: cfg, programs: programs, trapRand: random.Stream(cfg.Seed, forTraps, 0, 0)}
 	w.Executor = &w.loop
-	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
+	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout, World: hostEvents{&w.loop}})
 	var names []string
 	aliases := map[string][]int{}
 	containers := cfg.containers()

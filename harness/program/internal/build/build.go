@@ -56,6 +56,8 @@
 //	                               notes a call that the simulator lacks
 //	sigaction(number, action)      gives a signal its default action (0), ignores it (1) or handles it (2),
 //	                               and returns how many signals are pending
+//	panicking()                    returns 1 if the panic or fatal error that is beginning arose in an added file.
+//	                               The host recognizes these by their names, which end in assay_wasip1.go.
 //
 // The machine's name is in /etc/hostname, its addresses and other machines' names are
 // in /etc/hosts.

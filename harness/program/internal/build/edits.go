@@ -119,6 +119,9 @@ var edits = []edit{
 	{"os/signal/signal_unix.go", "func ignoreSignal(", "func stdIgnoreSignal("},
 	{"os/signal/signal_unix.go", "func signalIgnored(", "func stdSignalIgnored("},
 	{"os/signal/signal.go", "\tsignalWaitUntilIdle()\n", "\tdeliverPending()\n"},
+	// A failure of the code that is added here must not count as a crash of the program.
+	prologue("runtime/panic.go", "func gopanic(e any) {", "exitIfOwnPanic(e)"),
+	prologue("runtime/panic.go", "func fatalthrow(t throwType) {", "sim_panicking()"),
 	// The order in which goroutines run is drawn, as it is in builds for the race detector.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = true"},
 	// Goroutines that are always ready do not keep the others from the network and the disk.

@@ -106,6 +106,7 @@ func export(ctx context.Context, r wazero.Runtime) error {
 			exportFailpoint(b)
 			exportRefused(b)
 			exportSigaction(b)
+			exportPanicking(b)
 		}
 		if _, err := b.Instantiate(ctx); err != nil {
 			return err

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -58,6 +57,8 @@ type process struct {
 	outside func() // is told in its place, where it only stands for the caller: see [Conn]
 
 	signals signals
+
+	ownPanic *ownPanic // nil unless the code that assay has added is ending the process
 
 	stepped func(action, path string) func() // see Program.Stepped
 	sites   Sites                            // nil: nobody counts them
@@ -113,6 +114,9 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 	p.release(p.now)
 	p.m.vacate()
 	exit, bug := p.describe(err)
+	if p.ownPanic != nil {
+		bug = p.ownPanic.err(ending(&p.m.log, logged))
+	}
 	if bug != nil {
 		p.c.fail(p.m, bug)
 		return
@@ -135,7 +139,6 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 // describe tells how a program has ended, or what is wrong with this package.
 func (p *process) describe(err error) (_ Exit, bug error) {
 	var exit *sys.ExitError
-	var panicked runtime.Error
 	switch {
 	case err == nil:
 		return Exit{How: "exited with status 0"}, nil
@@ -145,8 +148,8 @@ func (p *process) describe(err error) (_ Exit, bug error) {
 			return Exit{Status: status, Signal: signal, How: fmt.Sprintf("ended by signal %d", signal)}, nil
 		}
 		return Exit{Status: status, How: fmt.Sprintf("exited with status %d", status)}, nil
-	case errors.As(err, &panicked):
-		return Exit{}, fmt.Errorf("the simulated host has failed: %w", err)
+	case !isTrap(err):
+		return Exit{}, OwnFailure("the simulated host", err)
 	}
 	how, _, _ := strings.Cut(err.Error(), "\n")
 	return Exit{Status: -1, How: how}, nil

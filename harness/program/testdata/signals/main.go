@@ -1,6 +1,6 @@
 //go:build wasip1
 
-// Command signals uses package os/signal in the way that its argument names, and then waits.
+// Command signals handles signals or fails in the way that its argument names, and then waits.
 package main
 
 import (
@@ -79,6 +79,21 @@ var habits = map[string]func(){
 		<-received
 		var mu *sync.Mutex
 		mu.Lock()
+	},
+	"unlock": func() {
+		time.Sleep(time.Second)
+		new(sync.Mutex).Unlock()
+	},
+	"allocate": func() {
+		time.Sleep(time.Second)
+		fmt.Println(make([]byte, 3<<30)[len(os.Args):][:1])
+	},
+
+	// Linux returns EFAULT, but the simulator's replacement panics.
+	"panic-in-assay": func() {
+		defer func() { _ = recover() }()
+		time.Sleep(time.Second)
+		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, nil)
 	},
 }
 
