@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/go-units"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
@@ -124,7 +125,6 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 				c.AttachStdin, c.AttachStdout, c.AttachStderr = true, true, true
 			}
 		},
-		HostConfigModifier: func(h *container.HostConfig) { e.configureHost(h, s) },
 	}
 	files, err := backend.FilesTar(s.Files)
 	if err != nil {
@@ -140,7 +140,16 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 			}
 		}
 	}
-	c, err := e.containers.CreateContainer(withCreation(ctx, creation{cmp.Or(e.agentImage, s.Image), s.Platform}), req)
+	create := func(logOptions map[string]string) (testcontainers.Container, error) {
+		req.HostConfigModifier = func(h *container.HostConfig) { e.configureHost(h, s, logOptions) }
+		return e.containers.CreateContainer(withCreation(ctx, creation{cmp.Or(e.agentImage, s.Image), s.Platform}), req)
+	}
+
+	// The engine does not reveal its default options, so only a refusal shows that they exclude blocking.
+	c, err := create(blockingLog)
+	if cerrdefs.IsInvalidArgument(err) && !s.Agent {
+		c, err = create(bufferedLog)
+	}
 	if err == nil && len(s.Files) > 0 {
 		err = e.addFiles(ctx, c.GetContainerID(), files)
 	}
@@ -150,7 +159,15 @@ func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container
 	return &backend.Container{ID: c.GetContainerID(), Start: c.Start}, nil
 }
 
-func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
+// The engine's default may rotate or discard a log, and its options apply unless they are overridden.
+var (
+	blockingLog = map[string]string{"max-size": "1000g", "mode": "blocking"}
+	// bufferedLog is for an engine with a default max-buffer-size, which cannot be unset and is invalid in the
+	// blocking mode. The buffer drops lines only when it is full, and takes only the memory that it uses.
+	bufferedLog = map[string]string{"max-size": "1000g", "mode": "non-blocking", "max-buffer-size": "1g"}
+)
+
+func (e *engine) configureHost(h *container.HostConfig, s backend.Spec, logOptions map[string]string) {
 	h.NetworkMode = container.NetworkMode(cmp.Or(namespaceMode(s.Network), s.Bridge, "none"))
 	h.PidMode = container.PidMode(namespaceMode(s.PID))
 	if s.HostUsers {
@@ -173,8 +190,7 @@ func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
 		h.IpcMode = container.IPCModeNone // no /dev/shm
 		h.LogConfig.Type = "none"         // its output goes to its channel
 	} else {
-		// The engine's default may rotate or discard the log, and its options apply unless they are overridden.
-		h.LogConfig = container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": "1000g", "mode": "blocking"}}
+		h.LogConfig = container.LogConfig{Type: "json-file", Config: logOptions}
 	}
 	if s.Agent && len(s.Binds) > 0 {
 		// SELinux denies a confined container the engine's socket and the machine's files.

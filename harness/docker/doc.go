@@ -22,6 +22,9 @@
 // The run's subnet avoids this machine's own subnets and OrbStack's 198.19.249.0/24. Images are named
 // assay.invalid/agent and assay.invalid/node, which no registry can serve.
 //
+// Nodes log through json-file without rotation, whatever the engine's default is. Their logs are blocking, unless
+// the engine has a default max-buffer-size. They then get a buffer of 1 GiB.
+//
 // Untested platforms rely on two fallbacks: packet filters at each node when the bridge is unavailable,
 // and a probe for mount propagation. Both were tested on Docker 20.10 with the feature disabled. Docker
 // contexts, SELinux labels and Podman's subnet conflicts were tested only with mocks.
