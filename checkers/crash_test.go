@@ -36,6 +36,15 @@ func TestNoCrash(t *testing.T) {
 			"node 1 panicked: oh, 1 s into the run, in main.(*node).Request (store.go:31)"},
 		{"a node that does not start, and says why", &harness.Account{Nodes: 3, Crashes: []harness.Crash{refused, panicked, panicked}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes on 2 nodes)"},
+		{"a hint follows the fatal line", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{At: 1e9, How: "exited with status 1",
+			Log: "FATAL:  the lock file is empty\nHINT:  Remove it.\n"}}}, Broken,
+			"node 0 exited with status 1, 1 s into the run; its log ends: FATAL:  the lock file is empty … HINT:  Remove it."},
+		{"the fatal line is further back than the log", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{At: 1e9, How: "ended by signal 11",
+			Fatal: "crashed by signal: 11", Log: "end of the report\n"}}}, Broken,
+			"node 0 ended by signal 11, 1 s into the run; its log ends: crashed by signal: 11 … end of the report"},
+		{"an earlier process in the simulator", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{At: 1e9, How: "refused to start: no log",
+			Log: "0.1 FATAL: earlier\n1.0 refused to start: no log\n"}}}, Broken,
+			"node 0 refused to start: no log, 1 s into the run; its log ends: 1.0 refused to start: no log"},
 		{"a node that stops when its disk fails", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped}}, Held,
 			"processes stopped only because of faults (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
 		{"a node that refuses damaged files", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "refused to start", Damaged: true}}}, Held,
@@ -54,6 +63,14 @@ func TestNoCrash(t *testing.T) {
 			require.Equal(t, c.reason, r.Reason)
 		})
 	}
+}
+
+// Nightly runs have stored this signature.
+func TestQuotedLineIsNotTheSignature(t *testing.T) {
+	crash := harness.Crash{How: "exited with status 1", Fatal: "[ERROR] bad page", Log: "[ERROR] bad page\n[ERROR] Aborting\n"}
+	r := system.CheckNoCrash(Input{History: checktest.Run(), Account: &harness.Account{Crashes: []harness.Crash{crash}}}, Budget{})
+	require.Contains(t, r.Reason, "bad page")
+	require.Equal(t, "exited with status 1; [ERROR] Aborting", r.Detail)
 }
 
 // The disk is healed at 1 s, and the process exits at 9 s.

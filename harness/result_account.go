@@ -4,11 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -180,6 +179,9 @@ type Crash struct {
 	Panicked bool `json:"panicked,omitempty"`
 	// Log is the end of the node's log at that time.
 	Log string `json:"log,omitempty"`
+	// Fatal is the message with which the process reported a fatal error, which can be further back than Log
+	// reaches. If it is empty, reports look for such a message in Log.
+	Fatal string `json:"fatal,omitempty"`
 	// DiskError is "EIO" or "ENOSPC" if the process exited or called panic after a fault injected
 	// that error, either during the fault or within [ShuttingDown] of the error. The world restarts such a
 	// node when its disk is healed.
@@ -205,16 +207,7 @@ type Crash struct {
 // LastWords returns the offset and text of the log line with which the Go runtime ended a program:
 // a panic, a fatal error, or a signal ("SIGABRT: abort"). Goroutine stacks may follow it. The
 // offset is -1 if there is no such line.
-func LastWords(log string) (at int, line string) {
-	for line := range strings.Lines(log) {
-		what, _, _ := strings.Cut(line, ": ")
-		if what == "panic" || what == "fatal error" || strings.HasPrefix(what, "SIG") && !strings.ContainsFunc(what, unicode.IsLower) {
-			return at, textfmt.Clip(strings.TrimSpace(line), 200)
-		}
-		at += len(line)
-	}
-	return -1, ""
-}
+func LastWords(log string) (at int, line string) { return logquote.GoRuntime(log) }
 
 // Panicked reports whether the exit status and log show that the Go runtime ended the process. That
 // is a crash even if the process was asked to stop.

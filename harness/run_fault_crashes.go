@@ -285,8 +285,9 @@ func (in *injector) reviveLate(ctx context.Context, by int64) {
 		return // a task would change the schedule
 	}
 	in.spawn(in.faultCtx, func(ctx context.Context) {
+		reviving := in.now()
 		nodes := in.revive(context.WithoutCancel(ctx))
-		in.ready.awaitRejoin(ctx, nodes, g.fault, in.now(), in.now(), in.outage.lastEnded)
+		in.ready.awaitRejoin(ctx, nodes, g.fault, in.now(), reviving, in.now(), in.outage.lastEnded)
 	})
 }
 

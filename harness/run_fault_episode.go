@@ -42,6 +42,7 @@ type episode struct {
 	hits     *DiskHits
 	hitsErr  error // why hits is unknown
 	applyErr error // why it was not applied or verified
+	healing  int64 // when its healing began
 	healErr  error // why it was not healed, or that was not verified
 
 	// Only the executing task uses these.

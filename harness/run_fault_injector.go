@@ -232,6 +232,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 func (in *injector) undo(ctx context.Context, e *episode) (err error) {
 	f := e.injected
 	defer in.epochs.advance(Reach(f))
+	e.healing = in.now()
 	for attempt := range healAttempts {
 		if attempt > 0 && in.world.Sleep(ctx, 100*time.Millisecond) != nil {
 			break
@@ -258,7 +259,7 @@ func (in *injector) rejoin(ctx context.Context, e *episode) {
 	if e.revived != nil {
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, e.revived))))
 	}
-	if in.ready.awaitRejoin(ctx, nodes, e.faultID(), down, e.healed, in.outage.lastEnded) {
+	if in.ready.awaitRejoin(ctx, nodes, e.faultID(), down, e.healing, e.healed, in.outage.lastEnded) {
 		e.readyAt.Store(in.now())
 	}
 }

@@ -141,7 +141,7 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 func (m *manifest) redactAccount(a *Account) {
 	texts := []*string{&a.Unwatched, &a.ClientWarning}
 	for i := range a.Crashes {
-		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log)
+		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log, &a.Crashes[i].Fatal)
 	}
 	for i := range a.Losses {
 		texts = append(texts, &a.Losses[i].What)

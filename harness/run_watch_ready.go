@@ -1,16 +1,20 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 const (
@@ -167,9 +171,9 @@ func mayRestart(f Fault) bool {
 }
 
 // awaitRejoin waits for those nodes of a healed fault whose current process is not yet known to be ready. It reports
-// whether there were any. rebuilt returns when the latest total outage ended.
+// whether there were any. The healing lasted from healing to healed. rebuilt returns when the latest total outage ended.
 func (y *readiness) awaitRejoin(
-	ctx context.Context, nodes []int, id int, down, healed int64, rebuilt func() int64,
+	ctx context.Context, nodes []int, id int, down, healing, healed int64, rebuilt func() int64,
 ) bool {
 	if y.checker == nil || nodes == nil {
 		return false
@@ -190,10 +194,34 @@ func (y *readiness) awaitRejoin(
 		if err != nil {
 			j.Error = y.errorText(err)
 		}
+		if err != nil && !errors.Is(err, errStopped) && ctx.Err() == nil { // a crash has its own quotation
+			j.Error += logquote.Clause(y.logSince(ctx, j.Node, healing))
+		}
 		y.record(j)
 		return nil
 	})
 	return waited.Load()
+}
+
+// logSince returns what a node has logged since a time, without stamps. It returns "" if the world cannot tell,
+// because an earlier process may have logged an unrelated error.
+func (y *readiness) logSince(ctx context.Context, node int, since int64) string {
+	logger, ok := y.world.(TimedLogger)
+	if !ok {
+		return ""
+	}
+	log, _ := logger.TimedLog(ctx, node) // the error of the node is complete without a quotation
+
+	var recent strings.Builder
+	var at int64
+	for line := range bytes.Lines(log) {
+		stamp, text, _ := logline.Cut(line)
+		at = max(at, stamp)
+		if at-y.start >= since {
+			recent.Write(text)
+		}
+	}
+	return y.secrets.Text(recent.String())
 }
 
 // timeoutWarnings returns a line for each node that exceeded the start timeout.

@@ -5,22 +5,28 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/logquote"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // diagnosis completes the error of a node that did not become ready.
-func (n *node) diagnosis() string { return diagnose(string(n.Log()), n.Refused()) }
+func (n *node) diagnosis() string { return diagnose(string(n.ProcessLog()), n.Refused()) }
 
-// diagnose puts the cause first: the runtime's last words, and the log without the stacks of other goroutines.
+// diagnose puts the cause first: the fatal message, and the log without the stacks of other goroutines.
 // Calls that the simulator has refused come last, because libraries make such calls and ignore the error.
 func diagnose(log string, refused []string) (text string) {
 	lines := strings.SplitAfter(log, "\n")
 	end := len(lines)
 	for i, line := range lines {
 		if _, words := harness.LastWords(unstamped(line)); words != "" {
-			text, end = ": "+words, i+firstStack(lines[i:])
+			end = i + firstStack(lines[i:])
 			break
 		}
 	}
+	if fatal := logquote.Fatal(string(logline.Strip([]byte(log)))); fatal != "" {
+		text = ": " + fatal
+	}
+
 	const most = 4 << 10
 	start, size := end, 0
 	for start > 0 && (size == 0 || size+len(lines[start-1]) <= most) { // whole lines where possible

@@ -20,9 +20,12 @@ func TestCauseOfAFailedBootComesFirst(t *testing.T) {
 	text = diagnose(stamped(strings.Repeat("noise\n", 1000)+"no such disk"), nil)
 	require.Regexp(t, `(?s)^; the end of its log:\n0.050000000 noise.*no such disk\n$`, text)
 	require.Less(t, len(text), 5000)
+
+	text = diagnose(stamped("level=fatal msg=locked\nlevel=info msg=closed"), nil)
+	require.Regexp(t, `^: level=fatal msg=locked; the end of its log:`, text)
 }
 
 func FuzzDiagnose(f *testing.F) {
 	f.Add("0.1 panic: x\n0.1 goroutine 1\n0.1 goroutine 2\n")
-	f.Fuzz(func(t *testing.T, log string) { require.Less(t, len(diagnose(log, nil)), 6000) })
+	f.Fuzz(func(t *testing.T, log string) { require.Less(t, len(diagnose(log, nil)), 12000) })
 }

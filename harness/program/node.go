@@ -126,7 +126,7 @@ func (n *node) provide(f nodespec.File) error {
 func (n *node) exited(e machine.Exit) {
 	crash := harness.Crash{
 		How: e.How, Status: max(e.Status, 0), Signal: e.Signal, Panicked: e.Status < 0, Log: string(e.Log),
-		DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf,
+		Fatal: e.Fatal, DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf,
 	}
 	panicked := n.stopSignal != 0 && n.stopSignal.Crashed(e.Status, crash.Log)
 	n.life.Exited(crash, panicked)

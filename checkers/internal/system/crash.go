@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/crashsig"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -147,7 +148,7 @@ func crashes(all []harness.Crash) string {
 	text := fmt.Sprintf("node %d %s, %s into the run", c.Node, c.How, view.Span(c.At))
 	if call := panickedIn(c); call != "" {
 		text += ", in " + call
-	} else if end := endOfLog(c.Log); !strings.Contains(c.How, end) {
+	} else if end := quoteLog(c); !strings.Contains(c.How, end) {
 		text += "; its log ends: " + end
 	}
 	if len(all) == 1 {
@@ -164,14 +165,15 @@ func crashes(all []harness.Crash) string {
 // quoted strings, and words with digits.
 var variable = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
 
-// signature identifies a crash regardless of its node, its time and the values in its message.
+// signature identifies a crash regardless of its node, its time and the values in its message. Nightly runs store
+// signatures, so it must keep choosing the same line, even where [quoteLog] finds a better one.
 func signature(c *harness.Crash) string {
 	text, message, ok := strings.Cut(c.How, ": ")
 	if ok {
 		text += ": " + variable.ReplaceAllString(message, "#")
 	}
 	_, lastWords := harness.LastWords(c.Log)
-	cause := cmp.Or(lastWords, textfmt.Clip(crashsig.FatalLine(c.Log), 200), endOfLog(c.Log))
+	cause := cmp.Or(lastWords, textfmt.Clip(crashsig.FatalLine(c.Log), 200), logquote.LastLine(c.Log))
 	if call := panickedIn(c); call != "" {
 		text += "; " + call
 	} else if !strings.Contains(c.How, cause) {
@@ -199,12 +201,11 @@ func panickedIn(c *harness.Crash) string {
 	return call
 }
 
-// endOfLog is what the end of a log says in a line: where a Go program died, the
-// line that tells why, and not the stacks that follow it.
-func endOfLog(log string) string {
-	if _, last := harness.LastWords(log); last != "" {
-		return last
+// quoteLog returns the fatal message of a crashed process, and the last line of its log.
+func quoteLog(c *harness.Crash) string {
+	// A world that logs the crash itself has put the cause last. That log includes the node's earlier processes.
+	if c.Fatal == "" && strings.Contains(c.Log, c.How) {
+		return logquote.LastLine(c.Log)
 	}
-	lines := strings.Split(strings.TrimSpace(log), "\n")
-	return textfmt.Clip(strings.TrimSpace(lines[len(lines)-1]), 200)
+	return logquote.End(c.Log, cmp.Or(c.Fatal, logquote.Fatal(c.Log)))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -145,9 +146,15 @@ func (ct *containers) initialize(ctx context.Context, n *member, c node.Containe
 		return nil
 	}
 	if len(output) > 0 {
-		err = fmt.Errorf("%w; the end of its output: %s", err, lastBytes(logline.Strip(output), 2000))
+		err = withOutput(err, output)
 	}
 	return fmt.Errorf("node %d: init (%s): %w", n.number, c.Init[0], err)
+}
+
+// withOutput adds the stamped output of a command to its error.
+func withOutput(err error, output []byte) error {
+	output = logline.Strip(output)
+	return fmt.Errorf("%w%s; the end of its output: %s", err, logquote.Clause(string(output)), lastBytes(output, 2000))
 }
 
 // runToEnd runs a container until its process ends, removes it, and returns its log.

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/parallel"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
@@ -136,6 +137,7 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 		c.void = true
 		return
 	}
+	c.Fatal = logquote.Fatal(string(log))
 	if c.void = ev.excuseJob(c, e.ExitCode); c.void {
 		return
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/node"
-	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 const (
@@ -49,7 +48,7 @@ func (su *startup) runJob(ctx context.Context, number int) error {
 			}
 		}
 		if last != nil {
-			err = fmt.Errorf("%w; the end of its output: %s", err, lastBytes(logline.Strip(last), 2000))
+			err = withOutput(err, last)
 		}
 		return fmt.Errorf("job %s: %w", job.Name, err)
 	}

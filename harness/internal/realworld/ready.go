@@ -10,9 +10,12 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/ctxwait"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // readiness asks the system whether its nodes are ready.
@@ -112,8 +115,23 @@ func (rd *readiness) notReady(ctx context.Context, n *member, dead bool, said er
 		last += n.portHint() + rd.routeHint(context.WithoutCancel(ctx), n)
 	}
 	logs, _ := rd.logs.Log(context.WithoutCancel(ctx), n.number)
-	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s",
-		n.number, why, last, lastBytes(logs, 2000))
+	fatal := logquote.Clause(rd.processLog(context.WithoutCancel(ctx), n))
+	return fmt.Errorf("node %d is not ready: %w (%s)%s; the end of its log: %s",
+		n.number, why, last, fatal, lastBytes(logs, 2000))
+}
+
+// processLog returns what a node's latest process has logged, or "" if that cannot be read. The node's log also
+// has the output of its Init, and that of an adopted container has its earlier processes.
+func (rd *readiness) processLog(ctx context.Context, n *member) string {
+	s, err := rd.runtime.Inspect(ctx, n.id())
+	if err != nil {
+		return ""
+	}
+
+	// An engine records the start after the process has begun to run.
+	since := max(0, s.Started.Add(-time.Second).UnixNano())
+	log, _ := rd.runtime.ReadLog(ctx, n.id(), backend.LogPart{Since: since, Lines: crashLines})
+	return string(logline.Strip(log))
 }
 
 func lastAnswer(said error, silent int) string {

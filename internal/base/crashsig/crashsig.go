@@ -22,7 +22,8 @@ var (
 // lastLines is how many lines a process may log between the cause of its end and that end.
 const lastLines = 10
 
-// FatalLine returns the last line near the end of a log that reports a fatal error, or "".
+// FatalLine returns the last line near the end of a log that reports a fatal error, or "". Stored signatures
+// depend on its choice. Reports quote the line that package logquote finds.
 func FatalLine(log string) string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	for i := len(lines) - 1; i >= max(0, len(lines)-lastLines); i-- {

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
@@ -121,7 +121,7 @@ func (s *step) onBench(
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
 	case exit != nil:
-		r.suspicion = suspect(checkers.NoCrash, failure.OfError(exit).Detail, exit.Error())
+		r.suspicion = suspect(checkers.NoCrash, exit.signature(), exit.Error())
 	case !errors.As(err, &r.suspicion):
 		return r, fmt.Errorf("checking the crash point %s: %w", describe(c), err)
 	}
@@ -225,12 +225,12 @@ type node struct {
 // exited is the error of a node whose process has ended.
 type exited struct{ harness.Crash }
 
-func (e *exited) Error() string { return "the node " + e.How + ": " + textfmt.Clip(e.lastLine(), 200) }
+func (e *exited) Error() string { return "the node " + e.How + ": " + logquote.End(e.Log, e.Fatal) }
 
-func (e *exited) lastLine() string {
+// signature identifies the exit. It does not depend on the line that reports quote, which may improve.
+func (e *exited) signature() string {
 	_, line := harness.LastWords(e.Log)
-	log := strings.TrimSpace(e.Log)
-	return cmp.Or(line, log[strings.LastIndexByte(log, '\n')+1:])
+	return failure.OfError(errors.New("the node " + e.How + ": " + cmp.Or(line, logquote.LastLine(e.Log)))).Detail
 }
 
 func (n *node) start(ctx context.Context) error {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
+	"github.com/assay-chaos/assay/internal/base/logquote"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // stamps are the times at the beginning of lines.
@@ -23,4 +25,9 @@ func ending(l *nodelog.Log, n int) []byte {
 		b = b[bytes.IndexByte(b[:nodelog.CrashLimit/4], '\n')+1:]
 	}
 	return bytes.Clone(b)
+}
+
+// fatalMessage returns the fatal error that a program reported behind the first n bytes, or "".
+func fatalMessage(l *nodelog.Log, n int) string {
+	return logquote.Fatal(string(logline.Strip(l.Since(n))))
 }

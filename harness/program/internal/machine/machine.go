@@ -38,6 +38,7 @@ type Machine struct {
 	limit   *limit // nil: there is none
 	work    uint64
 	log     nodelog.Log
+	logged  int // the length of the log when the latest process was started
 	ops     ops
 	felt    harness.Felt
 
@@ -101,7 +102,8 @@ type Exit struct {
 	Signal int    // 0 if no signal ended it
 	How    string // such as "exited with status 2"
 	Log    []byte // the end of it
-	// DiskError, Damaged and OutOf are as those of [harness.Crash].
+	// Fatal, DiskError, Damaged and OutOf are as those of [harness.Crash].
+	Fatal     string
 	DiskError string
 	Damaged   bool
 	OutOf     harness.Resource
@@ -119,6 +121,7 @@ func (m *Machine) Start(x *Executable, p Program) error {
 	}
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
+	m.logged = m.log.Len()
 	m.disk.noteStart(m.c.clock.Now())
 	m.fault(simevent.Boot, "")
 	m.process = newProcess(m, x, p)
@@ -237,6 +240,9 @@ func (m *Machine) Felt() harness.Felt { return m.felt }
 // Log is what the programs wrote to standard output and standard error: the end of it,
 // with the time of each line.
 func (m *Machine) Log() []byte { return m.log.Bytes() }
+
+// ProcessLog is the part of Log that the latest process wrote. It is valid until the machine runs again.
+func (m *Machine) ProcessLog() []byte { return m.log.Since(m.logged) }
 
 // FollowLog writes the log to w: what it has now, and then all that is added.
 func (m *Machine) FollowLog(w io.Writer) { m.log.Follow(w) }

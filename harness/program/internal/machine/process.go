@@ -130,6 +130,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		exit.Damaged = exit.DiskError == "" && p.m.felt.Betrayed() && !harness.Unintended(p.m.log.Since(logged))
 	}
 	exit.Log = ending(&p.m.log, logged)
+	exit.Fatal = fatalMessage(&p.m.log, logged)
 	p.m.log.Line(p.now, exit.How)
 	if exited != nil {
 		p.c.at(p.now, func() { exited(exit) })

@@ -26,6 +26,7 @@ func (s *wedged) Boot(h sim.Host) (sim.Node, error) {
 	if s.boots[h.ID()]++; s.crashes && h.ID() == 1 && s.boots[1] > 1 {
 		return nil, errors.New("corrupt log")
 	}
+	h.Logf("FATAL: start %d cannot join", s.boots[h.ID()])
 	return s.gossip.Boot(h)
 }
 
@@ -52,6 +53,9 @@ func TestOnlyAFailedRunStopsWaitingForANode(t *testing.T) {
 			harness.Options{Violated: func(*history.History) bool { return c.violated }})
 		require.NoError(t, errors.Join(err, w.Close(t.Context())))
 		require.Contains(t, strings.Join(out.Account.Warnings, "\n"), want)
+		if !c.violated {
+			require.Contains(t, out.Account.Rejoins[len(out.Account.Rejoins)-1].Error, "; it logged: FATAL: start 2 cannot join")
+		}
 		require.Equal(t, c.crashes || c.violated, time.Duration(out.History.End()) < test.StartTimeout, want)
 	}
 }
