@@ -176,7 +176,7 @@ type Felt struct {
 	// is how far that reading was ahead of an unskewed clock.
 	MonotonicAt   int64
 	MonotonicLead time.Duration
-	// Signals counts the signals that a process handled or was ended by.
+	// Signals counts the signals that a process handled, ignored or was ended by.
 	Signals uint64
 	// Syncs counts sync calls, and SyncTime is their total duration.
 	Syncs    uint64

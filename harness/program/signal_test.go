@@ -28,7 +28,7 @@ func TestSignals(t *testing.T) {
 	const exited, dumped, killed = "exited with status 0", "exited with status 2", "was killed after 2 s"
 	for _, x := range []struct {
 		habit, signal, how, log string
-		ignored, crashed        bool
+		crashed                 bool
 	}{
 		{habit: "nothing", how: "ended by signal 15"},
 		{habit: "nothing", signal: "hup", how: "ended by signal 1"},
@@ -44,8 +44,8 @@ func TestSignals(t *testing.T) {
 		{habit: "all", signal: "KILL", how: "ended by signal 9"},
 		{habit: "winch", signal: "SIGWINCH", how: exited, log: "received: window changed"},
 		{habit: "context", how: exited},
-		{habit: "ignore", how: killed, ignored: true},
-		{habit: "ignore-all", signal: "QUIT", how: killed, ignored: true},
+		{habit: "ignore", how: killed},
+		{habit: "ignore-all", signal: "QUIT", how: killed},
 		{habit: "ignore-then-notify", how: exited},
 		{habit: "reset", how: "ended by signal 15"},
 		{habit: "stop", how: "ended by signal 15"},
@@ -62,7 +62,7 @@ func TestSignals(t *testing.T) {
 			ended, err := c.Terminate(t.Context(), 0, 2*time.Second, time.Minute)
 			require.NoError(t, err)
 			require.Equal(t, x.how, ended.How)
-			require.Equal(t, !x.ignored, ended.Signalled)
+			require.True(t, ended.Signalled)
 			require.Equal(t, x.signal == "", ended.Signal == "")
 
 			log, err := harness.ReadLog(t.Context(), c.World, 0)

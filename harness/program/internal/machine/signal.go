@@ -92,7 +92,7 @@ func (p *process) receive(s signal) {
 	case actHandle:
 		p.signals.pending = append(p.signals.pending, s)
 		p.notify()
-	case actDiscard:
+	case actIgnore, actDiscard:
 		p.count(s)
 	case actStop:
 		p.count(s)
