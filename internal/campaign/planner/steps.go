@@ -19,6 +19,9 @@ const mostSteps = 12
 
 const compactOften = "make it compact about every 200 writes"
 
+// compactions names an untested feature together with its remedy, because short reports omit the reasons.
+const compactions = "snapshots or compactions (set their threshold to about 200 writes)"
+
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
 // only selects one procedure, unless it is "".
 func (p *prober) probeSteps(only catalogue.Procedure) {
@@ -101,7 +104,7 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 		return site.Shrinks || isAt(site, harness.AfterRename, harness.AfterRemove)
 	}
 	if of == catalogue.Compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
-		p.lacks("compactions", "no node renamed, shortened or removed a file under load (if your server can, "+compactOften+")")
+		p.lacks(compactions, "no node renamed, shortened or removed a file under load")
 		sites = slices.DeleteFunc(sites, func(site harness.Site) bool { return isAt(site, harness.AfterTruncate) })
 	}
 	var steps []harness.Site

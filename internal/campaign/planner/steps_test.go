@@ -87,10 +87,10 @@ func TestCompactionSteps(t *testing.T) {
 		omitted string
 	}{
 		"no files":     {[]harness.Site{{Name: "after-send/peer"}}, 0, "^$"},
-		"only a log":   {[]harness.Site{write}, 0, "compactions, because"},
-		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions, because"},
+		"only a log":   {[]harness.Site{write}, 0, "snapshots or compactions .*200 writes., because"},
+		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "snapshots or compactions .*200 writes., because"},
 		"another node": {[]harness.Site{write, peerRename}, 1, "^$"},
-		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 0, "compactions, because"},
+		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 0, "snapshots or compactions .*200 writes., because"},
 		"shrinkage":    {[]harness.Site{write, {Name: "before-truncate/db", Shrinks: true}}, 0, "^$"},
 		"all nodes":    {[]harness.Site{write, rename, peerRename}, 1, "^$"},
 		"another role": {append(merges, write, rename), 2, "^$"},

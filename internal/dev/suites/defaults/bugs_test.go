@@ -75,7 +75,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 		"none":             "^$",
 		"marks-small-data": `a crash while a recovery rewrites files \(\S*/data/small\).* did not reach that step`,
 		"compacts-late":    `a power loss [^()]*\(after-rename/data/snapshot\).* did not reach that step`,
-		"compacts-rarely":  "compactions, because no node renamed, shortened or removed a file",
+		"compacts-rarely":  "snapshots or compactions .*200 writes., because no node renamed, shortened or removed a file",
 	} {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
@@ -85,7 +85,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 
 func TestHuntReportsAServerThatNeverCompacts(t *testing.T) {
 	testsize.Long(t)
-	const notice = "compactions, because no node renamed, shortened or removed a file"
+	const notice = "200 writes), because no node renamed, shortened or removed a file"
 	require.Contains(t, shortHunt(t, "compacts-rarely"), notice)
 	require.NotContains(t, shortHunt(t, "none"), notice)
 }

@@ -135,7 +135,7 @@ func TestActionsThatNeverSucceed(t *testing.T) {
 
 	output, err := run("impossible-action.yaml")
 	require.NoError(t, err, output)
-	require.Regexp(t, "Not tested: .*snapshot", output)
+	require.Regexp(t, `Not tested: .*snapshot\b`, output)
 
 	output, err = run("misspelled-action.yaml")
 	require.Error(t, err, output)
