@@ -42,6 +42,10 @@ type Account struct {
 	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
+	// FinalReadsFrom and FinalReadsTo bound the times of [Result.FinalReads], on the history's clock. They can be long
+	// after the last phase. Both are 0 if there were no such reads, and in earlier releases' files.
+	FinalReadsFrom int64 `json:"final_reads_from,omitempty"`
+	FinalReadsTo   int64 `json:"final_reads_to,omitempty"`
 	// QuietWaits are the waits of the quiet checks, in time order; see [Test.Quiet].
 	QuietWaits []QuietWait `json:"quiet_waits,omitempty"`
 	// MissedStep describes the first [Condition] that was not met in time, or is "".

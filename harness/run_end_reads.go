@@ -55,6 +55,7 @@ func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool
 		}
 	}
 	se.result.FinalReads = f.rows
+	f.keepTimes()
 	return nil
 }
 
@@ -69,11 +70,14 @@ type finalReader struct {
 	crashes  *crashLog
 	progress *progress
 	conns    *connector
+
+	from, to int64 // the times of the reads that became the result
 }
 
 // finalRead is the state of [settler.finalReads].
 type finalRead struct {
 	*finalReader
+	began     int64
 	h         *history.History
 	members   []int
 	inspected bool
@@ -86,13 +90,19 @@ type finalRead struct {
 
 // begin plans the reads for the history so far.
 func (fr *finalReader) begin(inspected bool) *finalRead {
-	f := &finalRead{finalReader: fr, h: fr.rec.History(), members: fr.roster.serving(), inspected: inspected}
+	f := &finalRead{finalReader: fr, began: fr.now(), h: fr.rec.History(), members: fr.roster.serving(), inspected: inspected}
 	f.probes = probesOf(f.h, &fr.test.Workload)
 	for range f.members {
 		f.rows = append(f.rows, f.unreadRow())
 	}
 	f.failed = make([]error, len(f.members))
 	return f
+}
+
+// keepTimes notes that these reads, which have just ended, become the result.
+func (f *finalRead) keepTimes() {
+	f.from = f.began
+	f.to = f.now()
 }
 
 // once reads every key at every member. It returns nil if there is no key, or if reading would change one.

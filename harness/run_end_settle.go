@@ -289,10 +289,12 @@ func (f *failFast) failed(ctx context.Context, w Wait, mayRead bool) bool {
 	if !mayRead {
 		return false
 	}
-	reads := f.reader.begin(false).once(ctx)
+	attempt := f.reader.begin(false)
+	reads := attempt.once(ctx)
 	if reads == nil || !f.opts.Failed(h, reads, false) {
 		return false
 	}
 	f.reads = reads
+	attempt.keepTimes()
 	return true
 }

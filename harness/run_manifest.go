@@ -56,6 +56,9 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Overloads:     m.overloads.intervals,
 		Settle:        m.test.Settle,
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
+
+		FinalReadsFrom: m.failFast.reader.from,
+		FinalReadsTo:   m.failFast.reader.to,
 	}
 	for _, e := range m.episodes.all() {
 		a.Planned = append(a.Planned, m.plannedFault(e))

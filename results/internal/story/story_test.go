@@ -112,6 +112,15 @@ func TestContradictions(t *testing.T) {
 	require.Equal(t, "client 0 read 1, 3 ms before any write of it began", got[0])
 }
 
+func TestFinalReadsHaveTheirTime(t *testing.T) {
+	run := &rundir.Run{History: &history.History{Keys: []string{"x"}},
+		Replicas: &rundir.Replicas{Reads: [][]harness.Replica{{{Present: true, Value: 45}}}}}
+	require.Equal(t, "At the end node 0 returned 45.", finalReads(run, 0))
+
+	run.Account = &harness.Account{FinalReadsFrom: 62e9, FinalReadsTo: 62.25e9}
+	require.Equal(t, "At the end (62.000–62.250 s) node 0 returned 45.", finalReads(run, 0))
+}
+
 func TestEndStates(t *testing.T) {
 	run := &rundir.Run{History: &history.History{Keys: []string{"x"}}, Replicas: &rundir.Replicas{States: [][]harness.Replica{
 		{{Present: true, Value: 7}}, nil, {{}}}}}

@@ -148,7 +148,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
 		if t.staleAtEnd() && run.Replicas != nil {
-			t.Ending = atEachNode(run, run.Replicas.Reads, r.Key, "returned")
+			t.Ending = finalReads(run, r.Key)
 		}
 	}
 	t.addStatements(run)
@@ -336,10 +336,19 @@ func endStates(run *rundir.Run, key int32) string {
 	if len(run.Replicas.States) == 0 {
 		return endReads(run, key)
 	}
-	return atEachNode(run, run.Replicas.States, key, "held")
+	return atEachNode(run, run.Replicas.States, key, "At the end", "held")
 }
 
-func atEachNode(run *rundir.Run, states [][]harness.Replica, key int32, verb string) string {
+// finalReads says what each node returned for a key at the end, and when. The run may have waited long before that.
+func finalReads(run *rundir.Run, key int32) string {
+	when := "At the end"
+	if a := run.Account; a != nil && a.FinalReadsTo > 0 {
+		when += " (" + Between(a.FinalReadsFrom, a.FinalReadsTo, clockDecimals) + ")"
+	}
+	return atEachNode(run, run.Replicas.Reads, key, when, "returned")
+}
+
+func atEachNode(run *rundir.Run, states [][]harness.Replica, key int32, when, verb string) string {
 	var parts []string
 	for node, row := range states {
 		switch {
@@ -355,7 +364,7 @@ func atEachNode(run *rundir.Run, states [][]harness.Replica, key int32, verb str
 	if len(parts) == 0 {
 		return ""
 	}
-	return "At the end " + strings.Join(parts, ", ") + "."
+	return when + " " + strings.Join(parts, ", ") + "."
 }
 
 // endReads says what clients read of a key at the end, each different answer once.
