@@ -56,6 +56,9 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Overloads:     m.overloads.intervals,
 		Settle:        m.test.Settle,
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
+
+		FinalReadsFrom: m.failFast.reader.from,
+		FinalReadsTo:   m.failFast.reader.to,
 	}
 	for _, e := range m.episodes.all() {
 		a.Planned = append(a.Planned, m.plannedFault(e))
@@ -141,7 +144,7 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 func (m *manifest) redactAccount(a *Account) {
 	texts := []*string{&a.Unwatched, &a.ClientWarning}
 	for i := range a.Crashes {
-		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log)
+		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log, &a.Crashes[i].Fatal)
 	}
 	for i := range a.Losses {
 		texts = append(texts, &a.Losses[i].What)

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/linuxsig"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
@@ -37,6 +38,7 @@ type Machine struct {
 	limit   *limit // nil: there is none
 	work    uint64
 	log     nodelog.Log
+	logged  int // the length of the log when the latest process was started
 	ops     ops
 	felt    harness.Felt
 
@@ -100,7 +102,8 @@ type Exit struct {
 	Signal int    // 0 if no signal ended it
 	How    string // such as "exited with status 2"
 	Log    []byte // the end of it
-	// DiskError, Damaged and OutOf are as those of [harness.Crash].
+	// Fatal, DiskError, Damaged and OutOf are as those of [harness.Crash].
+	Fatal     string
 	DiskError string
 	Damaged   bool
 	OutOf     harness.Resource
@@ -118,6 +121,7 @@ func (m *Machine) Start(x *Executable, p Program) error {
 	}
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
+	m.logged = m.log.Len()
 	m.disk.noteStart(m.c.clock.Now())
 	m.fault(simevent.Boot, "")
 	m.process = newProcess(m, x, p)
@@ -196,13 +200,12 @@ func (m *Machine) Resume() {
 	}
 }
 
-// Signal sends the process a signal. One that does not ask for signals is ended by it.
-// While the process is paused it waits.
-func (m *Machine) Signal(number int) error {
+// Signal sends the process a signal. Unless it is SIGKILL, it waits while the process is paused.
+func (m *Machine) Signal(s linuxsig.Signal) error {
 	if m.process == nil {
 		return ErrDown
 	}
-	m.process.signal(uint32(number))
+	m.process.receive(signal{number: s, external: true})
 	return nil
 }
 
@@ -237,6 +240,9 @@ func (m *Machine) Felt() harness.Felt { return m.felt }
 // Log is what the programs wrote to standard output and standard error: the end of it,
 // with the time of each line.
 func (m *Machine) Log() []byte { return m.log.Bytes() }
+
+// ProcessLog is the part of Log that the latest process wrote. It is valid until the machine runs again.
+func (m *Machine) ProcessLog() []byte { return m.log.Since(m.logged) }
 
 // FollowLog writes the log to w: what it has now, and then all that is added.
 func (m *Machine) FollowLog(w io.Writer) { m.log.Follow(w) }

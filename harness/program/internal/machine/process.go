@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -57,8 +56,9 @@ type process struct {
 
 	outside func() // is told in its place, where it only stands for the caller: see [Conn]
 
-	signals *signals // nil: it does not ask for them
-	fatal   uint32   // the signal that ends it
+	signals signals
+
+	ownPanic *ownPanic // nil unless the code that assay has added is ending the process
 
 	stepped func(action, path string) func() // see Program.Stepped
 	sites   Sites                            // nil: nobody counts them
@@ -113,7 +113,10 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 	p.ended = true
 	p.release(p.now)
 	p.m.vacate()
-	exit, bug := describe(err)
+	exit, bug := p.describe(err)
+	if p.ownPanic != nil {
+		bug = p.ownPanic.err(ending(&p.m.log, logged))
+	}
 	if bug != nil {
 		p.c.fail(p.m, bug)
 		return
@@ -127,6 +130,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		exit.Damaged = exit.DiskError == "" && p.m.felt.Betrayed() && !harness.Unintended(p.m.log.Since(logged))
 	}
 	exit.Log = ending(&p.m.log, logged)
+	exit.Fatal = fatalMessage(&p.m.log, logged)
 	p.m.log.Line(p.now, exit.How)
 	if exited != nil {
 		p.c.at(p.now, func() { exited(exit) })
@@ -134,20 +138,19 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 }
 
 // describe tells how a program has ended, or what is wrong with this package.
-func describe(err error) (_ Exit, bug error) {
+func (p *process) describe(err error) (_ Exit, bug error) {
 	var exit *sys.ExitError
-	var panicked runtime.Error
 	switch {
 	case err == nil:
 		return Exit{How: "exited with status 0"}, nil
 	case errors.As(err, &exit):
 		status := int(exit.ExitCode() & 0xff)
-		if signal := status - 128; signal > 0 && signal < 32 {
+		if signal := status - 128; signal > 0 && (signal < 32 || signal == int(p.signals.fatal.number)) {
 			return Exit{Status: status, Signal: signal, How: fmt.Sprintf("ended by signal %d", signal)}, nil
 		}
 		return Exit{Status: status, How: fmt.Sprintf("exited with status %d", status)}, nil
-	case errors.As(err, &panicked):
-		return Exit{}, fmt.Errorf("the simulated host has failed: %w", err)
+	case !isTrap(err):
+		return Exit{}, OwnFailure("the simulated host", err)
 	}
 	how, _, _ := strings.Cut(err.Error(), "\n")
 	return Exit{Status: -1, How: how}, nil
@@ -208,10 +211,7 @@ func (p *process) wait(until int64, polling bool) {
 	if !p.yield(struct{}{}) {
 		panic(killed)
 	}
-	if p.fatal != 0 {
-		p.m.felt.Signals++
-		panic(sys.NewExitError(128 + p.fatal))
-	}
+	p.dieOfSignal()
 	p.checkMemory()
 	if polling {
 		p.sentTo = nil
