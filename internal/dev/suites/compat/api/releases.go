@@ -42,6 +42,7 @@ var releases = []release{
 	{commit: "cf050338", example: "chaos", tests: "TestMajority|TestStaleRead", subject: "quorum"},
 	{commit: "aa05659e", example: "chaos", tests: "TestClockSkew|TestNewThenOld|TestSloppyQuorum", subject: "http"},
 	{commit: "b726dfa3", example: "simulated", tests: "TestHoldsWithoutFaults|TestHuntFindsAFlaw", subject: "quorum"},
+	{commit: "56eb2e7a", example: "seats", tests: "TestSeats", subject: "http"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is

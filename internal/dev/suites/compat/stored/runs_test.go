@@ -155,8 +155,14 @@ func TestHistoryFiles(t *testing.T) {
 }
 
 func TestHistoriesWithUncertainTimes(t *testing.T) {
-	for _, r := range releases[6:] {
+	for i, r := range releases[6:] {
 		dir := filepath.Join(unpack(t, r), "histories")
+		version := `"version":2`
+		if i == 0 {
+			version = `"version":1`
+		}
+		require.Contains(t, string(read(t, dir, "unitless.jsonl")), version)
+
 		for _, name := range []string{"untimed", "unitless"} {
 			require.EqualValues(t, 3, read(t, dir, name+".assay")[len(history.Magic)])
 

@@ -124,6 +124,18 @@ var releases = []release{
 			"siblings": {checkers.Held, "802cd2c85fbdafb5", 407, "kill kill"},
 		},
 	},
+	{
+		name: "56eb2e7a", historyVersion: 2, nightlyRuns: 98, failures: 2, huntOps: 26616, huntFailures: 1, hashes: true,
+		turns: true, known: []string{"sim-abd-3-2-2-power-unsynced-all-20260101167666"},
+		runs: map[string]storedRun{
+			"bank":     {checkers.Held, "c049e9ea1bfb9da8", 432, "partition partition"},
+			"broken":   {checkers.Broken, "2c7f5224c8ee2d77", 432, "clock clock"},
+			"calm":     {checkers.Held, "960479e754ab2db5", 432, ""},
+			"held":     {checkers.Held, "3e1d64f07d691b6b", 641, "partition pause power kill clock pause partition kill"},
+			"members":  {checkers.Held, "12edeb9a76d81593", 452, "join disk disk leave disk"},
+			"siblings": {checkers.Held, "802cd2c85fbdafb5", 407, "kill kill"},
+		},
+	},
 }
 
 // asCommand is the variable that makes the test binary the assay command.

@@ -31,6 +31,7 @@ run members abd --nodes 4 --n 3 --nemesis join,leave,slowdisk,bitflip --duration
 mkdir histories
 for format in assay jsonl edn; do assay convert -q runs/broken "histories/broken.$format"; done
 # Since release 7, a history without times, or without their unit, has version 3.
+# Since release 8, the JSON lines of one without a unit have version 2.
 cat >"$tmp/unitless.jsonl" <<EOF
 {"process": 0, "type": "invoke", "f": "write", "value": 1, "time": 1000000}
 {"process": 0, "type": "ok", "f": "write", "value": 1, "time": 1300000}
