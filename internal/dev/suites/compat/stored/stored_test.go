@@ -125,7 +125,7 @@ var releases = []release{
 		},
 	},
 	{
-		name: "56eb2e7a", historyVersion: 2, nightlyRuns: 98, failures: 2, huntOps: 26616, huntFailures: 1, hashes: true,
+		name: "56eb2e7a", historyVersion: 2, nightlyRuns: 98, failures: 2, huntOps: 31295, huntFailures: 1, hashes: true,
 		turns: true, known: []string{"sim-abd-3-2-2-power-unsynced-all-20260101167666"},
 		runs: map[string]storedRun{
 			"bank":     {checkers.Held, "c049e9ea1bfb9da8", 432, "partition partition"},
