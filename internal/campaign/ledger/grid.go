@@ -17,9 +17,9 @@ type gridCell struct {
 	incomplete bool // some scope lacks evidence
 }
 
-// Grid returns the evidence for the obligations of a world, or of all if world is "". The first row names the claims,
+// GridTable returns the evidence for the obligations of a world, or of all if world is "". The first row names the claims,
 // and each other row is a fault. The table has no rows if there is no obligation.
-func (l *Ledger) Grid(world string) report.Table {
+func (l *Ledger) GridTable(world string) report.Table {
 	var claims []checkers.Claim
 	var faults []string
 	cells := map[Obligation]gridCell{} // without scopes
@@ -107,7 +107,7 @@ func (c gridCell) look() (text, meaning string, verdict report.Verdict) {
 // GridText returns the legend and the grid for a terminal, or "". Claims that do not fit the width continue
 // in a further table.
 func (l *Ledger) GridText(width int) string {
-	grid := l.Grid("")
+	grid := l.GridTable("")
 	rows := grid.Rows
 	if rows == nil {
 		return ""

@@ -79,11 +79,11 @@ func TestDoubtsHaveRemedies(t *testing.T) {
 func TestTheLegendExplainsOnlyMarksThatOccur(t *testing.T) {
 	var l Ledger
 	l.Credit(Obligation{unnamed, checkers.Linearizable, "kill"}, Evidence{Need: Required, Held: 2})
-	require.NotContains(t, l.Grid("").Caption, "(")
+	require.NotContains(t, l.GridTable("").Caption, "(")
 
 	l.Require(Obligation{scope, checkers.Linearizable, "kill"}, Required)
-	require.Regexp(t, `fault \(\*: not in every setting\)$`, l.Grid("").Caption)
-	require.NotContains(t, l.Grid("program").Caption, "(")
+	require.Regexp(t, `fault \(\*: not in every setting\)$`, l.GridTable("").Caption)
+	require.NotContains(t, l.GridTable("program").Caption, "(")
 }
 
 func TestABrokenCellHasItsTotalAndAColour(t *testing.T) {
@@ -92,7 +92,7 @@ func TestABrokenCellHasItsTotalAndAColour(t *testing.T) {
 	l.Credit(Obligation{unnamed, checkers.Linearizable, "clock"}, Evidence{Need: Required, Held: 4})
 
 	var page strings.Builder
-	require.NoError(t, (&report.Report{Body: []report.Block{l.Grid("")}}).HTML(&page))
+	require.NoError(t, (&report.Report{Body: []report.Block{l.GridTable("")}}).HTML(&page))
 	require.Contains(t, page.String(), `<td class="n broken">broken in 3 of 6</td>`)
 	require.Contains(t, page.String(), `<td class="n">4</td>`)
 }
@@ -107,5 +107,5 @@ func TestEachActionHasARow(t *testing.T) {
 	})
 
 	want := [][]string{{"fault", "linearizable"}, {"action:compact", "none"}, {"action:flush", "1"}}
-	require.Equal(t, want, l.Grid("").Rows)
+	require.Equal(t, want, l.GridTable("").Rows)
 }

@@ -92,7 +92,7 @@ func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Bl
 	}
 	blocks = append(blocks, trend)
 	for _, world := range s.evidence().Worlds() {
-		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), s.evidence().Grid(world)))
+		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), s.evidence().GridTable(world)))
 	}
 	work := [][]string{{"work", "runs", "operations", "checks", "broken", "unknown", "failed", "time"}}
 	for _, st := range s.Stages {

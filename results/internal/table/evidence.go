@@ -50,5 +50,5 @@ func (m *Matrix) evidence() report.Table {
 	if m.Ledger == nil {
 		return report.Table{}
 	}
-	return m.Ledger.Grid("")
+	return m.Ledger.GridTable("")
 }

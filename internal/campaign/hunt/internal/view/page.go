@@ -101,7 +101,7 @@ func (h *Hunt) covered() report.Section {
 	}
 	b.say(h.ClaimNotes...)
 	if h.Ledger != nil {
-		b.add(report.Titled("Claims by faults", h.Ledger.Grid("")))
+		b.add(report.Titled("Claims by faults", h.Ledger.GridTable("")))
 	}
 	b.say(h.Reached...)
 	b.add(report.Embedded{HTML: bars, Data: []Counts{h.Faults, h.Scenarios}})

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"hash/crc32"
@@ -82,7 +83,7 @@ func binaries(t *testing.T, r release, old, now *tree) (oldBin, nowBin string) {
 	return oldBin, nowBin
 }
 
-// accepted returns the names in the first column of the tables under "From release 1" in a release's
+// accepted returns the names in the first column of the tables under a release's heading in the
 // upgrade page. A name that begins with a dot or colon replaces the last part of
 // the name before it.
 func accepted(t *testing.T, r release, now *tree) map[string]bool {
@@ -90,9 +91,9 @@ func accepted(t *testing.T, r release, now *tree) map[string]bool {
 	if r.upgrade == "" {
 		return names
 	}
-	text, err := os.ReadFile(filepath.Join(now.dir, r.upgrade))
+	text, err := os.ReadFile(filepath.Join(now.dir, upgradePage))
 	must(t, err)
-	_, section, _ := strings.Cut(string(text), "\n## From release 1\n")
+	_, section, _ := strings.Cut(string(text), "# "+r.upgrade+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(section, -1) {
 		last := ""
@@ -134,7 +135,7 @@ func TestNamesRoutesAndFields(t *testing.T) {
 		report(t, b, listed)
 		for name := range listed {
 			if b[name] == "" {
-				t.Errorf("%s lists %s, which is not broken", r.upgrade, name)
+				t.Errorf("%s lists %s, which is not broken", upgradePage, name)
 			}
 		}
 	})
@@ -198,6 +199,66 @@ func TestRemovalsAreFound(t *testing.T) {
 	}
 	if _, errs := exampleErrors(all[1], now); len(errs) == 0 {
 		t.Error("the example compiles without trial.Options.Describe")
+	}
+}
+
+// Programs use the members of types that they cannot name.
+func TestHiddenTypesAreFollowed(t *testing.T) {
+	const public = `package api
+import "` + module + `/internal/inner"
+type Report struct{ Field *inner.A }
+func Result() map[string][]inner.B { return nil }
+func Parameter(func(inner.C)) {}
+var Stream chan struct{ Item inner.List[inner.D] }
+func Open() inner.Handle { return inner.Handle{} }
+func Close(inner.Ticket) {}
+`
+	const inner = `package inner
+type A struct{ Next *A; base }
+type base struct{ Promoted int }
+func (A) Deeper() Deep { return Deep{} }
+type Deep struct{ Count int }
+type B struct{}
+func (*B) Rows() []string { return nil }
+type C interface{ Take() }
+type List[T any] []T
+type D struct{ Name string }
+type Handle struct{ id int }
+type Ticket = Handle
+type Unreachable struct{ Gone int }
+`
+	treeOf := func(edits ...string) *tree {
+		dir := t.TempDir()
+		for name, text := range map[string]string{"api": public, "internal/inner": inner} {
+			must(t, os.MkdirAll(filepath.Join(dir, name), 0o755))
+			must(t, os.WriteFile(filepath.Join(dir, name, "a.go"), []byte(strings.NewReplacer(edits...).Replace(text)), 0o644))
+		}
+
+		tree, err := scan(dir)
+		must(t, err)
+		for _, u := range tree.product() {
+			must(t, errors.Join(u.errors...))
+		}
+		return tree
+	}
+
+	for _, c := range []struct{ old, now, want string }{
+		{"Count int", "Count string", "inner.Deep.Count"},
+		{"Promoted int", "", "inner.A.Promoted"},
+		{"Rows()", "Rows(string)", "inner.B.Rows"},
+		{"Take()", "Take(); Give()", "inner.C.Give"},
+		{"interface{ Take() }", "struct{}\nfunc (C) Take() {}", "inner.C"},
+		{"Name string", "", "inner.D.Name"},
+		{"id int", "id []int", "inner.Handle"},
+		{"Ticket = Handle", "Ticket Handle", "api.Open"},
+		{"Gone int", "", ""},
+		{"Handle", "Renamed", ""},
+		{"Count int", "Count, More int", ""},
+	} {
+		found := slices.Sorted(maps.Keys(sourceBreaks(treeOf(), treeOf(c.old, c.now))))
+		if got := strings.Join(found, " "); got != c.want {
+			t.Errorf("replacing %q with %q broke %q, want %q", c.old, c.now, got, c.want)
+		}
 	}
 }
 

@@ -4,7 +4,8 @@
 //
 //	go test -C internal/dev/suites/compat/api -count=1 .
 //
-// Exported names are compared by apidiff, and by a comparison that follows aliases. A release's
+// Exported names are compared by apidiff, and by a comparison that follows aliases, and follows public
+// fields, parameters and results into internal types. A release's
 // examples and tutorial are type-checked against the working tree. Every command and flag in its help
 // must be accepted. The -assay.* flags, routes and JSON fields are compared in the source. The
 // release's client library writes to and reads from a current node, and its nodes form a cluster with current ones.
@@ -22,10 +23,12 @@ import (
 
 const module = "github.com/assay-chaos/assay"
 
+const upgradePage = "docs/how-to/upgrade.md"
+
 // release is a commit that users may depend on.
 type release struct {
 	commit string
-	// upgrade is the page that lists the accepted breaks. Without one, none is accepted.
+	// upgrade is the heading in [upgradePage] under which the accepted breaks are listed. Without one, none is accepted.
 	upgrade string
 	// example is a directory in examples, and tests selects those of its Go tests that run against the working tree.
 	example, tests string
@@ -35,14 +38,14 @@ type release struct {
 
 // releases has one line per release. The first had no assay.Test, and the first two had no subject files.
 var releases = []release{
-	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
+	{commit: "5a10829", upgrade: "From release 1"},
 	{commit: "7d02515", example: "simulated", tests: "TestHoldsWithoutFaults|TestPartitionMakesTwoPrimaries"},
 	{commit: "2b31356c", example: "seats", tests: "TestSeats", subject: "http"},
 	{commit: "eb4bcba4", example: "hotkey", tests: "TestHotKey", subject: "http"},
 	{commit: "cf050338", example: "chaos", tests: "TestMajority|TestStaleRead", subject: "quorum"},
 	{commit: "aa05659e", example: "chaos", tests: "TestClockSkew|TestNewThenOld|TestSloppyQuorum", subject: "http"},
 	{commit: "b726dfa3", example: "simulated", tests: "TestHoldsWithoutFaults|TestHuntFindsAFlaw", subject: "quorum"},
-	{commit: "56eb2e7a", example: "seats", tests: "TestSeats", subject: "http"},
+	{commit: "56eb2e7a", upgrade: "Programs for release 8", example: "seats", tests: "TestSeats", subject: "http"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is
