@@ -38,7 +38,7 @@ func (a *fitter) load(e *catalogue.Entry, seed uint64, step string) (Run, error)
 		flags[0], flags[i] = flags[i], flags[0]
 	}
 	for _, flag := range flags {
-		if a.setAny(s, flag, values[flag]) {
+		if a.setAny(s, flag, values[flag]) || (flag == "nodes" && a.setSizeOfN(&run)) {
 			run.Flags += " --" + flag + " " + valueOf(s, flag)
 		} else if err := a.checkUnset(e, s, flag); err != nil {
 			return run, err
@@ -108,6 +108,30 @@ func (a *fitter) setAny(s *experiment.Spec, flag string, values []string) bool {
 		return a.set(s, flag, values[a.turn%len(values)])
 	}
 	return slices.ContainsFunc(a.rng.Perm(len(values)), func(i int) bool { return a.set(s, flag, values[i]) })
+}
+
+// setSizeOfN gives a run the smallest cluster that has room for N replicas, if the user has chosen a scenario whose own
+// sizes lack that room. N stays, because the store's promises may rest on it.
+func (a *fitter) setSizeOfN(run *Run) bool {
+	if a.space == nil || !run.Entry.Chosen() {
+		return false
+	}
+
+	for _, value := range run.Entry.Load["nodes"] {
+		wanted, err := strconv.Atoi(value)
+		if err != nil || wanted < 1 || strings.HasPrefix(value, "+") {
+			continue
+		}
+
+		roomy := run.Spec
+		roomy.Nodes = wanted
+		roomy.MakeRoom()
+		if roomy.Nodes > wanted && a.set(&run.Spec, "nodes", strconv.Itoa(roomy.Nodes)) {
+			run.nodesBelowN = wanted
+			return true
+		}
+	}
+	return false
 }
 
 // checkUnset returns an error if a scenario cannot do without a flag that could not be set.

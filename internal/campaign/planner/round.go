@@ -2,11 +2,13 @@ package planner
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -27,6 +29,9 @@ func (q *Sequence) arrange() {
 		}
 		if x.Aimed() {
 			q.expect(x)
+		}
+		if x.sample.nodesBelowN > 0 {
+			q.omitSize(x)
 		}
 	}
 
@@ -63,6 +68,16 @@ func (q *Sequence) expect(x *Scenario) {
 		return
 	}
 	q.Main().fitter(0, q.assumed).enterUnfit(&q.Ledger, x.Entry)
+}
+
+// omitSize enters that a scenario runs on more nodes than it asks for.
+func (q *Sequence) omitSize(x *Scenario) {
+	s := &x.sample.Spec
+	deployed, _ := s.Deployed() // The sample is valid.
+
+	feature := x.Name + " on " + textfmt.Plural(x.sample.nodesBelowN, "node")
+	obstacle := fmt.Sprintf("N = %d needs %d nodes, which the runs had instead", deployed.N, s.Nodes)
+	q.Ledger.Plan(ledger.Part(q.Main().scope(), ledger.Feature, feature), ledger.Plan{Obstacle: obstacle})
 }
 
 // Required reports whether a hunt needs a run of the scenario that counts.

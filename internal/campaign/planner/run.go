@@ -52,6 +52,8 @@ type Run struct {
 	step   string // the site of its crash, if the entry has Sites
 	// essential are the faults without whose effect the run has not reached the situation of its scenario.
 	essential []string
+	// nodesBelowN, if not 0, is the size that its scenario asks for. It has more nodes, because N replicas need them.
+	nodesBelowN int
 	// mayStall means that a correct store may serve nothing under its faults, so a wait in vain is no omission.
 	mayStall bool
 	// namedFaults means that the user has asked for its faults, so it is an error if the machine lacks one.
