@@ -76,10 +76,7 @@ func (s *Spec) DefaultNodes() int {
 	}
 	for distance := range MaxNodes {
 		for _, nodes := range []int{s.Nodes + distance, s.Nodes - distance} {
-			if nodes < 1 || nodes > MaxNodes {
-				continue
-			}
-			if _, err := harness.RolesOf(set.In(subject.Deployment{Nodes: nodes, OpTimeout: s.OpTimeout}).System, nodes); err == nil {
+			if nodes >= 1 && nodes <= MaxNodes && s.canHave(nodes) {
 				return nodes
 			}
 		}
@@ -88,14 +85,14 @@ func (s *Spec) DefaultNodes() int {
 }
 
 // MakeRoom adds nodes if the setting or the faults need more nodes than a key has replicas. The
-// number of replicas stays the same. An invalid spec is not changed.
+// number of replicas stays the same. A cluster that cannot grow keeps its size, and an invalid spec is not changed.
 func (s *Spec) MakeRoom() {
 	d, err := s.deploy()
 	if err != nil {
 		return
 	}
 	need := d.deployed.Nodes
-	if slices.ContainsFunc(d.faults, nemesis.Spec.Leaves) {
+	if d.shrinks() && !d.replicatesToMembers() && s.canHave(d.replicas()+1) {
 		need = max(need, d.replicas()+1)
 	}
 	if s.Nodes < need {
@@ -104,6 +101,17 @@ func (s *Spec) MakeRoom() {
 			s.N = d.deployed.N
 		}
 	}
+}
+
+// canHave reports whether the system's roles allow a cluster size.
+func (s *Spec) canHave(nodes int) bool {
+	set, err := s.setting()
+	if err != nil {
+		return false
+	}
+
+	_, err = harness.RolesOf(set.In(subject.Deployment{Nodes: nodes, OpTimeout: s.OpTimeout}).System, nodes)
+	return err == nil
 }
 
 // UsualClients returns the default number of clients, which is at least one per node. Fewer clients

@@ -120,6 +120,14 @@ func (d *deployment) choice() subject.Choice {
 // replicas returns how many replicas a key has. Without an N, every node is one.
 func (d *deployment) replicas() int { return cmp.Or(d.deployed.N, d.given.Nodes) }
 
+// replicatesToMembers reports whether the setting has quorums, and its N is always the number of members.
+func (d *deployment) replicatesToMembers() bool {
+	return d.setting.Quorums != "" && !declaresN(d.setting)
+}
+
+// shrinks reports whether a fault removes a node without replacing it.
+func (d *deployment) shrinks() bool { return slices.ContainsFunc(d.faults, nemesis.Spec.Leaves) }
+
 // Deployed returns the subject in the spec's setting, with the spec's cluster size and faults.
 func (s *Spec) Deployed() (subject.Deployed, error) {
 	d, err := s.deploy()

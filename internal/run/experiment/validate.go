@@ -10,7 +10,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/domain/label"
-	"github.com/assay-chaos/assay/nemesis"
 )
 
 // Validate returns an error that names the first invalid field and how to correct it.
@@ -59,8 +58,22 @@ func (d *deployment) checkCluster() error {
 	switch n, nodes := d.replicas(), d.given.Nodes; {
 	case n < 1 || n > nodes:
 		return fmt.Errorf("%d replicas of a key do not fit on %d nodes: use 1 to %d", n, nodes, nodes)
-	case d.deployed.N > 0 && n == nodes && slices.ContainsFunc(d.faults, nemesis.Spec.Leaves):
-		return fmt.Errorf("no node can leave with %d replicas of a key on %d nodes: use %d nodes, or fewer replicas", n, nodes, nodes+1)
+	case d.deployed.N > 0 && n == nodes && d.shrinks():
+		return d.checkLeaving()
+	}
+	return nil
+}
+
+// checkLeaving returns an error unless a store that keeps each key on all of its nodes can lose one of them.
+func (d *deployment) checkLeaving() error {
+	n := d.deployed.N
+	if !d.replicatesToMembers() {
+		return fmt.Errorf("no node can leave with %d replicas of a key on %d nodes: use %d nodes, or fewer replicas", n, n, n+1)
+	}
+
+	// The nodes keep the R and W with which they started.
+	if most := max(d.deployed.R, d.deployed.W); most >= n {
+		return fmt.Errorf("no node can leave, because a quorum of %d needs all nodes: lower R and W, or omit the fault", most)
 	}
 	return nil
 }
