@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -199,15 +200,28 @@ func loadFile(ctx context.Context, file, name string, source *Program, compile c
 	if err != nil {
 		return nil, err
 	}
-	if source != nil {
-		x.SetCatalog(sync.OnceValue(func() []harness.Assertion { return build.FindSources(context.Background(), *source).Assertions() }))
-	}
-	x.SetSymbols(func() (*unwind.Program, error) {
-		found := new(build.Sources)
-		if source != nil {
-			found = build.FindSources(context.Background(), *source) // The executable outlives ctx.
-		}
-		return unwind.Open(file, found.Locate)
-	})
+	attachSources(x, file, source)
 	return x, nil
+}
+
+// attachSources lets an executable find its source files when they are first needed. It has none if source is nil.
+func attachSources(x *machine.Executable, file string, source *Program) {
+	found := sync.OnceValue(func() *build.Sources {
+		if source == nil {
+			return new(build.Sources)
+		}
+		return build.FindSources(context.Background(), *source) // The executable outlives the context of its build.
+	})
+	x.SetSymbols(func() (*unwind.Program, error) { return unwind.Open(file, found().Locate) })
+	if source == nil {
+		return
+	}
+
+	x.SetCatalog(sync.OnceValue(func() []harness.Assertion { return found().Assertions() }))
+	x.SetLocator(func(name string) string {
+		if path, _ := found().Locate(name); filepath.IsAbs(path) {
+			return path
+		}
+		return ""
+	})
 }

@@ -19,10 +19,11 @@ func (cfg *Config) counts() bool { return cfg.Cover != nil || cfg.Calls != nil }
 
 // meters turns the counters of the nodes into a [Cover] and [Calls].
 type meters struct {
-	cover  *Cover
-	calls  *Calls
-	tables []*cover.Table     // of the distinct programs
-	nodes  [][]*machine.Meter // by node and table
+	cover    *Cover
+	calls    *Calls
+	programs []*machine.Executable // without duplicates
+	tables   []*cover.Table        // by program
+	nodes    [][]*machine.Meter    // by node and table
 
 	since, until int64 // the world's times between which code is counted
 	origin       int64 // the world's time at the history's time 0
@@ -45,6 +46,7 @@ func newMeters(cfg *Config, programs map[string]*machine.Executable) (*meters, e
 		earlyLost: make([]int, nodes), until: math.MaxInt64}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {
 		if t := programs[name].Table(); !slices.Contains(m.tables, t) {
+			m.programs = append(m.programs, programs[name])
 			m.tables = append(m.tables, t)
 		}
 	}
@@ -182,6 +184,7 @@ func (m *meters) close() {
 	for _, t := range m.tables[1:] {
 		c.Blocks = append(c.Blocks, t.Blocks...)
 	}
+	c.Path = pathsIn(m.programs)
 	c.Counts, c.Nodes = make([]uint64, len(c.Blocks)), nil
 	for _, node := range m.nodes {
 		counts := make([]uint64, 0, len(c.Blocks))
@@ -192,5 +195,19 @@ func (m *meters) close() {
 			c.Counts[i] += n
 		}
 		c.Nodes = append(c.Nodes, counts)
+	}
+}
+
+// pathsIn returns Cover.Path for the blocks of some programs, which may have different versions of one module.
+func pathsIn(programs []*machine.Executable) func(block int) string {
+	return func(block int) string {
+		for _, x := range programs {
+			blocks := x.Table().Blocks
+			if block < len(blocks) {
+				return x.Locate(blocks[block].File)
+			}
+			block -= len(blocks)
+		}
+		return ""
 	}
 }

@@ -20,6 +20,9 @@ type Cover struct {
 	Counts []uint64
 	// Nodes has the executions by node, including the spares, and then by block.
 	Nodes [][]uint64
+	// Path returns the absolute path of a block's source file, or "" if this computer lacks it. The first call
+	// for a program runs the go command.
+	Path func(block int) string
 }
 
 // Block is the code of one function within one basic block of a compiled program. A function that

@@ -30,6 +30,8 @@ type Code struct {
 	Main string `json:"main"`
 	// Files is keyed by the names of a build with -trimpath, and then by line.
 	Files map[string]map[int]bool `json:"files"`
+	// Paths has the absolute paths of those files that were found on the computer that ran the code.
+	Paths map[string]string `json:"paths,omitempty"`
 
 	functions map[function]extent // not stored, because a hunt reports packages
 
@@ -46,6 +48,9 @@ func (c *Code) Add(run *instrument.Cover) {
 	if fresh {
 		c.blocks, c.executed = &run.Blocks[0], make([]bool, len(run.Blocks))
 	}
+	if fresh && run.Path != nil {
+		c.locate(run)
+	}
 	for i, n := range run.Counts {
 		if b := &run.Blocks[i]; fresh || n > 0 && !c.executed[i] {
 			c.executed[i] = n > 0
@@ -57,6 +62,28 @@ func (c *Code) Add(run *instrument.Cover) {
 			}
 		}
 	}
+}
+
+// locate records where the files of a run are.
+func (c *Code) locate(run *instrument.Cover) {
+	for i := range run.Blocks {
+		if i > 0 && run.Blocks[i].File == run.Blocks[i-1].File {
+			continue
+		}
+		if file, ok := linked.Program.SourceOf(run.Blocks[i].File); ok {
+			c.setPath(file, run.Path(i))
+		}
+	}
+}
+
+func (c *Code) setPath(file, absolute string) {
+	if absolute == "" {
+		return
+	}
+	if c.Paths == nil {
+		c.Paths = map[string]string{}
+	}
+	c.Paths[file] = absolute
 }
 
 func (c *Code) mark(file string, line int, executed bool) {
@@ -81,6 +108,9 @@ func (c *Code) Merge(other *Code) {
 			c.mark(file, line, executed)
 		}
 	}
+	for file, absolute := range other.Paths {
+		c.setPath(file, absolute)
+	}
 	for f, e := range other.functions {
 		c.markFunction(f, e)
 	}
@@ -97,24 +127,13 @@ func SplitVersion(name string) (mod, plain string) {
 	return modulePath + "@" + version, path.Join(modulePath, inModule)
 }
 
-// WriteProfile writes the coverage for go tool cover, with one statement per line. A file of a versioned
-// module is named by its path in the module cache, because the current module may require another
-// version. Files that only a build overlay has are omitted.
+// WriteProfile writes the coverage for go tool cover, with one statement per line.
 func (c *Code) WriteProfile(to io.Writer) error {
-	cache, _ := exec.Command("go", "env", "GOMODCACHE").Output() // without Go, only local code can be shown
+	names := c.profileNames()
 	w := bufio.NewWriter(to)
 	fmt.Fprintln(w, "mode: set")
-	for _, file := range slices.Sorted(maps.Keys(c.Files)) {
-		name := file
-		if mod, plain := SplitVersion(file); mod != "" {
-			var ok bool
-			if name, ok = cachedFile(strings.TrimSpace(string(cache)), mod, file); !ok {
-				if !strings.HasSuffix(mod, "@v0.0.0") { // the conventional version of a module that is replaced by a directory
-					continue
-				}
-				name = plain
-			}
-		}
+	for _, file := range slices.Sorted(maps.Keys(names)) {
+		name := names[file]
 		for _, line := range slices.Sorted(maps.Keys(c.Files[file])) {
 			count := 0
 			if c.Files[file][line] {
@@ -124,6 +143,42 @@ func (c *Code) WriteProfile(to io.Writer) error {
 		}
 	}
 	return w.Flush()
+}
+
+// profileNames returns the name under which go tool cover finds each file. It omits those that the tool would not find,
+// because one of them makes it fail.
+//
+// The names are absolute paths if possible. The tool resolves an import path in the current module, which may not
+// require the server's module, or may require other versions of its libraries.
+func (c *Code) profileNames() map[string]string {
+	names := map[string]string{}
+	for file := range c.Files {
+		if _, err := os.Stat(c.Paths[file]); err == nil {
+			names[file] = c.Paths[file]
+		}
+	}
+
+	// The sources of a shard may be on another computer, and earlier releases stored no paths.
+	hasSources := false
+	for file := range names {
+		hasSources = hasSources || path.Dir(file) == c.Main
+	}
+
+	cache, _ := exec.Command("go", "env", "GOMODCACHE").Output() // without Go, only local code can be shown
+	for file := range c.Files {
+		if names[file] != "" {
+			continue
+		}
+
+		mod, plain := SplitVersion(file)
+		isLocal := mod == "" || strings.HasSuffix(mod, "@v0.0.0") // the conventional version of a replaced module
+		if cached, ok := cachedFile(strings.TrimSpace(string(cache)), mod, file); ok {
+			names[file] = cached
+		} else if isLocal && !hasSources {
+			names[file] = plain
+		}
+	}
+	return names
 }
 
 // cachedFile returns the path of a module's file in the module cache.

@@ -1,9 +1,12 @@
 package coverage_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -85,6 +88,35 @@ func TestOneCallInAnyRunCounts(t *testing.T) {
 	require.Equal(t, "Never ran in local code, largest first: `(*fsm).Restore`.", lines[0])
 	require.NotContains(t, fmt.Sprint(lines), "takeSnapshot")
 	require.Equal(t, lines, merged.Report(profile))
+}
+
+func TestProfileHasThePathsOfThisComputer(t *testing.T) {
+	main := filepath.Join(t.TempDir(), "main.go")
+	replaced := filepath.Join(t.TempDir(), "raft.go")
+	paths := map[string]string{"example.org/kv/main.go": main, "example.org/raft@v1.0.0/raft.go": replaced}
+	for _, file := range paths {
+		require.NoError(t, os.WriteFile(file, nil, 0o644))
+	}
+
+	run := server(0)
+	run.Path = func(block int) string { return paths[run.Blocks[block].File] }
+	var shard, loaded, merged coverage.Code
+	shard.Add(run)
+	stored, err := json.Marshal(&shard)
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(stored, &loaded))
+	merged.Merge(&loaded)
+
+	var here strings.Builder
+	require.NoError(t, merged.WriteProfile(&here))
+	require.Contains(t, here.String(), "\n"+main+":")
+	require.Contains(t, here.String(), "\n"+replaced+":")
+	require.NotContains(t, here.String(), "fsm.go", "a missing file would make the tool fail")
+
+	require.NoError(t, os.Remove(main))
+	var elsewhere strings.Builder
+	require.NoError(t, merged.WriteProfile(&elsewhere))
+	require.Contains(t, elsewhere.String(), "\nexample.org/kv/main.go:")
 }
 
 func TestPatternIsUntestedUntilSomeRunLogsIt(t *testing.T) {

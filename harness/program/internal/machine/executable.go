@@ -29,6 +29,7 @@ type Executable struct {
 	memory   recycler
 	unwinder unwinder
 	table    *cover.Table // nil unless the program has counters
+	locator  atomic.Pointer[func(file string) string]
 
 	asserts bool
 	catalog atomic.Pointer[func() []harness.Assertion]
@@ -63,6 +64,20 @@ func LoadCounted(ctx context.Context, file, cacheDir string) (*Executable, error
 
 // Table describes the counters of a program from [LoadCounted]. It is nil for any other.
 func (x *Executable) Table() *cover.Table { return x.table }
+
+// SetLocator provides the results of [Executable.Locate]. Only the first call has an effect.
+func (x *Executable) SetLocator(locate func(file string) string) {
+	x.locator.CompareAndSwap(nil, &locate)
+}
+
+// Locate returns the absolute path of a source file that the program names, or "" if it is not known.
+func (x *Executable) Locate(file string) string {
+	locate := x.locator.Load()
+	if locate == nil {
+		return ""
+	}
+	return (*locate)(file)
+}
 
 func loadVariant(ctx context.Context, v variant, cacheDir string) (*Executable, error) {
 	loaded.Lock()

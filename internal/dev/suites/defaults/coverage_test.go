@@ -49,6 +49,16 @@ func TestDetailsNameTheCodeThatNeverRan(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, profiles, 1)
 	require.Contains(t, detailed, "-html="+profiles[0])
+
+	// The test may be in a module that does not require the server's.
+	cover := exec.CommandContext(t.Context(), "go", "tool", "cover", "-html="+profiles[0], "-o", "coverage.html")
+	cover.Dir = dir
+	text, err := cover.CombinedOutput()
+	require.NoError(t, err, string(text))
+
+	page, err := os.ReadFile(filepath.Join(dir, "coverage.html"))
+	require.NoError(t, err)
+	require.Contains(t, string(page), "func snapshot(")
 }
 
 func TestNightlyRunNamesWhatWasNotReached(t *testing.T) {
