@@ -207,6 +207,24 @@ func List(specs []Spec) string {
 	return strings.Join(list, ",")
 }
 
+// Unlisted returns the kinds of fault that a schedule has and a list lacks, as the list of a shrunk run may.
+// It returns nil if the list is invalid.
+func Unlisted(list string, schedule []harness.Episode) (kinds []string) {
+	listed, err := Parse(list)
+	if err != nil {
+		return nil
+	}
+
+	for _, e := range schedule {
+		kind := e.Fault.Kind()
+		isListed := slices.ContainsFunc(listed, func(s Spec) bool { return s.Kind == kind })
+		if !isListed && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
 // IsAll reports whether a fault list consists of "all" and at most a limit.
 func IsAll(list string) bool {
 	listed, _ := textfmt.Names(list) // Parse reports the error

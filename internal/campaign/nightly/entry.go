@@ -78,5 +78,5 @@ func (e *entry) recurred() bool {
 
 func (e *entry) String() string {
 	return fmt.Sprintf("%s in %s, last broken on %s",
-		cmp.Or(e.Label, checkers.ListClaims(e.Claims)), scopeOf(e.Test.Plan).label(), e.Last)
+		cmp.Or(e.Label, checkers.ListClaims(e.Claims)), scopeOfTest(&e.Test).label(), e.Last)
 }

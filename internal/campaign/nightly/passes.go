@@ -41,7 +41,7 @@ func (st *Stage) addPass(scope Scope, t *results.Test, held []ledger.Answer) {
 func CountPasses(s *Summary, t *results.Test, claim checkers.Claim) (runs int, exact bool) {
 	for _, st := range s.Stages {
 		for _, c := range st.Cells {
-			if st.Name != t.World || c.Promises == 0 || c.scope() != scopeOf(t.Plan) {
+			if st.Name != t.World || c.Promises == 0 || c.scope() != scopeOfTest(t) {
 				continue
 			}
 			if st.Passes == nil && s.Ledger == nil {

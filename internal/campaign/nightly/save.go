@@ -54,7 +54,10 @@ func (n *night) publish(ctx context.Context) {
 		if !experiment.Simulated(s.spec.World) {
 			continue
 		}
-		saved, err := campaign.Save(ctx, s.spec, campaign.SaveOptions{Root: n.runsDir()})
+
+		o := campaign.SaveOptions{Root: n.runsDir()}
+		o.Run.Small = s.example.Test.Small
+		saved, err := campaign.Save(ctx, s.spec, o)
 		if saved.Dir == nil {
 			n.saveErr = cmp.Or(n.saveErr, fmt.Errorf("running %s again for its counterexample: %w", s.spec.Name(), err))
 			continue

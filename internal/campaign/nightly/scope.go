@@ -8,10 +8,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -42,6 +44,26 @@ func scopeOf(p results.Plan) Scope {
 	return s
 }
 
+// scopeOfTest returns the scope of a stored run.
+func scopeOfTest(t *results.Test) Scope {
+	schedule, _ := nemesis.Decode(t.Schedule) // Without a schedule, the list has all faults.
+	return scopeOf(t.Plan).withScheduled(schedule)
+}
+
+// withScheduled adds the faults that only the schedule of a shrunk run has.
+func (s Scope) withScheduled(schedule []harness.Episode) Scope {
+	faults := nemesis.Unlisted(s.Faults, schedule)
+	if faults == nil {
+		return s
+	}
+
+	if s.Faults != "" && s.Faults != "none" {
+		faults = append([]string{s.Faults}, faults...)
+	}
+	s.Faults = strings.Join(faults, ",")
+	return s
+}
+
 // scopeOfRun returns the scope of a run's cell. The simulated aimed runs of a row share one.
 func (c *Config) scopeOfRun(r *planner.Result) Scope {
 	if r.Entry != nil && experiment.Simulated(r.Spec.World) {
@@ -50,7 +72,7 @@ func (c *Config) scopeOfRun(r *planner.Result) Scope {
 	d, _ := r.Spec.Deployed() // An invalid spec is the cause of the run's error.
 	plan := r.Spec.Plan
 	plan.N, plan.R, plan.W = d.N, d.R, d.W
-	return scopeOf(plan)
+	return scopeOf(plan).withScheduled(r.Spec.Schedule)
 }
 
 // of returns the scope for a report, which names the subject in place of an unnamed setting.

@@ -58,6 +58,7 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 	}
 	symptoms := xslices.Map(r.Findings, ledger.Finding.Symptom)
 	ingredients, cutsNetwork := ingredient.Of(&r.Spec), ingredient.CutsNetwork(&r.Spec)
+	shrunk := known != nil && known.Test.Small && known.Test.Seed == r.Spec.Seed // A variation may be the original run.
 	for _, found := range r.Findings {
 		key := sightingKey{
 			symptom: found.Symptom(), series: r.Series, setting: n.cfg.rowOf(&r.Spec),
@@ -69,9 +70,11 @@ func (n *night) see(r *planner.Result, known *entry) (first bool) {
 		at := slices.IndexFunc(n.sightings, func(s *sighting) bool { return s.sightingKey == key })
 		if at < 0 {
 			at, first = len(n.sightings), true
+			example := newFailure(r, found.Kind)
+			example.Test.Small = shrunk
 			n.sightings = append(n.sightings, &sighting{
 				sightingKey: key, ingredients: ingredients, with: symptoms, logged: r.Logged,
-				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: newFailure(r, found.Kind),
+				spec: r.Spec, took: cmp.Or(r.Elapsed, n.pace()), example: example,
 				profile: ingredient.Profile{Maybe: ingredients}, settings: map[string]bool{key.setting: true},
 			})
 		}

@@ -180,11 +180,12 @@ func Title(t *rundir.Test) string {
 	return fmt.Sprintf("%s under %s (%s, seed %d)", what, under, label.WorldTag(t.World), t.Seed)
 }
 
-// FaultSummary returns the fault list of a run. For a shrunk run or a long list, it names the kinds that were scheduled.
+// FaultSummary returns the fault list of a run. It names the kinds that were scheduled instead if the run was shrunk,
+// or if the list is long or lacks one of them.
 func FaultSummary(t *rundir.Test) string {
 	const longest = 80
 	list := t.Synced().Plan.Nemesis
-	if schedule, err := nemesis.Decode(t.Schedule); err == nil && (t.Small || len(list) > longest) {
+	if schedule, err := nemesis.Decode(t.Schedule); err == nil && (t.Small || len(list) > longest || nemesis.Unlisted(list, schedule) != nil) {
 		var kinds []string
 		for _, e := range schedule {
 			if kind := e.Fault.Kind(); !slices.Contains(kinds, kind) {

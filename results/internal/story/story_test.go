@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -125,4 +126,16 @@ func TestDecimalsFor(t *testing.T) {
 	require.Equal(t, 6, DecimalsFor([]int64{1 * sample.MS, 1*sample.MS + 2000}))
 	require.Equal(t, 9, DecimalsFor([]int64{1, 2}))
 	require.Equal(t, 9, DecimalsFor([]int64{5, 5}))
+}
+
+func TestFaultSummaryNamesEveryScheduledKind(t *testing.T) {
+	schedule, err := nemesis.Encode([]harness.Episode{{For: time.Second, Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0}}}}})
+	require.NoError(t, err)
+
+	for list, want := range map[string]string{
+		"": "power", "none": "power", "kill": "power", "power:torn,kill": "power:torn,kill", "all": "all",
+	} {
+		require.Equal(t, want, FaultSummary(&rundir.Test{Plan: rundir.Plan{Nemesis: list}, Schedule: schedule}), list)
+	}
+	require.Equal(t, "no fault", FaultSummary(&rundir.Test{Schedule: []byte("[]")}))
 }
