@@ -85,6 +85,8 @@ type Subject = subject.Subject
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
 //	NoFailover    bool           // no node replaces a faulty leader
+//	RestartAfterDiskError bool   // a node refuses writes after a disk error, so runs restart it
+//	BinaryValues  bool           // values keep bytes that are not UTF-8
 //	LogNever      []string       // regular expressions that no log line may match
 //	LogExpect     []string       // regular expressions that some run should log
 //	Invariants    []harness.Invariant // conditions on the replicas' states, checked during the run

@@ -152,6 +152,10 @@ type PlannedFault struct {
 	// Unreached reports that the fault waited for a [Site] which none of its nodes passed in that time. It is false
 	// for a power loss that stayed idle because the node had synced everything at the site.
 	Unreached bool `json:"unreached,omitempty"`
+	// Site is the name of the last [Site] at which the fault crashed its node. It is empty if that crash came later.
+	Site string `json:"site,omitempty"`
+	// Restarted lists the nodes that were restarted when the fault was healed; see [Test.RestartAfterDiskError].
+	Restarted []int `json:"restarted,omitempty"`
 }
 
 // VariantOf returns the variant of a fault, if the fault has a method Variant() string.

@@ -237,13 +237,12 @@ func (in *injector) fencedNodes(ctx context.Context) (nodes []int) {
 	return nodes
 }
 
-// revive starts the fenced nodes, and returns them. One that another fault still affects may stop again.
-func (in *injector) revive(ctx context.Context) []int {
-	nodes := in.fencedNodes(ctx)
+// revive starts nodes that are down, and returns them. One that another fault still affects may stop again.
+func (in *injector) revive(ctx context.Context, nodes []int) []int {
 	for _, n := range nodes {
 		end := in.crashes.fences.begin(history.Fault{Nodes: []int{n}, Start: in.now()}, Kills, in.roster.members())
 		if err := in.step(ctx, func(ctx context.Context) error { return in.world.Start(ctx, n) }); err != nil {
-			in.warn("node %d stopped itself under a fault, and could not be restarted: %s", n, in.errorText(err))
+			in.warn("node %d stopped under a fault, and could not be restarted: %s", n, in.errorText(err))
 		}
 		end(in.now())
 	}
@@ -264,8 +263,14 @@ func (in *injector) reviveAfter(ctx context.Context, e *episode) {
 	if slices.Contains(fences, FenceClock) {
 		in.grace.Store(&gracePeriod{e.faultID(), now + skewGrace})
 	}
+
+	killed := func(node int) bool { return in.crashes.fences.started(node, now) == history.Never }
+	down := slices.DeleteFunc(slices.Clone(e.restarted), killed)
 	if fences != nil { // otherwise asking a container engine would only delay the run
-		e.revived = in.revive(ctx)
+		down = append(down, in.fencedNodes(ctx)...)
+	}
+	if len(down) > 0 {
+		e.revived = in.revive(ctx, down)
 	}
 }
 
@@ -285,7 +290,8 @@ func (in *injector) reviveLate(ctx context.Context, by int64) {
 		return // a task would change the schedule
 	}
 	in.spawn(in.faultCtx, func(ctx context.Context) {
-		nodes := in.revive(context.WithoutCancel(ctx))
+		uncancelled := context.WithoutCancel(ctx)
+		nodes := in.revive(uncancelled, in.fencedNodes(uncancelled))
 		in.ready.awaitRejoin(ctx, nodes, g.fault, in.now(), in.now(), in.outage.lastEnded)
 	})
 }

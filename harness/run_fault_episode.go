@@ -44,6 +44,8 @@ type episode struct {
 	applyErr error // why it was not applied or verified
 	healErr  error // why it was not healed, or that was not verified
 
+	restarted []int // see PlannedFault.Restarted
+
 	// Only the executing task uses these.
 	via         World          // see Step.Via; nil: the run's world
 	injected    Fault          // Fault, or what an aim, a replacement or a trigger has selected
@@ -56,7 +58,7 @@ type episode struct {
 	healed      int64          // when Heal succeeded, or history.Never
 	endedOutage bool           // its healing has ended a total outage
 	endFence    func(at int64) // see [fenceLog.begin]
-	revived     []int          // the fenced nodes that its healing has restarted
+	revived     []int          // the fenced or stopped nodes that its healing has started
 }
 
 // plannedEnd returns the offset into the fault phase at which the episode is planned to end.

@@ -27,6 +27,8 @@ type injector struct {
 	targets   *targeter
 	crashes   *crashLog
 
+	diskErrors diskErrorLog
+
 	grace    atomic.Pointer[gracePeriod] // nil: reviveLate has nothing to do
 	faultCtx context.Context             // of the episodes
 	running  atomic.Int32                // tasks of spawn
@@ -198,6 +200,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 	ctx, f := context.WithoutCancel(running), e.injected
 	in.outage.noteOutage(ctx, f, e.started)
 	err := in.undo(ctx, e)
+	in.stopAfterDiskErrors(ctx, e)
 	e.endedOutage = in.outage.endOutage(ctx, f)
 	if e.endedOutage && err != nil { // its nodes may have refused to start
 		err = in.undo(ctx, e)

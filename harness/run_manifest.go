@@ -133,6 +133,8 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 	}
 	if p.ID != nil && e.ended.Load() {
 		p.Lost, p.Idle, p.Hits = dataLossOf(f), e.idle.Load(), e.hits
+		p.Site = m.secrets.Text(crashSiteOf(f))
+		p.Restarted = e.restarted
 	}
 	return p
 }

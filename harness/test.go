@@ -116,6 +116,9 @@ type Test struct {
 	NoClients bool
 	// ForbiddenFences lists the conditions that do not excuse an exit; see [Crash.Fenced].
 	ForbiddenFences []Fence
+	// RestartAfterDiskError restarts each process whose disk calls a fault has failed, when that fault is healed.
+	// It is for a system that deliberately refuses writes until then. See [PlannedFault.Restarted].
+	RestartAfterDiskError bool
 }
 
 // Cutoff ends parts of a run early, at times of the history's clock. Unlike a shorter schedule or

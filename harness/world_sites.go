@@ -171,3 +171,11 @@ func isUnreached(f Fault) bool {
 	u, ok := f.(interface{ Unreached() bool })
 	return ok && u.Unreached()
 }
+
+// crashSiteOf returns [PlannedFault.Site] for a fault that has ended.
+func crashSiteOf(f Fault) string {
+	if c, ok := f.(interface{ CrashSite() string }); ok {
+		return c.CrashSite()
+	}
+	return ""
+}

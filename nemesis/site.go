@@ -349,6 +349,15 @@ type siteCrashed struct {
 	lag   time.Duration
 
 	againUnreached bool
+	againSite      string // of the second crash, if there was one
+}
+
+// CrashSite returns [harness.PlannedFault.Site].
+func (c *siteCrashed) CrashSite() string {
+	if c.againSite == "" && c.armed.Lag == 0 {
+		return c.pass.Site
+	}
+	return c.againSite
 }
 
 // Unreached returns [harness.PlannedFault.Unreached], which here concerns the site of the second crash.
@@ -384,6 +393,9 @@ func (c *siteCrashed) crashAgain(ctx context.Context, w harness.SiteWorld, lease
 		}
 		pass, err := w.CrashAt(ctx, again.trap(c.Nodes(), recoveryPatience, lease))
 		c.againUnreached = pass == nil
+		if pass != nil {
+			c.againSite = pass.Site
+		}
 		if err == nil && pass == nil {
 			return fmt.Errorf("the restarted node did not pass %s", again.Site)
 		}

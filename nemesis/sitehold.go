@@ -65,6 +65,7 @@ func (c *siteCrashed) applyHeld(ctx context.Context, w harness.SiteHolder, lease
 		return fmt.Errorf("the restarted node did not pass %s", again.Site)
 	}
 
+	c.againSite = pass.Site
 	return again.crashHeld(ctx, w, c.kill, *pass, lease)
 }
 

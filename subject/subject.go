@@ -141,6 +141,11 @@ type Setting struct {
 	StartTimeout time.Duration
 	// NoFailover means that no node replaces a faulty leader, so faults on it do not wait for a successor.
 	NoFailover bool
+	// RestartAfterDiskError means that a node deliberately refuses writes after a disk error, until it is restarted.
+	// A run then restarts such a node when its disk is healed, and checks all promises as usual.
+	RestartAfterDiskError bool
+	// BinaryValues promises that values keep bytes that are not UTF-8. Some runs of a test then write such values.
+	BinaryValues bool
 
 	// LogNever lists regular expressions that no line of a node's log may match. If there are any,
 	// every run checks the claim no-forbidden-log. See [harness.LogPatterns].

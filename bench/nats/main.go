@@ -86,7 +86,7 @@ func setting(name, says string, base System) assay.Setting {
 		return out
 	}
 	return assay.Setting{
-		Name: name, Says: says, Deploy: deploy, StartTimeout: 2 * time.Minute,
+		Name: name, Says: says, Deploy: deploy, StartTimeout: 2 * time.Minute, BinaryValues: true,
 		LogNever: []string{`Detected orphaned stream`}, // the node deletes its replica, although no client deleted the stream
 		LogExpect: []string{
 			`JetStream cluster new stream leader`,

@@ -36,6 +36,9 @@ roles:
     files:
       /etc/pg_hba.conf: host all all all trust
 
+# After a crash between the creation of this lock file and its first write, the server deliberately waits for an operator.
+not-sites: [postmaster.pid]
+
 # The server survives the crash of a backend, so only its log shows one.
 log-never: 'was terminated by signal 11'
 

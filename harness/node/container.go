@@ -18,6 +18,10 @@ type Container struct {
 	// with power faults unknown; see [harness.DiskUse].
 	// Messages call it the key not-data.
 	NotData []string
+	// NotSites lists files that have no sites, so that no fault crashes the node at an operation on them. It is for a
+	// file such as a lock file, whose incomplete state the server deliberately refuses. Each is a pattern as in
+	// [harness.Files]. Messages call it the key not-sites.
+	NotSites []string
 	// Files are added to the image's files before the first start, typically as configuration.
 	Files []File
 	// User is the process's user: "1000", "1000:1000", or a name defined in the image. In an image built

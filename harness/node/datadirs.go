@@ -17,11 +17,16 @@ func (c Container) DataDirs() []string {
 	return append([]string{c.DataDir}, c.ExtraDataDirs...)
 }
 
-// validateData checks ExtraDataDirs and NotData.
+// validateData checks ExtraDataDirs, NotData and NotSites.
 func (c Container) validateData() error {
 	for _, pattern := range c.NotData {
 		if _, err := path.Match(pattern, ""); err != nil || !path.IsAbs(pattern) {
 			return fmt.Errorf("not-data has %q: use an absolute path, or a pattern such as /srv/*.idx", pattern)
+		}
+	}
+	for _, pattern := range c.NotSites {
+		if _, err := path.Match(pattern, ""); err != nil || pattern == "" || strings.HasSuffix(pattern, "/") {
+			return fmt.Errorf("not-sites has %q: use the end of a file's path, such as server.pid or locks/*", pattern)
 		}
 	}
 	if len(c.ExtraDataDirs) == 0 {

@@ -19,6 +19,8 @@ func TestContainerValidate(t *testing.T) {
 		`data has "wal"`:        {DataDir: "/a", ExtraDataDirs: []string{"wal"}},
 		"without DataDir":       {ExtraDataDirs: []string{"/wal"}},
 		`not-data has "/["`:     {NotData: []string{"/["}},
+		`not-sites has "["`:     {NotSites: []string{"["}},
+		`not-sites has ""`:      {NotSites: []string{""}},
 		"a path in /dev":        {Devices: []string{"/dev/../etc"}},
 		"such as IPC_LOCK":      {Capabilities: []string{"ipc lock"}},
 		"cpus is NaN":           {CPUs: math.NaN()},

@@ -34,6 +34,10 @@ func (n *node) firstSteps() func(action, path string) func() {
 		return nil
 	}
 	return func(action, path string) func() {
+		if n.notSites.Cover(path) {
+			return nil
+		}
+
 		b := n.w.life.Step(n.id, n, action, path)
 		if b == nil {
 			return nil

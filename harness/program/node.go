@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
@@ -25,6 +26,7 @@ type node struct {
 	trap       *trap // nil: no fault waits for it to pass a site
 	delay      harness.SiteDelay
 	delayLease virtual.Timer
+	notSites   sites.Exclusions
 
 	initialized bool     // Init has completed on this disk
 	started     bool     // the server has run on this disk
@@ -55,6 +57,7 @@ func (n *node) Boot() error {
 		return fmt.Errorf("program: Container(%d): %w", n.id, err)
 	}
 	n.generation++
+	n.notSites = c.NotSites
 	variants := c.VariantsFor(n.requested, !n.started, n.upgraded)
 	c = c.With(variants...)
 	if len(c.Init) > 0 && !n.initialized {

@@ -25,6 +25,10 @@ func (w *World) Reached() (all []string) {
 type nodeSites struct{ *node }
 
 func (n nodeSites) Pass(now int64, point harness.SitePoint, object string) (end func()) {
+	if n.notSites.Cover(object) {
+		return nil
+	}
+
 	s := n.w.sites.Find(point, object, len(n.w.nodes))
 	s.Pass(n.id, now)
 	if n.w.crashPoints != nil {
@@ -37,6 +41,10 @@ func (n nodeSites) Pass(now int64, point harness.SitePoint, object string) (end 
 }
 
 func (n nodeSites) Shrinks(path string) {
+	if n.notSites.Cover(path) {
+		return
+	}
+
 	s := n.w.sites.Find(harness.BeforeTruncate, path, len(n.w.nodes))
 	s.ByNode[n.id].Shrinks = true
 }

@@ -312,6 +312,7 @@ type CutLink = agent.CutLink
 //		DataDirs   []string           `json:"data_dirs,omitempty"` // Dir, or the directories below it that the node mounts
 //		Alteration harness.Alteration `json:"alteration,omitzero"`
 //		Trap       harness.SiteTrap   `json:"trap,omitzero"`
+//		NotSites   []string           `json:"not_sites,omitempty"`
 //	}
 type DiskArgs = agent.DiskArgs
 

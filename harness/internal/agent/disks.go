@@ -22,7 +22,7 @@ const (
 
 // Its operations. All take [DiskArgs], and those with a result take one node.
 const (
-	OpMount     = "mount"      // Dir → nil: before every start of a process
+	OpMount     = "mount"      // Dir, NotSites → nil: before every start of a process
 	OpHold      = "hold"       // Loss → nil: no sync ends any more
 	OpLosePower = "lose-power" // Loss, Seed → nil: when the processes are gone
 	OpWipe      = "wipe"       // → nil: when the processes are gone
@@ -61,4 +61,5 @@ type DiskArgs struct {
 	DataDirs   []string           `json:"data_dirs,omitempty"` // Dir, or the directories below it that the node mounts
 	Alteration harness.Alteration `json:"alteration,omitzero"`
 	Trap       harness.SiteTrap   `json:"trap,omitzero"`
+	NotSites   []string           `json:"not_sites,omitempty"`
 }

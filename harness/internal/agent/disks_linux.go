@@ -92,6 +92,7 @@ func (s *disks) handle(ctx context.Context, op string, raw json.RawMessage) (res
 		}
 		switch d := s.byNode[node]; op {
 		case OpMount:
+			d.ExcludeSites(a.NotSites)
 			err = d.Mount(a.Dir)
 			d.Files.Start(a.Dir)
 		case OpWatchFiles, OpDiskUse, OpLostFiles, OpDiskHits:

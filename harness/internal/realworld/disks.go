@@ -154,7 +154,8 @@ func (ds *disks) mountDisk(ctx context.Context, n *member) error {
 	if ds.agent == nil {
 		return nil
 	}
-	if err := ds.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: diskRoot(n.run)}, nil); err != nil {
+	args := agent.DiskArgs{Dir: diskRoot(n.run), NotSites: n.run.NotSites}
+	if err := ds.call(ctx, agent.OpMount, n, args, nil); err != nil {
 		return ds.diskLost(err)
 	}
 	return nil

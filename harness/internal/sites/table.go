@@ -44,6 +44,15 @@ type Table struct {
 	byKey  map[key]*Counter
 }
 
+// Exclusions are patterns for the files of a node that have no sites; see [harness.Files].
+type Exclusions []string
+
+// Cover reports whether the object of a site is an excluded file.
+func (e Exclusions) Cover(object string) bool {
+	matches := func(pattern string) bool { return harness.Files(pattern).Match(object) }
+	return strings.HasPrefix(object, "/") && slices.ContainsFunc(e, matches)
+}
+
 // Unlistable matches the characters that have a meaning in a fault list or a pattern.
 var Unlistable = regexp.MustCompile(`[^\w./-]`)
 

@@ -24,18 +24,27 @@ func (p *prober) probeValues() {
 		return
 	}
 
-	p.probeForm(s, valueform.Empty, "empty values")
-	p.probeForm(s, valueform.Control, "control characters")
+	p.probeForm(s, valueform.Empty, "empty values", whyNotIntact)
+	p.probeForm(s, valueform.Control, "control characters", whyNotIntact)
 
-	// A store for texts may serve any bytes from memory, and then save them as JSON. A limit in bytes says that it is none.
-	if maxValueSize(&s) == 0 {
-		p.lacks("large or binary values", "the subject declares no max-value-size")
-		return
+	// A store for texts may serve any bytes from memory, and then save them as JSON, so a probe cannot recognize it.
+	setting, _ := s.Subject.Setting(s.Setting) // the spec is valid
+	if setting.BinaryValues {
+		p.probeForm(s, valueform.Binary, "binary values", whyPromiseIsUntested)
 	}
-	p.probeForm(s, valueform.Binary, "binary values")
+
+	const declareBinary = "if the store keeps bytes that are not UTF-8, add `binary-values: true`"
+	switch sized := maxValueSize(&s) > 0; {
+	case !sized && !setting.BinaryValues:
+		p.lacks("large or binary values", "the subject declares no max-value-size ("+declareBinary+" too)")
+	case !sized:
+		p.lacks("large values", "the subject declares no max-value-size")
+	case !setting.BinaryValues:
+		p.lacks("binary values", "the subject does not promise them ("+declareBinary+")")
+	}
 }
 
-func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string) {
+func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string, unsupported func(*Result) string) {
 	s.Values = string(form)
 	entry := probeEntry(s.Values+"-probe", feature, "Clients write and read "+feature+", without faults.")
 	learn := func(r *Result) {
@@ -43,7 +52,15 @@ func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature strin
 			p.can.values = append(p.can.values, s.Values)
 		}
 	}
-	p.add(Run{Spec: s, Entry: entry, unsupported: whyNotIntact, Learn: learn})
+	p.add(Run{Spec: s, Entry: entry, unsupported: unsupported, Learn: learn})
+}
+
+// whyPromiseIsUntested is whyNotIntact for a form that the subject promises to keep, so a violation counts.
+func whyPromiseIsUntested(r *Result) string {
+	if len(r.Findings) > 0 {
+		return ""
+	}
+	return whyNotIntact(r)
 }
 
 // whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.

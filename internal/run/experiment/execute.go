@@ -335,6 +335,7 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		During: s.During, Recovery: s.Recovery, Forks: s.Forks,
 		Invariants: invariants, Cutoff: s.Cutoff, Brief: s.Brief, Zones: r.Zones(), Replicas: r.partialReplicas()}
 	t.ForbiddenFences = r.deployed.ForbiddenFences
+	t.RestartAfterDiskError = r.setting.RestartAfterDiskError
 	stops := func(c checkers.Claim) bool { return slices.Contains(s.StopOn, c) }
 	t.StopOn = harness.StopOn{Crash: stops(checkers.NoCrash), Log: stops(checkers.NoForbiddenLog),
 		Invariant: stops(checkers.Invariants), Assertion: stops(checkers.Assertions)}

@@ -460,6 +460,7 @@ func lead(run *rundir.Run) []string {
 	if s := story.Expectation(run); s != "" {
 		lines = append(lines, s)
 	}
+	lines = append(lines, story.Habits(run)...)
 	return append(lines, story.Remedies(run)...)
 }
 

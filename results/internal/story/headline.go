@@ -56,6 +56,9 @@ func Describe(run *rundir.Run, c checkers.Claim) (d rundir.Description) {
 	if ShowsAtEnd(&r) && t.Ending != "" {
 		d.Steps = append(d.Steps, t.Ending)
 	}
+	for _, h := range habitsOf(run, &r) {
+		d.Steps = append(d.Steps, h.String())
+	}
 	return d
 }
 

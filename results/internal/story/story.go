@@ -60,6 +60,7 @@ func In(run *rundir.Run, width int) string {
 		fmt.Fprintf(&b, "\n%s (%s)\n%s", LifeTitle, ClaimText(run.Explanation.Claim), life)
 	}
 	storyStacks(&b, run)
+	storyHabits(&b, run)
 	b.WriteString("\n")
 	for _, line := range append([]string{answer(run)}, Remedies(run)...) {
 		b.wrap("", "  ", line)

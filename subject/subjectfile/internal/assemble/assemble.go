@@ -144,7 +144,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		RecoverWithin: system.RecoverWithin, StartTimeout: system.StartTimeout,
 		Rate: system.Rate, Duration: system.Duration, OpTimeout: system.OpTimeout,
 		Nemesis: strings.Join(system.Nemesis, ","), Zones: strings.Join(system.Zones, ","), Quorums: quorums,
-		Levels: a.levels(),
+		Levels: a.levels(), BinaryValues: system.BinaryValues, RestartAfterDiskError: system.RestartAfterDiskError,
 	}
 	// A node that serves no clients may be a failover manager, of which the driver knows nothing.
 	set.NoFailover = info.NoFailover && len(a.samples.Serving()) == len(a.samples)

@@ -34,9 +34,14 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, Sequential: r.Sequential,
 		Bootstrap: r.Bootstrap, Retry: r.Retry, Until: map[string]docker.Stage{},
 		Container: docker.Container{Ports: r.Ports, NotData: r.NotData, User: r.User, WorkDir: r.WorkDir,
-			ShmSize:      int64(r.ShmSize),
+			ShmSize: int64(r.ShmSize), NotSites: a.system.NotSites,
 			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
 			Hostname: r.Hostname, Aliases: r.Aliases, StopSignal: r.StopSignal},
+	}
+	for _, pattern := range a.system.NotSites {
+		if err := (docker.Container{NotSites: []string{pattern}}).Validate(); err != nil {
+			return role, &Error{Text: pattern, Err: err}
+		}
 	}
 	for _, d := range r.After {
 		role.After = append(role.After, d.Role)

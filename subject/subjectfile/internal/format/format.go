@@ -119,6 +119,14 @@ type System struct {
 	// The size in bytes of the largest value that the system accepts, as a number or a template. With
 	// --large-values, and in some runs of a test, a few writes are padded with spaces to approach it.
 	MaxValueSize string `yaml:"max-value-size" json:"-"`
+	// Whether values keep bytes that are not UTF-8. Some runs of a test then write such values.
+	BinaryValues bool `yaml:"binary-values" json:"-"`
+	// Whether a node refuses writes after a disk error until it is restarted. assay then restarts it when
+	// the disk is healed.
+	RestartAfterDiskError bool `yaml:"restart-after-disk-error" json:"-"`
+	// Files at whose operations no fault crashes a node, such as a lock file that must not be empty. Each
+	// is a pattern for the end of a path, such as server.pid or locks/*.
+	NotSites []string `yaml:"not-sites" json:"-"`
 	// How long after the last fault every node must serve again. The default is 1m.
 	RecoverWithin time.Duration `yaml:"recover-within"`
 	// Whether a faulty leader is replaced. The default is true, unless the driver knows otherwise.

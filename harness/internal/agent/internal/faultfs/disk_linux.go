@@ -61,7 +61,8 @@ type Disk struct {
 	unmounting bool
 
 	sites       sites.Table // of this node alone
-	frozenUntil time.Time   // the end of the lease of a triggered trap
+	notSites    sites.Exclusions
+	frozenUntil time.Time // the end of the lease of a triggered trap
 }
 
 // A refusal is the latest error that a fault has given to the node's process.

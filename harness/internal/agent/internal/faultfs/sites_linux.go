@@ -10,6 +10,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/sites"
 )
 
 // unlinked is part of the random path that the library invents for a file without a name.
@@ -29,6 +30,13 @@ func (d *Disk) Sites(node int, now int64) []harness.Site {
 	return all
 }
 
+// ExcludeSites sets the files that have no sites.
+func (d *Disk) ExcludeSites(files sites.Exclusions) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.notSites = files
+}
+
 // pass counts a site, and blocks like [Disk.awaitThaw]. After an operation the result must be ignored, so that the
 // kernel's caches still learn of the change.
 func (d *Disk) pass(ctx context.Context, point harness.SitePoint, path string) syscall.Errno {
@@ -37,7 +45,7 @@ func (d *Disk) pass(ctx context.Context, point harness.SitePoint, path string) s
 		return fs.OK
 	}
 
-	if !d.frozen() && !strings.Contains(path, unlinked) {
+	if !d.frozen() && !strings.Contains(path, unlinked) && !d.notSites.Cover(path) {
 		site := d.sites.Find(point, path, 1)
 		site.Pass(0, sinceOrigin())
 		d.tryTrap(site)

@@ -32,6 +32,7 @@ actions:
     do:
       - {http: POST /admin/switchover, wait: true} # It fails while no backup is ready.
 max-value-size: 131072
+binary-values: true
 # Leases need a steady monotonic clock, and durable data must stay intact.
 not-applicable: [clock:timer-jump, clock:timer-drift, disk:bitflip, disk:zero, disk:lying, disk:truncate, disk:rollback]
 promises: [linearizable, no-lost-write, recovers, no-crash]
