@@ -138,8 +138,10 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 	if c.void = ev.excuseJob(c, e.ExitCode); c.void {
 		return
 	}
-	ev.diskFaults.blameDisk(ctx, c, e.ExitCode)
-	ev.limits.blameLimit(c, e.ExitCode)
+
+	status := intendedStatus(e.ExitCode, log)
+	ev.diskFaults.blameDisk(ctx, c, status)
+	ev.limits.blameLimit(c, status)
 }
 
 // endOfLog returns a log's fatal message and the text around it. Without such a message, text is the end
