@@ -27,6 +27,9 @@ roles:
 workload: cas-register
 promises: [linearizable, no-lost-write, recovers]
 recover-within: 10s
+# After a failed sync, Redis 7.0 appends to the same log, whose unwritten part no later sync saves. A power loss then
+# leaves a gap in that log, and the server refuses to start. Remove this line to see that.
+not-applicable: [disk:eio]
 
 # Each setting overrides the keys above. The last is the default.
 settings:

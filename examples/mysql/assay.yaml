@@ -40,21 +40,30 @@ log-never: 'InnoDB: Assertion failure'
 log-expect: 'Starting crash recovery'
 
 # Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
+# InnoDB releases a transaction's locks before its log is durable, so other clients can read a commit that a crash then
+# undoes. No isolation level is therefore promised under the faults that end the server, although runs still check it.
 settings:
   read-committed:
     driver: {mysql: {isolation: read-committed}}
-    promises: [read-committed, no-lost-write, recovers]
+    claimed: read-committed
+    promises: [{claim: read-committed, except: [disk, kill, power]}, no-lost-write, recovers]
   repeatable-read:
     # InnoDB's default level allows lost updates, so it is not snapshot isolation.
     driver: {mysql: {isolation: repeatable-read}}
-    promises: [read-committed, no-lost-write, recovers]
+    claimed: read-committed
+    promises: [{claim: read-committed, except: [disk, kill, power]}, no-lost-write, recovers]
   lazy-flush:
     vars: {flush: "0"}
     # Also how long a run waits for lost writes to reappear.
     recover-within: 10s
     promises:
-      - {claim: strict-serializable, except: [power, kill]}
-      - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}
+      - {claim: strict-serializable, except: [disk, kill, power]}
+      - {claim: no-lost-write, except: [disk, kill, power], because: a commit is acknowledged before it is written}
       - recovers
   serializable:
-    promises: [strict-serializable, linearizable, no-lost-write, recovers]
+    claimed: [strict-serializable, linearizable]
+    promises:
+      - {claim: strict-serializable, except: [disk, kill, power]}
+      - {claim: linearizable, except: [disk, kill, power]}
+      - no-lost-write
+      - recovers

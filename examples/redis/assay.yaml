@@ -74,6 +74,10 @@ actions:
 log-never: 'REDIS BUG REPORT START'
 log-expect: ['\+switch-master', 'Partial resynchronization request .* accepted']
 
+# After a failed sync, Redis 7.0 appends to the same log, whose unwritten part no later sync saves. A power loss then
+# leaves a gap in that log, and the server refuses to start. Remove this line to see that.
+not-applicable: [disk:eio]
+
 promises: [recovers, converges]
 # Checked although Redis does not promise it across a failover.
 says: with appendfsync always, an acknowledged write is safe
