@@ -176,6 +176,11 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	}
 	r.abortIfUnrecovered(ctx)
 	if err == nil && r.stopping.aborted == nil {
+		// Idle connections may occupy all workers of a server, which then cannot answer the final reads. The clients of
+		// a semaphore stay, because closing one may release the permits that those reads count.
+		if t.Workload.Permits == 0 {
+			r.clients.close(ctx)
+		}
 		err = r.settler.settle(ctx, r.quiet.settlingSince(stopped))
 	}
 	stopMeasuring()

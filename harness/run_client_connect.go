@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/keepalive"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -23,6 +24,10 @@ type connector struct {
 func (cn *connector) open(ctx context.Context, s *slot) error {
 	var c Client
 	cn.steps.Add(1)
+	if short := cn.test.ShortConnections; short != nil && short() {
+		ctx = keepalive.Disable(ctx)
+	}
+
 	conn := connection{epoch: cn.epochs[s.node].Load()}
 	err := guard("System.Open", func() (err error) {
 		c, err = cn.test.System.Open(ctx, cn.world, s.node)

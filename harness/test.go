@@ -62,6 +62,10 @@ type Test struct {
 	// KeepClients disables reopening a client after [Definite] errors. It is needed to replay runs
 	// saved by earlier versions.
 	KeepClients bool
+	// ShortConnections, if not nil, is called whenever a client is opened, and so after Options.Preflight. If it
+	// returns true, the drivers http and redis close their connection after each request. A server with a bounded
+	// pool of workers can then serve more clients than it has workers.
+	ShortConnections func() bool
 	// ShortWaits lets the load end during an outage, and ends a step's wait for a number of writes after 5 s. It is
 	// needed to replay runs saved by earlier versions.
 	ShortWaits bool

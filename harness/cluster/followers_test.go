@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
@@ -34,6 +35,23 @@ func TestClientsOfFollowersMustBeServed(t *testing.T) {
 		require.Equal(t, want, out.Verdict, out.Story())
 		require.Equal(t, want, out.Result(checkers.Recovers).Verdict, out.Story())
 	}
+}
+
+func TestMoreClientsThanWorkers(t *testing.T) {
+	spec := followers(t, "pool")
+	spec.Clients = 24
+	spec.Nemesis = "kill:n1@1s-2s"
+
+	out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, checkers.Held, out.Verdict, out.Story())
+
+	// A stored run has no client check, so it depends on the limit in its record.
+	stored, err := experiment.FromRecord(out.Record(), []*subject.Subject{spec.Subject})
+	require.NoError(t, err)
+	again, err := experiment.Execute(t.Context(), stored, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, out.Run.History.Ops, again.Run.History.Ops)
 }
 
 func TestANodeThatNeverServedIsAProblemOfTheSetup(t *testing.T) {

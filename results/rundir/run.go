@@ -151,6 +151,9 @@ type Plan struct {
 	// FullWaits is set in test.json, except by earlier versions; see harness.Test.ShortWaits. A specification need
 	// not set it.
 	FullWaits bool `json:"full_waits,omitempty"`
+	// ConnectionLimit is how many open connections a node served in the client check; 0: it found no limit. A run
+	// whose clients would approach it closes each connection after one request. A specification need not set it.
+	ConnectionLimit int `json:"connection_limit,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/harness/internal/httponce"
+	"github.com/assay-chaos/assay/harness/internal/keepalive"
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/internal/domain/leaderrule"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
@@ -41,11 +42,19 @@ func (d Driver) at(c driver.Cluster, node int) (httpkv.API, error) {
 }
 
 // Open implements [driver.Driver].
-func (d Driver) Open(_ context.Context, c driver.Cluster, node int) (harness.Client, error) {
+func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.Client, error) {
 	a, err := d.at(c, node)
 	if err != nil {
 		return nil, err
 	}
+	if keepalive.Disabled(ctx) && d.Protocol == nil {
+		a.Transport = func(string) http.RoundTripper {
+			standard := httponce.NewTransport()
+			standard.DisableKeepAlives = true
+			return c[node].Network.HTTP(standard)
+		}
+	}
+
 	opened, err := a.Open(c[node].Addr)
 	if err != nil {
 		return nil, kvdriver.Permanent(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/keepalive"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -19,7 +20,7 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 	if err := d.checkCluster(c); err != nil {
 		return nil, err
 	}
-	cl := &client{driver: d, cluster: c, node: node}
+	cl := &client{driver: d, cluster: c, node: node, shortLived: keepalive.Disabled(ctx)}
 	if d.Topology == clustered { // it connects on demand, because one shard may be down while others serve
 		cl.router = &router{driver: d, cluster: c, own: node, informant: node, conns: map[route]*conn{}}
 		return cl, nil
@@ -39,6 +40,7 @@ type client struct {
 	primary, own *conn
 	router       *router // replaces primary and own in a Redis Cluster
 	last         *conn   // used by the current operation
+	shortLived   bool    // primary and own are closed after each use
 }
 
 func (c *client) Close() error {
@@ -73,7 +75,9 @@ func (c *client) use(ctx context.Context, key string, primary bool, f func(*conn
 	}
 
 	// A context that ended just after the reply has closed the socket too.
-	if err = f(*cn); err != nil && !errors.Is(err, errConflict) || ctx.Err() != nil {
+	err = f(*cn)
+	unusable := (err != nil && !errors.Is(err, errConflict)) || ctx.Err() != nil
+	if unusable || c.shortLived {
 		(*cn).close()
 		*cn = nil
 	}

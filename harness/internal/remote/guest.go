@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/keepalive"
 	"github.com/assay-chaos/assay/harness/internal/stack"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -170,6 +171,10 @@ func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *a
 		defer cancel()
 	}
 	ctx = harness.WithOpOptions(harness.WithDataType(ctx, j.Type), j.Options)
+	if j.NoKeepAlive {
+		ctx = keepalive.Disable(ctx)
+	}
+
 	var a answer
 	if j.Raw {
 		a.Raw = new(replylog.Entry)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/keepalive"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
@@ -63,6 +64,7 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 		defer cancel()
 	}
 	m.Raw = entry != nil
+	m.NoKeepAlive = keepalive.Disabled(ctx)
 	text, err := json.Marshal(m)
 	if err != nil {
 		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: %w", m.Do, err))

@@ -115,6 +115,8 @@ type request struct {
 
 	// Raw asks for answer.Raw.
 	Raw bool `json:"raw,omitempty"`
+	// NoKeepAlive is the result of keepalive.Disabled for the request's context.
+	NoKeepAlive bool `json:"no_keep_alive,omitempty"`
 }
 
 // answer is the result of a request.

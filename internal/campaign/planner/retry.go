@@ -124,7 +124,8 @@ func (p *Plan) adapt(run *Run, r *Result) {
 		return
 	}
 
-	// A server with a bounded pool of workers never serves the connections beyond that bound.
+	// A server with a bounded pool of workers never serves the connections beyond that bound. Only some drivers
+	// avoid that; see harness.Test.ShortConnections.
 	starved := r.Status() == tally.Unknown && r.Outcome != nil &&
 		slices.Contains(r.Outcome.Result(checkers.Tested).Causes, verdict.IdleClients)
 	if fewer, ok := p.withFewerClients(*run); starved && ok {

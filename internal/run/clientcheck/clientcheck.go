@@ -42,6 +42,8 @@ type Check struct {
 
 	// Doubt is set by Run if no attempt could write a value and read it back.
 	Doubt error
+	// ConnectionLimit is set by Run if a node serves only that many open connections, and is otherwise 0.
+	ConnectionLimit int
 }
 
 // Run performs the check as a task of a world. It returns an [ErrClient], the error of ctx, or nil.
@@ -61,6 +63,7 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 			if err := a.checkOthers(ctx); err != nil {
 				return err
 			}
+			c.ConnectionLimit = a.connectionLimit(ctx)
 		}
 
 		pause := poll

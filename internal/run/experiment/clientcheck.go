@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -38,6 +39,8 @@ type clientResult struct {
 	mu      sync.Mutex
 	done    bool
 	mistake error
+
+	connectionLimit atomic.Int64 // see clientcheck.Check
 }
 
 // once calls check unless it has been completed before, and returns the client's mistake, if any. It ignores other
@@ -81,24 +84,56 @@ func (r *Run) clientPlan() (plan clientcheck.Plan, ok bool) {
 	return clientcheck.NativePlan(r.workload.Kinds, w.Type)
 }
 
+// clientResult returns the result of the check that the run shares, and its plan. It returns nil if there is no check.
+func (r *Run) clientResult() (*clientResult, clientcheck.Plan) {
+	s := &r.spec
+	if s.clientChecks == nil || r.world.StateMachines || r.lacksClients() {
+		return nil, clientcheck.Plan{}
+	}
+	plan, ok := r.clientPlan()
+	if !ok {
+		return nil, plan
+	}
+	return s.clientChecks.of(clientUse{s.Subject, s.World, s.Setting, s.Release, plan}), plan
+}
+
+// connectionLimit returns a function that yields the run's limit of connections: the stored one, or else the one that
+// the client check has found so far.
+func (r *Run) connectionLimit() func() int {
+	result, _ := r.clientResult()
+	return func() int {
+		if r.spec.ConnectionLimit > 0 || result == nil {
+			return r.spec.ConnectionLimit
+		}
+		return int(result.connectionLimit.Load())
+	}
+}
+
+// exceeds reports whether the run may need more connections to one node than a limit, of which 0 is none. Redirects
+// can lead all clients to that node, and the other nodes may use the same port.
+func (r *Run) exceeds(limit int) bool {
+	const observers = 4 // the checks of readiness, of the leader, of the replicas and of invariants
+	return limit > 0 && r.spec.Clients+r.spec.Nodes+observers > limit
+}
+
 // checkClient checks the client once per campaign. A real run does so on its own cluster, with the returned function.
 // Programs are checked at once in a separate world, because any request would change the history of a seed.
 func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (harness.Preflight, error) {
 	s := &r.spec
-	if s.clientChecks == nil || r.world.StateMachines || o.Calls != nil || r.lacksClients() {
+	result, plan := r.clientResult()
+	if result == nil || o.Calls != nil {
 		return nil, nil
 	}
-	plan, ok := r.clientPlan()
-	if !ok {
-		return nil, nil
-	}
-	result := s.clientChecks.of(clientUse{s.Subject, s.World, s.Setting, s.Release, plan})
 	check := &clientcheck.Check{Plan: plan, System: r.deployed.System, Keys: test.Workload.Keys, OpTimeout: s.OpTimeout}
 	check.MustServe = slices.Contains(r.claims, checkers.Recovers) && r.deployed.Expect(checkers.Recovers).Holds
 	check.ServeWithin = s.RecoverWithin + s.Duration()
 
 	once := func(ctx context.Context, run func() error) error {
-		err := result.once(ctx, run)
+		err := result.once(ctx, func() error {
+			err := run()
+			result.connectionLimit.Store(int64(check.ConnectionLimit))
+			return err
+		})
 		if err == nil && ctx.Err() == nil && check.Doubt != nil && o.Logf != nil {
 			o.Logf("%v", check.Doubt)
 		}

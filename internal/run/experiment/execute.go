@@ -201,6 +201,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if err != nil {
 		return nil, secrets.Error(err)
 	}
+	limit := r.connectionLimit()
+	record.ConnectionLimit = limit()
+	test.ShortConnections = func() bool { return r.exceeds(limit()) }
+
 	if o.InGoTest && r.world.Simulated && o.player == nil { // a script may wait for another test
 		release, err := workpool.TakeProcessor(ctx)
 		if err != nil {

@@ -19,6 +19,7 @@ settings:
   undeclared: {vars: {habit: refuse}}
   elsewhere: {vars: {habit: elsewhere}}
   loop: {vars: {habit: loop-after-restart}}
+  pool: {vars: {habit: pool}, membership: null}
   unlisted: {vars: {habit: outside}}
   outside:
     vars: {habit: outside}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"sync"
@@ -45,7 +46,25 @@ func main() {
 	http.HandleFunc("/ids", func(w http.ResponseWriter, _ *http.Request) {
 		json.NewEncoder(w).Encode(map[string]string{"id": *self, "leader": cmp.Or(knownLeader(), "nobody")})
 	})
-	log.Fatal(http.ListenAndServe(":8080", nil))
+
+	server := &http.Server{Addr: ":8080"}
+	if *habit == "pool" {
+		server.ConnState = limitWorkers(4)
+	}
+	log.Fatal(server.ListenAndServe())
+}
+
+// limitWorkers returns a hook that stops accepting connections while each worker has one.
+func limitWorkers(n int) func(net.Conn, http.ConnState) {
+	workers := make(chan bool, n)
+	return func(_ net.Conn, state http.ConnState) {
+		switch state {
+		case http.StateNew:
+			workers <- true
+		case http.StateClosed:
+			<-workers
+		}
+	}
 }
 
 func leads() bool { return *self == leader && time.Since(started) > time.Second }
