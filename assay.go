@@ -47,6 +47,7 @@ import "github.com/assay-chaos/assay/subject"
 //	Workloads  []string            // the workloads that its clients support, the default first; nil: register
 //	Deletes    bool                // its clients can delete keys
 //	ExplicitDeletes bool           // no driver has merely assumed that
+//	OptionalDeletes bool           // the store may lack the driver's request for that
 //	Variations []subject.Variation // optional changes to a setting
 //	Options    []subject.Option    // parameters that a run can set, and a hunt varies
 //	Releases   string              // what --release accepts; "": there is only one release

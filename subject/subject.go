@@ -44,6 +44,9 @@ type Subject struct {
 	Deletes bool
 	// ExplicitDeletes means that no driver has merely assumed that. A delete without effect is then a violation.
 	ExplicitDeletes bool
+	// OptionalDeletes means that the store may lack the request that deletes a key, because only a driver's default
+	// names it. No answer to that request is then a violation, except a crash, until a delete has succeeded.
+	OptionalDeletes bool
 	// Variations are optional changes to the settings that have a Deploy function.
 	Variations []Variation
 	// Options are the parameters that a run can set. The System must be [Configurable].

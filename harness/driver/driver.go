@@ -45,6 +45,8 @@ type Info struct {
 	CAS, Deletes bool
 	// AssumesDeletes means that the driver has guessed the request that deletes a key.
 	AssumesDeletes bool
+	// OptionalDeletes means that the options do not declare that request, so the store may lack it.
+	OptionalDeletes bool
 	// WholeContexts means that a delete of siblings sends the whole context of its client's last read.
 	WholeContexts bool
 	// Inspects reports whether Inspect can read a node's own state.

@@ -102,6 +102,7 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 	}
 	s := &subject.Subject{
 		Name: name, Workloads: withoutWatch(info.Workloads), Deletes: info.Deletes, Secrets: info.Secrets,
+		OptionalDeletes: info.OptionalDeletes,
 		Settings: []subject.Setting{{
 			Name: "adopted", System: sys, Nodes: len(ids), Promises: promises,
 			CAS: info.CAS, Native: withoutWatch(info.Native), NoFailover: info.NoFailover,

@@ -107,6 +107,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 		used, assembled = append(used, r.Used...), append(assembled, r)
 		s.Settings, s.Deletes = append(s.Settings, r.Setting), s.Deletes && r.Driver.Deletes
 		s.ExplicitDeletes = s.ExplicitDeletes && !r.Driver.AssumesDeletes
+		s.OptionalDeletes = s.OptionalDeletes || r.Driver.OptionalDeletes
 		s.Workloads = xslices.AppendNew(s.Workloads, r.Driver.Workloads...)
 	}
 	if err := refusal.OfNewRuns(l.doc.CheckVars(used)); refusal.Applies(err, l.folder.isCopy()) {

@@ -174,7 +174,7 @@ func (d Driver) Describe() (driver.Info, error) {
 	info := driver.Info{
 		Name: d.name(), Simulated: true, Workloads: kvdriver.Workloads(d.CAS != "", false),
 		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Inspects: d.Local != "", Leads: d.FindLeader.Request != "",
-		AssumesDeletes: d.Delete == "",
+		AssumesDeletes: d.Delete == "", OptionalDeletes: d.Delete == "",
 	}
 	if api.Siblings != "" {
 		info.Workloads = []string{"siblings"}

@@ -107,6 +107,7 @@ func (d Driver) Describe() (driver.Info, error) {
 		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
 		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
+	info.OptionalDeletes = d.Commands != allCommands
 	info.NoFailover = d.topology() == replicas
 	info.ClientsFailOver = d.topology() != standalone
 	if full {

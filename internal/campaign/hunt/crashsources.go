@@ -57,11 +57,14 @@ func (h *hunter) crashSources(block int) (all []crashpoints.Source) {
 }
 
 // A crashSpace is a workload of the sources.
-type crashSpace struct{ *planner.Space }
+type crashSpace struct {
+	*planner.Space
+	lacksDeletes bool
+}
 
 // crashSpaces begins with the workloads of registers, whose data can be checked on every state.
 func (h *hunter) crashSpaces() []crashSpace {
-	all := xslices.Map(h.plan.Spaces, func(w *planner.Space) crashSpace { return crashSpace{w} })
+	all := xslices.Map(h.plan.Spaces, func(w *planner.Space) crashSpace { return crashSpace{w, h.plan.LacksDeletes()} })
 	return xslices.MatchingFirst(all, func(w crashSpace) bool { return w.Workload().Tunable })
 }
 
@@ -103,7 +106,7 @@ func (w crashSpace) setCrashLoad(rng *rand.Rand, s *experiment.Spec, smallLimits
 		with = w.DrawOptions(rng)
 	}
 	w.adjust(s, catalogue.OptionsFlag, func(s *experiment.Spec) { s.With = cmp.Or(s.With, with) })
-	if !smallLimits && s.Subject.Deletes && rng.IntN(3) == 0 {
+	if !smallLimits && s.Subject.Deletes && rng.IntN(3) == 0 && !w.lacksDeletes {
 		w.adjust(s, "deletes", func(s *experiment.Spec) { s.Deletes = 0.2 })
 	}
 }

@@ -2,14 +2,15 @@ package planner
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
 )
 
 const deleteShare = 0.2
@@ -49,6 +50,7 @@ func (p *prober) probeDeletes(s experiment.Spec) {
 
 func (p *prober) learnDeletes(r *Result) {
 	p.can.Deletes = p.has("deletes", r)
+	p.can.deletesRefused = r.unsupported != ""
 	if !p.can.Deletes || len(r.Findings) > 0 {
 		return
 	}
@@ -60,52 +62,59 @@ func (p *prober) learnDeletes(r *Result) {
 	}
 }
 
+// LacksDeletes reports whether [Sequence.Prepare] has found that the store has no deletes.
+func (q *Sequence) LacksDeletes() bool {
+	s, prepared := q.studies.Load(basics)
+	return prepared && s.(*Study).can.deletesRefused
+}
+
 // whyNoDeletes returns "" unless the probe shows a store that has no deletes, as opposed to one whose deletes fail.
 func whyNoDeletes(r *Result) string {
 	const obstacle = "none removed a value in a run without faults (if they should, declare the driver's delete)"
+	of := r.Spec.Subject
+	declared := of.ExplicitDeletes && !of.OptionalDeletes
+	if declared {
+		return ""
+	}
+
 	if errors.Is(r.Err, clientcheck.ErrClient) {
 		return obstacle
 	}
 	if r.Err != nil || r.Verdict(checkers.NoCrash) == checkers.Broken {
 		return ""
 	}
-	if lacksDeletes(r.Outcome.Run, r.Spec.Subject.ExplicitDeletes) {
+	if lacksDeletes(r.Outcome.Run, of) {
 		return obstacle
 	}
 	return ""
 }
 
-// A history has only the text of an error, which comes from the server or from any client library.
-var (
-	unknownRequest = regexp.MustCompile(
-		`(?i): (405|501)\b|(not |un)(implemented|supported)|(unknown|unrecognized|invalid) (command|method)`)
-	unavailable = regexp.MustCompile(`\bEOF\b|connection reset|: 50[34]\b|found no leader`)
-)
+// lacksDeletes reports whether a store has treated deletes like a request that it does not know. Such a store may
+// answer in any way, so only the outcomes and the effects count, and never the errors.
+func lacksDeletes(run *harness.Result, of *subject.Subject) bool {
+	switch {
+	case of.ExplicitDeletes: // The request has a standard meaning, so an acknowledgement is binding.
+		return !slices.ContainsFunc(run.History.Ops, isDeletion)
+	case of.OptionalDeletes:
+		return !deletesWork(run.History)
+	}
 
-// lacksDeletes reports whether a healthy store has responded like one that does not know the request. If the subject
-// declares deletes, only an explicit refusal counts as that.
-func lacksDeletes(run *harness.Result, declared bool) bool {
-	h := run.History
-	deletes := slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return op.F != history.Delete })
+	// The author has stated that the clients can delete, but not that the store complies.
+	return !deletesWork(run.History) && !hangs(run)
+}
+
+// hangs reports whether at least half of the deletes timed out, or the last operation of every client did.
+func hangs(run *harness.Result) bool {
+	ops := run.History.Ops
+	answered := func(op history.Op) bool { return op.Served() || op.Return-op.Call < int64(run.Account.OpTimeout) }
+
+	deletes := xslices.Filter(ops, func(op history.Op) bool { return op.F == history.Delete })
 	if len(deletes) == 0 {
-		return true
+		return false
 	}
 
-	if declared {
-		refused := func(op history.Op) bool { return unknownRequest.MatchString(h.Error(&op)) }
-		return !slices.ContainsFunc(deletes, isDeletion) && slices.ContainsFunc(deletes, refused)
-	}
-
-	// A server without the route may send nearly any reply, but it sends one, and goes on serving. A follower may
-	// refuse a few requests before it knows the leader.
-	answered := func(op history.Op) bool {
-		timedOut := op.Return-op.Call >= int64(run.Account.OpTimeout)
-		return op.Served() || !(timedOut || unavailable.MatchString(h.Error(&op)))
-	}
-	last := h.Ops[max(0, len(h.Ops)-run.Account.Clients):]
-	unanswered := slices.DeleteFunc(slices.Clone(deletes), answered)
-	responds := 2*len(unanswered) < len(deletes) && slices.ContainsFunc(last, answered)
-	return responds && !deletesWork(h)
+	last := ops[max(0, len(ops)-run.Account.Clients):]
+	return 2*len(xslices.Filter(deletes, answered)) <= len(deletes) || !slices.ContainsFunc(last, answered)
 }
 
 func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcome == history.OK }

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -28,30 +30,44 @@ func TestProbesCheckThePromises(t *testing.T) {
 	}
 }
 
-func TestFailingDeletesAreNotMissingDeletes(t *testing.T) {
+func TestOnlyTheDeclarationExcusesFailingDeletes(t *testing.T) {
 	const timeout = 100
-	for _, c := range []struct {
-		reply                 string
-		took, nextReadTook    int64
-		ifAssumed, ifDeclared bool // whether the store lacks deletes
+	var (
+		declared = &subject.Subject{ExplicitDeletes: true}
+		standard = &subject.Subject{ExplicitDeletes: true, OptionalDeletes: true}
+		guessed  = &subject.Subject{OptionalDeletes: true}
+		inGo     = &subject.Subject{}
+	)
+	value := history.Op{F: history.Read, Outcome: history.OK, Out: 1}
+	absent := history.Op{F: history.Read, Outcome: history.OK, Out: history.Nil}
+	stuck := history.Op{F: history.Read, Outcome: history.Fail, Return: timeout}
+	done := history.Op{F: history.Delete, Outcome: history.OK}
+	refused := history.Op{F: history.Delete, Outcome: history.Fail}
+	cutOff := history.Op{F: history.Delete, Outcome: history.Info}
+	unanswered := history.Op{F: history.Delete, Outcome: history.Info, Return: timeout}
+
+	for name, c := range map[string]struct {
+		ops     []history.Op
+		excused []*subject.Subject
 	}{
-		{reply: "DELETE /k: 405 Method Not Allowed: ", ifAssumed: true, ifDeclared: true},
-		{reply: "ERR unknown command 'DEL'", ifAssumed: true, ifDeclared: true},
-		{reply: "DELETE /k: 500 Internal Server Error: ", ifAssumed: true},
-		{reply: "DELETE /k: 500 Internal Server Error: ", nextReadTook: timeout},
-		{reply: "DELETE /k: EOF"},
-		{reply: "DELETE /k: 503 Service Unavailable: not the leader"},
-		{reply: "context deadline exceeded", took: timeout},
+		"refused":           {[]history.Op{value, refused, value}, []*subject.Subject{standard, guessed, inGo}},
+		"closed connection": {[]history.Op{value, cutOff, value}, []*subject.Subject{standard, guessed, inGo}},
+		"no answer":         {[]history.Op{value, unanswered, value}, []*subject.Subject{standard, guessed}},
+		"stuck afterwards":  {[]history.Op{value, cutOff, stuck}, []*subject.Subject{standard, guessed}},
+		"ignored":           {[]history.Op{value, done, value}, []*subject.Subject{guessed, inGo}},
+		"working":           {[]history.Op{value, done, absent, absent}, nil},
+		"working at first":  {[]history.Op{value, done, absent, absent, unanswered, unanswered, stuck}, nil},
 	} {
-		run := &harness.Result{
-			Account: &harness.Account{Clients: 1, OpTimeout: timeout},
-			History: &history.History{Errors: []string{"", c.reply}, Ops: []history.Op{
-				{F: history.Delete, Outcome: history.Info, Return: c.took, Err: 1},
-				{F: history.Read, Outcome: history.Fail, Call: 200, Return: 200 + c.nextReadTook},
-			}},
+		for _, of := range []*subject.Subject{declared, standard, guessed, inGo} {
+			r := &Result{Spec: experiment.Spec{Subject: of}, Outcome: new(trial.Outcome)}
+			r.Outcome.Run = &harness.Result{
+				Account: &harness.Account{Clients: 1, OpTimeout: timeout},
+				History: &history.History{Ops: c.ops},
+			}
+
+			require.Equal(t, slices.Contains(c.excused, of), whyNoDeletes(r) != "",
+				"%s: explicit %t, optional %t", name, of.ExplicitDeletes, of.OptionalDeletes)
 		}
-		require.Equal(t, c.ifAssumed, lacksDeletes(run, false), "%+v", c)
-		require.Equal(t, c.ifDeclared, lacksDeletes(run, true), "%+v", c)
 	}
 }
 

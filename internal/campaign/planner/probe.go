@@ -24,6 +24,8 @@ type Abilities struct {
 	failover    time.Duration // how long writes stall when the leader is isolated; 0 if that is unknown
 	fileClasses []string      // a pattern for each class of files that the nodes write
 
+	deletesRefused bool // a probe has shown that the store lacks deletes
+
 	values []string // the forms that the store returns intact
 
 	refuted    []checkers.Claim // unpromised claims that need no further counterexample

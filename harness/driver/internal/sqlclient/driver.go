@@ -65,6 +65,8 @@ func (d *Driver) Describe() (driver.Info, error) {
 		Name: name, Port: d.dialect.Port,
 		Workloads: slices.Clone(supported), Native: slices.Clone(native),
 		CAS: true, Deletes: true, Inspects: true, Leads: o.Writes == primary, ClientsFailOver: o.Writes == primary,
+		OptionalDeletes: o.SQL.Delete == "",
+
 		Names:   []string{o.User, o.Database},
 		Secrets: slices.DeleteFunc([]string{o.Password, o.Params["sslpassword"]}, func(s string) bool { return s == "" }),
 	}, nil
