@@ -149,7 +149,8 @@ func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
 		}
 	}
 	ctx = WithOpOptions(WithDataType(ctx, cs.test.Workload.Type), s.options)
-	at, err := cs.conns.followLeader(ctx, s, s.writes(), func() error { return cs.attempt(ctx, s, op) })
+	attempt := func(ctx context.Context) error { return cs.attempt(ctx, s, op) }
+	at, err := cs.conns.followLeader(ctx, s, s.writes(), attempt)
 	if at != s.node {
 		op.ServedBy(at)
 	}

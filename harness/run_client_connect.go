@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/keepalive"
+	"github.com/assay-chaos/assay/harness/internal/redirect"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -111,7 +112,7 @@ func (cn *connector) afterHistory(ctx context.Context, s *slot, writes bool, cal
 	ctx, cancel := cn.world.Timeout(ctx, cn.test.OpTimeout)
 	defer cancel()
 	cn.steps.Add(1)
-	_, err := cn.followLeader(ctx, s, writes, func() error {
+	_, err := cn.followLeader(ctx, s, writes, func(ctx context.Context) error {
 		return guard("Client.Invoke", func() error { return call(WithDataType(ctx, cn.test.Workload.Type)) })
 	})
 	return err
@@ -262,10 +263,13 @@ func (r *leaderRoutes) reviewDetour(s *slot, at int, served, definite bool) {
 
 // followLeader calls attempt with s.client, and then with the clients of other nodes as long as [NotLeader] permits.
 // It returns the last of those nodes.
-func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, attempt func() error) (int, error) {
+func (cn *connector) followLeader(
+	ctx context.Context, s *slot, writes bool, attempt func(context.Context) error,
+) (int, error) {
 	at := cn.routes.first(s.node, writes)
+	var target *redirect.Target
 	for redirects := 0; ; redirects++ {
-		err := cn.attemptAt(ctx, s, at, attempt)
+		err := cn.attemptAt(redirect.With(ctx, target), s, at, attempt)
 		if _, refused := IsNotLeader(err); refused && at == s.node && !cn.mayKnowLeader(ctx, at) {
 			return at, fmt.Errorf("%w (and the node knows of no leader)", err)
 		}
@@ -278,6 +282,7 @@ func (cn *connector) followLeader(ctx context.Context, s *slot, writes bool, att
 			return at, fmt.Errorf("found no leader after %d redirects: %w", redirects, err)
 		}
 		at = next
+		target = redirect.TargetOf(err)
 	}
 }
 
@@ -297,9 +302,9 @@ func (cn *connector) mayKnowLeader(ctx context.Context, node int) bool {
 }
 
 // attemptAt calls attempt while s.client is the slot's client for a node.
-func (cn *connector) attemptAt(ctx context.Context, s *slot, node int, attempt func() error) error {
+func (cn *connector) attemptAt(ctx context.Context, s *slot, node int, attempt func(context.Context) error) error {
 	if node == s.node {
-		return attempt()
+		return attempt(ctx)
 	}
 
 	i := slices.IndexFunc(s.others, func(other *slot) bool { return other.node == node })
@@ -317,5 +322,5 @@ func (cn *connector) attemptAt(ctx context.Context, s *slot, node int, attempt f
 
 	defer func(own Client) { s.client = own }(s.client)
 	s.client = other.client
-	return attempt()
+	return attempt(ctx)
 }

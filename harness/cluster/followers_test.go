@@ -26,6 +26,7 @@ func TestClientsOfFollowersMustBeServed(t *testing.T) {
 	for setting, want := range map[string]checkers.Verdict{
 		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken, "never-rejoin": checkers.Broken,
 		"identifiers": checkers.Held, "stale-redirect": checkers.Broken,
+		"no-scheme": checkers.Held, "other-path": checkers.Held, "wrong-path": checkers.Broken,
 	} {
 		spec := followers(t, setting)
 		spec.Nemesis = "kill:n1@1s-2s"

@@ -79,12 +79,7 @@ func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
 func (a API) Do(ctx context.Context, addr string, r Request, field string) (string, error) {
 	c := newClient(a, addr)
 	defer c.Close()
-	q, err := r.build(ctx, c, nil)
-	if err != nil {
-		return "", harness.Definite(err)
-	}
-	httponce.NoRepeat(q)
-	response, err := c.do(q, "")
+	response, err := c.send(ctx, message{Request: r, changes: true})
 	if err == nil && (response.declared || response.code/100 != 2) {
 		err = response.err()
 	}
@@ -264,12 +259,9 @@ func (c *client) Close() error {
 
 // change sends a request that may change something, at most once.
 func (c *client) change(ctx context.Context, name string, q Request, o operands) (*answer, error) {
-	r, err := q.fill(ctx, c, c.api.Headers[name], o)
-	if err != nil {
-		return nil, harness.Definite(err)
-	}
-	httponce.NoRepeat(r)
-	return c.do(r, o.key)
+	m := q.fill(c, c.api.Headers[name], o)
+	m.changes = true
+	return c.follow(ctx, m)
 }
 
 // do sends a request and reads the whole answer. An error is definite if nothing was sent.
@@ -379,11 +371,7 @@ func withKey(place, key string) string { return strings.ReplaceAll(place, "{key}
 // Fetch implements [versioned.Store]. A mistake in the API ends the run with a [replylog.ErrClient] if it would
 // fail only some reads, because the checkers would pass the remaining ones.
 func (c *client) Fetch(ctx context.Context, key string) (read versioned.Read, _ error) {
-	r, err := c.api.Read.fill(ctx, c, c.api.Headers["read"], operands{key: key})
-	if err != nil {
-		return read, err
-	}
-	a, err := c.do(r, key)
+	a, err := c.follow(ctx, c.api.Read.fill(c, c.api.Headers["read"], operands{key: key}))
 	if err != nil {
 		return read, err
 	}

@@ -19,8 +19,16 @@ import (
 // operands are the values of a request's placeholders.
 type operands struct{ key, old, value, token string }
 
-// fill builds the request with its placeholders replaced; see Request.
-func (r Request) fill(ctx context.Context, c *client, own http.Header, o operands) (*http.Request, error) {
+// A message is a request without placeholders.
+type message struct {
+	Request
+	header  http.Header // in addition to API.Header
+	key     string
+	changes bool // it must take effect at most once
+}
+
+// fill returns the request with its placeholders replaced; see Request.
+func (r Request) fill(c *client, own http.Header, o operands) message {
 	o.token = cmp.Or(o.token, c.api.InitialContext)
 	path, query, asks := strings.Cut(r.Path, "?")
 	target := o.replace(path, url.PathEscape)
@@ -50,7 +58,7 @@ func (r Request) fill(ctx context.Context, c *client, own http.Header, o operand
 		`"{old}"`, quoted, "{old}", expected,
 		`"{context}"`, quote(o.token), "{context}", cmp.Or(o.token, "null"),
 	)
-	return Request{r.Method, target, body}.build(ctx, c, header)
+	return message{Request: Request{r.Method, target, body}, header: header, key: o.key}
 }
 
 // build creates the HTTP request without replacing placeholders.

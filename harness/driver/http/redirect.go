@@ -1,25 +1,18 @@
 package http
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/internal/location"
+	"github.com/assay-chaos/assay/harness/internal/redirect"
 )
-
-// redirects are the statuses that send a request elsewhere. 303 sends only for the result of one.
-var redirects = []int{
-	http.StatusMovedPermanently, http.StatusFound, http.StatusTemporaryRedirect, http.StatusPermanentRedirect,
-}
 
 // leaderAnswers recognizes the answers with which a node refers to the leader.
 type leaderAnswers struct {
@@ -28,17 +21,18 @@ type leaderAnswers struct {
 	declared *regexp.Regexp // may be nil
 }
 
-// screen implements httpkv.API.Screen. A location only selects a node, so no request ever leaves the cluster.
+// screen implements httpkv.API.Screen. The host of a location only selects a node, so no request ever leaves the
+// cluster.
 func (l leaderAnswers) screen(r *http.Response, body []byte, failure error) error {
-	location, _ := r.Location()
-	redirected := failure != nil && location != nil && slices.Contains(redirects, r.StatusCode) &&
-		!strings.HasPrefix(r.Header.Get("Location"), "/")
-	if redirected {
-		if leader := l.nodeAt(location); leader >= 0 {
-			return harness.NotLeader(fmt.Errorf("%w (redirected to n%d)", failure, leader), leader)
+	to, redirected := location.Of(r)
+	redirected = redirected && failure != nil
+	if redirected && !to.Relative {
+		if node := l.nodeAt(to); node >= 0 {
+			return l.redirected(r.Request, node, to.URI, failure)
 		}
 	}
 
+	// A redirect that names no node may be the declared refusal.
 	if l.declared != nil {
 		if answer := r.Status + ": " + strings.TrimSpace(string(body)); l.declared.MatchString(answer) {
 			if failure == nil {
@@ -48,25 +42,34 @@ func (l leaderAnswers) screen(r *http.Response, body []byte, failure error) erro
 		}
 	}
 
+	if redirected && to.Relative {
+		return l.redirected(r.Request, l.node, to.URI, failure)
+	}
 	if redirected {
-		return fmt.Errorf("%w (not redirected, because %q is no node's address for clients)", failure, location.Host)
+		return fmt.Errorf("%w (not redirected, because %q is no node's address for clients)", failure, to.Authority)
 	}
 	return nil
 }
 
-// nodeAt returns the node that serves clients at a location, or -1. No real client could follow a redirect to another
-// port, such as that of the replication protocol.
-func (l leaderAnswers) nodeAt(location *url.URL) int {
-	node := l.cluster.Find(location.Hostname())
-	if node < 0 || l.cluster[node].Port == 0 {
-		return node
+// redirected returns the error for a request that was sent on to a URI at a node.
+func (l leaderAnswers) redirected(request *http.Request, node int, uri string, failure error) error {
+	e := &redirect.Error{Target: redirect.Target{URI: uri}}
+	e.Local = node == l.node && uri != request.URL.RequestURI()
+	if e.Local { // Such a node may well lead.
+		e.Err = fmt.Errorf("%w (redirected to %s)", failure, uri)
+		return e
 	}
 
-	port := cmp.Or(location.Port(), defaultPorts[location.Scheme])
-	if port != strconv.Itoa(l.cluster[node].Port) {
+	e.Err = fmt.Errorf("%w (redirected to n%d)", failure, node)
+	return harness.NotLeader(e, node)
+}
+
+// nodeAt returns the node that serves clients at a location, or -1. No real client could follow a redirect to another
+// port, such as that of the replication protocol.
+func (l leaderAnswers) nodeAt(to location.Location) int {
+	node := to.Node(l.cluster.Find)
+	if node >= 0 && l.cluster[node].Port != 0 && l.cluster[node].Port != to.Port {
 		return -1
 	}
 	return node
 }
-
-var defaultPorts = map[string]string{"http": "80", "https": "443"}

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/keepalive"
+	"github.com/assay-chaos/assay/harness/internal/redirect"
 	"github.com/assay-chaos/assay/harness/internal/stack"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -171,6 +172,7 @@ func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *a
 		defer cancel()
 	}
 	ctx = harness.WithOpOptions(harness.WithDataType(ctx, j.Type), j.Options)
+	ctx = redirect.With(ctx, j.Redirect)
 	if j.NoKeepAlive {
 		ctx = keepalive.Disable(ctx)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/internal/keepalive"
+	"github.com/assay-chaos/assay/harness/internal/redirect"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
@@ -65,6 +66,7 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 	}
 	m.Raw = entry != nil
 	m.NoKeepAlive = keepalive.Disabled(ctx)
+	m.Redirect = redirect.From(ctx)
 	text, err := json.Marshal(m)
 	if err != nil {
 		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: %w", m.Do, err))

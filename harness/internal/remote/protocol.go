@@ -20,6 +20,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/redirect"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
@@ -117,6 +118,8 @@ type request struct {
 	Raw bool `json:"raw,omitempty"`
 	// NoKeepAlive is the result of keepalive.Disabled for the request's context.
 	NoKeepAlive bool `json:"no_keep_alive,omitempty"`
+	// Redirect is the result of redirect.From for that context.
+	Redirect *redirect.Target `json:"redirect,omitempty"`
 }
 
 // answer is the result of a request.
@@ -168,6 +171,8 @@ type failure struct {
 	Saw      *history.Value `json:"saw,omitempty"`    // of a harness.Mismatch
 	Is       int            `json:"is,omitempty"`     // place in tested, from 1
 	Leader   *int           `json:"leader,omitempty"` // of a harness.NotLeader
+
+	Redirect *redirect.Target `json:"redirect,omitempty"`
 }
 
 // tested are the errors that the runner asks for with errors.Is.
@@ -180,7 +185,7 @@ func failureOf(err error) *failure {
 	if err == nil {
 		return nil
 	}
-	f := &failure{Text: err.Error(), Definite: harness.IsDefinite(err)}
+	f := &failure{Text: err.Error(), Definite: harness.IsDefinite(err), Redirect: redirect.TargetOf(err)}
 	if saw, ok := harness.Saw(err); ok {
 		f.Saw = &saw
 	}
@@ -207,6 +212,9 @@ func (f *failure) error() error {
 	err := told{text: f.Text}
 	if f.Is > 0 && f.Is <= len(tested) {
 		err.is = tested[f.Is-1]
+	}
+	if f.Redirect != nil {
+		err.is = &redirect.Error{Err: err, Target: *f.Redirect}
 	}
 	if f.Leader != nil {
 		err.is = harness.NotLeader(err, *f.Leader)

@@ -20,6 +20,9 @@ settings:
   elsewhere: {vars: {habit: elsewhere}}
   loop: {vars: {habit: loop-after-restart}}
   pool: {vars: {habit: pool}, membership: null}
+  no-scheme: {vars: {habit: no-scheme}}
+  other-path: {vars: {habit: other-path}}
+  wrong-path: {vars: {habit: wrong-path}}
   unlisted: {vars: {habit: outside}}
   outside:
     vars: {habit: outside}

@@ -41,6 +41,7 @@ func main() {
 	}
 
 	http.HandleFunc("/kv/{key}", serveKey)
+	http.HandleFunc("/forwarded/kv/{key}", serveKey)
 	http.HandleFunc("/members/{name...}", serveMembers)
 	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, knownLeader()) })
 	http.HandleFunc("/ids", func(w http.ResponseWriter, _ *http.Request) {
@@ -125,7 +126,8 @@ func serveKey(w http.ResponseWriter, r *http.Request) {
 }
 
 func refuse(w http.ResponseWriter, r *http.Request) {
-	address := leader + ":8080"
+	scheme, address := "http:", leader+":8080"
+	path := r.URL.Path
 	switch {
 	case *habit == "refuse", *habit == "outside", *habit == "never-rejoin":
 		http.Error(w, "not the leader", http.StatusServiceUnavailable)
@@ -136,6 +138,12 @@ func refuse(w http.ResponseWriter, r *http.Request) {
 		address = leader + ":7000"
 	case *habit == "loop-after-restart" && !*join:
 		address = *self + ":8080"
+	case *habit == "no-scheme":
+		scheme = ""
+	case *habit == "other-path" && *self != leader:
+		path = "/forwarded" + path
+	case *habit == "wrong-path":
+		path = "/"
 	}
-	http.Redirect(w, r, "http://"+address+r.URL.Path, http.StatusTemporaryRedirect)
+	http.Redirect(w, r, scheme+"//"+address+path, http.StatusTemporaryRedirect)
 }
