@@ -90,3 +90,15 @@ func TestStepsChangeTheMembers(t *testing.T) {
 		require.Contains(t, out.Run.History.Faults[0].Effect.Evidence, c.want)
 	}
 }
+
+func TestStepsFollowRedirects(t *testing.T) {
+	for _, setting := range []string{"redirect-queries", "redirect-requests"} {
+		spec := followers(t, setting)
+		leave := &nemesis.Members{What: "leave", Of: []int{0, 1, 2}, Remove: []int{2}}
+		spec.Schedule = []harness.Episode{{For: time.Second, Fault: leave}}
+
+		out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+		require.NoError(t, err, setting)
+		require.Equal(t, checkers.Held, out.Verdict, out.Story())
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/location"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/label"
 )
@@ -22,7 +23,8 @@ type Target struct {
 	Nodes driver.Cluster
 	Node  int
 
-	system *system
+	system    *system
+	following bool
 }
 
 // TargetOf returns a node of a system that [New] has returned, for example to read the facts of a
@@ -43,11 +45,21 @@ func (t Target) At(node int) Target {
 	return t
 }
 
+// Following returns a target whose methods Query and HTTP follow redirects to the nodes of the cluster. It does not
+// suit a request about the node itself, such as whether it leads.
+func (t Target) Following() Target {
+	t.following = true
+	return t
+}
+
 // Query sends a request to the node through the driver; see [driver.Querier].
 func (t Target) Query(ctx context.Context, request string) (string, error) {
 	d, ok := t.system.spec.Driver.(driver.Querier)
 	if !ok {
 		return "", fmt.Errorf("the driver %s cannot send queries", t.system.info.Name)
+	}
+	if t.following {
+		return t.followQuery(ctx, d, request)
 	}
 	return d.Query(ctx, t.Nodes, t.Node, request)
 }
@@ -86,8 +98,8 @@ func (t Target) Connect(ctx context.Context, port int) error {
 // maxResponse bounds the body that [Target.HTTP] reads.
 const maxResponse = 1 << 20
 
-// HTTP sends one request to a port of the node, and returns the body of the response. A status
-// other than 2xx is an error, and redirects are not followed.
+// HTTP sends a request to a port of the node, and returns the body of the response. A status
+// other than 2xx is an error. Redirects are followed only after [Target.Following].
 func (t Target) HTTP(ctx context.Context, port int, method, path, body string) (string, error) {
 	addr, err := t.Addr(port)
 	if err != nil {
@@ -96,24 +108,50 @@ func (t Target) HTTP(ctx context.Context, port int, method, path, body string) (
 	if !strings.HasPrefix(path, "/") {
 		return "", fmt.Errorf("the path %q does not begin with a slash", path)
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+addr+path, strings.NewReader(body))
+
+	for redirects := 0; ; redirects++ {
+		response, text, err := t.exchange(ctx, method, "http://"+addr+path, body)
+		if err != nil || response.StatusCode/100 == 2 {
+			return text, err
+		}
+
+		failure := fmt.Errorf("%s %s: %s: %s", method, path, response.Status, textfmt.Clip(text, 200))
+		to, redirected := location.Of(response)
+		if !redirected || !t.following || redirects == location.MostRedirects {
+			return text, failure
+		}
+
+		next, nextAddr, err := t.destination(to, addr)
+		if err != nil {
+			return text, fmt.Errorf("%w (not redirected, because %w)", failure, err)
+		}
+		if next.Node == t.Node && method != http.MethodGet && !keepsMethod(response.StatusCode) {
+			return text, failure // The node may have done the work, and now refers to its result.
+		}
+		t, addr = next, nextAddr
+		path = to.URI
+	}
+}
+
+// exchange sends one request to the node, and reads the body of the response.
+func (t Target) exchange(ctx context.Context, method, url, body string) (*http.Response, string, error) {
+	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	if body != "" {
 		request.Header.Set("Content-Type", "application/json")
 	}
+
 	transport := &http.Transport{DisableKeepAlives: true, DialContext: new(net.Dialer).DialContext}
 	response, err := t.Nodes[t.Node].Network.HTTP(transport).RoundTrip(request)
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	defer response.Body.Close()
+
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
-	if err == nil && response.StatusCode/100 != 2 {
-		err = fmt.Errorf("%s %s: %s: %s", method, path, response.Status, textfmt.Clip(string(text), 200))
-	}
-	return string(text), err
+	return response, string(text), err
 }
 
 const (

@@ -108,6 +108,9 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 		}
 	default:
 		_, err = d.Query(ctx, c, node, d.ReadyRequest)
+		if leader, follows := harness.IsNotLeader(err); follows && leader != node {
+			return nil
+		}
 	}
 	if status, ok := errors.AsType[*httpkv.StatusError](err); ok && (status.Code == http.StatusUnauthorized || status.Code == http.StatusMethodNotAllowed) {
 		return kvdriver.Permanent(fmt.Errorf("%w: check the driver's requests and headers", err))
@@ -140,7 +143,7 @@ func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request s
 	if err != nil {
 		return "", kvdriver.Permanent(d.named(err))
 	}
-	a.Screen = nil // A status page may describe a follower in the same words.
+	a.Screen = leaderAnswers{cluster: c, node: node}.screen // A status page may have the words of not-leader.
 	return a.Do(ctx, c[node].Addr, r, "")
 }
 

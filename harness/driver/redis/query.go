@@ -24,7 +24,7 @@ func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request s
 		q.args = append(q.args, word)
 	}
 	reply, err := d.ask(ctx, c, node, q)
-	return strings.TrimSpace(strings.ReplaceAll(format(reply), "\r\n", "\n")), err
+	return strings.TrimSpace(strings.ReplaceAll(format(reply), "\r\n", "\n")), d.markNotLeader(err, c, node)
 }
 
 // split returns the words of a command, of which the first is not empty.

@@ -23,6 +23,10 @@ settings:
   no-scheme: {vars: {habit: no-scheme}}
   other-path: {vars: {habit: other-path}}
   wrong-path: {vars: {habit: wrong-path}}
+  redirect-queries: {vars: {habit: redirect-members}}
+  redirect-requests:
+    vars: {habit: redirect-members}
+    membership: {list: {query: null, http: GET /members/}, leave: {http: 'DELETE /members/{{target}}', on: node1}}
   unlisted: {vars: {habit: outside}}
   outside:
     vars: {habit: outside}

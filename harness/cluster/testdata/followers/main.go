@@ -95,6 +95,8 @@ func ask(method, path string) ([]byte, error) {
 
 func serveMembers(w http.ResponseWriter, r *http.Request) {
 	switch {
+	case *self != leader && *habit == "redirect-members":
+		refuse(w, r)
 	case *self != leader && r.Method == http.MethodGet:
 		list, _ := ask(r.Method, r.URL.Path)
 		w.Write(list)

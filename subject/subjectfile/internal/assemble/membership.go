@@ -18,7 +18,7 @@ func (a *assembler) membership(given *format.Membership) (*cluster.Membership, e
 	if err != nil {
 		return nil, fmt.Errorf("membership.changing: %w", err)
 	}
-	list := &step{Step: given.List, a: a}
+	list := &step{Step: given.List, a: a, follows: true}
 	if err := list.validate(checking); err != nil {
 		return nil, fmt.Errorf("membership.list: %w", err)
 	}

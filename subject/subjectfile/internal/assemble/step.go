@@ -21,7 +21,8 @@ import (
 type purpose int
 
 const (
-	checking  purpose = iota // readiness and states
+	observing purpose = iota // states, which only the node itself can report
+	checking                 // readiness and members, which may be redirected
 	preparing                // setup, which may wait
 	acting                   // actions, which may also stop and start nodes
 )
@@ -39,7 +40,8 @@ var errUnexpected = errors.New("the output does not match")
 // step is a valid step.
 type step struct {
 	format.Step
-	a *assembler
+	a       *assembler
+	follows bool // it follows redirects
 }
 
 // steps returns a step that performs the given ones in order, or nil if there are none.
@@ -49,7 +51,7 @@ func (a *assembler) steps(given []format.Step, use purpose) (cluster.Step, error
 	}
 	all := make([]*step, len(given))
 	for i := range given {
-		all[i] = &step{Step: given[i], a: a}
+		all[i] = &step{Step: given[i], a: a, follows: use > observing && !given[i].PickHighest}
 		if err := all[i].validate(use); err != nil {
 			return nil, &Error{Line: given[i].Line, Err: err}
 		}
@@ -219,6 +221,10 @@ func (s *step) checkOutput(out string, in scope) error {
 }
 
 func (s *step) once(ctx context.Context, t cluster.Target, in scope) (string, error) {
+	if s.follows {
+		t = t.Following()
+	}
+
 	text, argv, err := s.request(in)
 	name := t.Nodes[t.Node].Name
 	switch {
@@ -266,7 +272,7 @@ func (a *assembler) actions() (all []cluster.Action, err error) {
 
 func (a *assembler) states() (all []cluster.State, err error) {
 	for _, e := range a.system.States {
-		check, err := a.steps([]format.Step{e.Value}, checking)
+		check, err := a.steps([]format.Step{e.Value}, observing)
 		if err != nil {
 			return nil, err
 		}
