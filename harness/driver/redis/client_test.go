@@ -195,7 +195,8 @@ func TestWrongPasswordIsPermanentAndNotRepeated(t *testing.T) {
 
 func TestSetupReportsWhatWaitingCannotResolve(t *testing.T) {
 	for reply, text := range map[string]string{"-NOAUTH": "password", "-DENIED": "protected mode", "-MOVED 1 n1:6379": "Redis Cluster"} {
-		assert.ErrorContains(t, Driver{}.Setup(t.Context(), clusterOf(1, newFake(t, script{"GET": reply, "INFO": "+cluster_enabled:1"}))), text)
+		server := newFake(t, script{"GET": reply, "INFO": "+cluster_enabled:1", "CLUSTER INFO": "+cluster_state:fail"})
+		assert.ErrorContains(t, Driver{}.Setup(t.Context(), clusterOf(1, server)), text)
 	}
 }
 

@@ -31,5 +31,11 @@ func (d Driver) markNotLeader(err error, c driver.Cluster, node int) error {
 // isRedisCluster distinguishes a node of a Redis Cluster from a server that only borrows its errors.
 func (d Driver) isRedisCluster(ctx context.Context, c driver.Cluster, node int) bool {
 	info, _ := redigo.String(d.ask(ctx, c, node, cmd("INFO", "cluster")))
-	return strings.Contains(info, "cluster_enabled:1")
+	if !strings.Contains(info, "cluster_enabled:1") {
+		return false
+	}
+
+	// RedisRaft reports that too, so that the clients of a cluster follow its redirects.
+	state, _ := redigo.String(d.ask(ctx, c, node, cmd("CLUSTER", "INFO")))
+	return strings.Contains(state, "cluster_state:")
 }

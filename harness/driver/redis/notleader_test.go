@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,4 +28,24 @@ func TestStandaloneNodeRefersToItsLeader(t *testing.T) {
 		require.Equal(t, want.leader, leader, reply)
 		require.False(t, harness.IsDefinite(err), reply)
 	}
+}
+
+func TestRedisRaftIsNoRedisCluster(t *testing.T) {
+	follower := newFake(t, script{
+		"PING": "+PONG", "GET": "-MOVED 0 n1:6379", "INFO": "+cluster_enabled:1", "CLUSTER": "-ERR Unknown subcommand.",
+	})
+	cluster := clusterOf(2, follower, newFake(t, script{"PING": "+PONG", "GET": "$-1"}))
+
+	require.NoError(t, Driver{}.Ready(t.Context(), cluster, 0))
+	require.ErrorContains(t, Driver{Topology: clustered}.Setup(t.Context(), cluster), "use the topology standalone")
+
+	_, err := Driver{}.Query(t.Context(), cluster, 0, "GET k")
+	leader, _ := harness.IsNotLeader(err)
+	require.Equal(t, 1, leader)
+
+	// Without a leader, waiting helps.
+	follower.set("GET", "-CLUSTERDOWN No raft leader")
+	err = Driver{}.Ready(t.Context(), cluster, 0)
+	require.ErrorContains(t, err, "CLUSTERDOWN")
+	require.NotErrorIs(t, err, errors.ErrUnsupported)
 }

@@ -147,7 +147,7 @@ func (d Driver) memberRole(ctx context.Context, c driver.Cluster, node int) (rol
 	}
 	defer cn.close()
 	switch info, err := redigo.String(cn.do(ctx, cmd("CLUSTER", "INFO"))); {
-	case hasPrefix(err, "ERR This instance has cluster support disabled", "ERR unknown command"):
+	case hasPrefix(err, "ERR") && !hasPrefix(err, "ERR max number of clients"): // A Redis Cluster always answers.
 		return role{}, kvdriver.Permanent(fmt.Errorf("%w: set cluster-enabled yes, or use the topology standalone, "+
 			"which also follows MOVED", err))
 	case err != nil:
