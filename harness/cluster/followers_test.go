@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
@@ -25,6 +26,7 @@ func TestClientsOfFollowersMustBeServed(t *testing.T) {
 	for setting, want := range map[string]checkers.Verdict{
 		"redirect": checkers.Held, "refuse": checkers.Held, "loop": checkers.Broken, "never-rejoin": checkers.Broken,
 		"identifiers": checkers.Held, "stale-redirect": checkers.Broken,
+		"no-scheme": checkers.Held, "other-path": checkers.Held, "wrong-path": checkers.Broken,
 	} {
 		spec := followers(t, setting)
 		spec.Nemesis = "kill:n1@1s-2s"
@@ -34,6 +36,23 @@ func TestClientsOfFollowersMustBeServed(t *testing.T) {
 		require.Equal(t, want, out.Verdict, out.Story())
 		require.Equal(t, want, out.Result(checkers.Recovers).Verdict, out.Story())
 	}
+}
+
+func TestMoreClientsThanWorkers(t *testing.T) {
+	spec := followers(t, "pool")
+	spec.Clients = 24
+	spec.Nemesis = "kill:n1@1s-2s"
+
+	out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, checkers.Held, out.Verdict, out.Story())
+
+	// A stored run has no client check, so it depends on the limit in its record.
+	stored, err := experiment.FromRecord(out.Record(), []*subject.Subject{spec.Subject})
+	require.NoError(t, err)
+	again, err := experiment.Execute(t.Context(), stored, experiment.Options{})
+	require.NoError(t, err)
+	require.Equal(t, out.Run.History.Ops, again.Run.History.Ops)
 }
 
 func TestANodeThatNeverServedIsAProblemOfTheSetup(t *testing.T) {
@@ -69,5 +88,17 @@ func TestStepsChangeTheMembers(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, checkers.Held, out.Verdict, out.Story())
 		require.Contains(t, out.Run.History.Faults[0].Effect.Evidence, c.want)
+	}
+}
+
+func TestStepsFollowRedirects(t *testing.T) {
+	for _, setting := range []string{"redirect-queries", "redirect-requests"} {
+		spec := followers(t, setting)
+		leave := &nemesis.Members{What: "leave", Of: []int{0, 1, 2}, Remove: []int{2}}
+		spec.Schedule = []harness.Episode{{For: time.Second, Fault: leave}}
+
+		out, err := experiment.Execute(t.Context(), spec, experiment.Options{})
+		require.NoError(t, err, setting)
+		require.Equal(t, checkers.Held, out.Verdict, out.Story())
 	}
 }

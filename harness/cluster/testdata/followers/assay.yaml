@@ -19,6 +19,14 @@ settings:
   undeclared: {vars: {habit: refuse}}
   elsewhere: {vars: {habit: elsewhere}}
   loop: {vars: {habit: loop-after-restart}}
+  pool: {vars: {habit: pool}, membership: null}
+  no-scheme: {vars: {habit: no-scheme}}
+  other-path: {vars: {habit: other-path}}
+  wrong-path: {vars: {habit: wrong-path}}
+  redirect-queries: {vars: {habit: redirect-members}}
+  redirect-requests:
+    vars: {habit: redirect-members}
+    membership: {list: {query: null, http: GET /members/}, leave: {http: 'DELETE /members/{{target}}', on: node1}}
   unlisted: {vars: {habit: outside}}
   outside:
     vars: {habit: outside}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"sync"
@@ -40,12 +41,31 @@ func main() {
 	}
 
 	http.HandleFunc("/kv/{key}", serveKey)
+	http.HandleFunc("/forwarded/kv/{key}", serveKey)
 	http.HandleFunc("/members/{name...}", serveMembers)
 	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, knownLeader()) })
 	http.HandleFunc("/ids", func(w http.ResponseWriter, _ *http.Request) {
 		json.NewEncoder(w).Encode(map[string]string{"id": *self, "leader": cmp.Or(knownLeader(), "nobody")})
 	})
-	log.Fatal(http.ListenAndServe(":8080", nil))
+
+	server := &http.Server{Addr: ":8080"}
+	if *habit == "pool" {
+		server.ConnState = limitWorkers(4)
+	}
+	log.Fatal(server.ListenAndServe())
+}
+
+// limitWorkers returns a hook that stops accepting connections while each worker has one.
+func limitWorkers(n int) func(net.Conn, http.ConnState) {
+	workers := make(chan bool, n)
+	return func(_ net.Conn, state http.ConnState) {
+		switch state {
+		case http.StateNew:
+			workers <- true
+		case http.StateClosed:
+			<-workers
+		}
+	}
 }
 
 func leads() bool { return *self == leader && time.Since(started) > time.Second }
@@ -75,6 +95,8 @@ func ask(method, path string) ([]byte, error) {
 
 func serveMembers(w http.ResponseWriter, r *http.Request) {
 	switch {
+	case *self != leader && *habit == "redirect-members":
+		refuse(w, r)
 	case *self != leader && r.Method == http.MethodGet:
 		list, _ := ask(r.Method, r.URL.Path)
 		w.Write(list)
@@ -106,7 +128,8 @@ func serveKey(w http.ResponseWriter, r *http.Request) {
 }
 
 func refuse(w http.ResponseWriter, r *http.Request) {
-	address := leader + ":8080"
+	scheme, address := "http:", leader+":8080"
+	path := r.URL.Path
 	switch {
 	case *habit == "refuse", *habit == "outside", *habit == "never-rejoin":
 		http.Error(w, "not the leader", http.StatusServiceUnavailable)
@@ -117,6 +140,12 @@ func refuse(w http.ResponseWriter, r *http.Request) {
 		address = leader + ":7000"
 	case *habit == "loop-after-restart" && !*join:
 		address = *self + ":8080"
+	case *habit == "no-scheme":
+		scheme = ""
+	case *habit == "other-path" && *self != leader:
+		path = "/forwarded" + path
+	case *habit == "wrong-path":
+		path = "/"
 	}
-	http.Redirect(w, r, "http://"+address+r.URL.Path, http.StatusTemporaryRedirect)
+	http.Redirect(w, r, scheme+"//"+address+path, http.StatusTemporaryRedirect)
 }
