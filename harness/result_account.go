@@ -84,8 +84,8 @@ type Account struct {
 	ValueForms bool `json:"value_forms,omitempty"`
 	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
 	ClientWarning string `json:"client_warning,omitempty"`
-	// WholeContexts reports that each delete of siblings had the whole context of its client's last read. A [System]
-	// declares that with a method WholeContexts() bool.
+	// WholeContexts reports that each delete of siblings had the whole context of its client's last read, unless
+	// it has [history.Op.PartialContext]. A [System] declares that with a method WholeContexts() bool.
 	WholeContexts bool `json:"whole_contexts,omitempty"`
 	// InspectError is why the final state of a replica could not be read, or "".
 	InspectError string `json:"inspect_error,omitempty"`

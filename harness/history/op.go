@@ -49,7 +49,7 @@ const (
 	Read     F = iota + 1 // Out: the value seen, Nil when absent
 	Write                 // Arg: the new value
 	CAS                   // Arg: expected, Arg2: new; Out of a failed CAS: the value seen, see Absent, Other and Op.Saw
-	Delete                // the key becomes absent
+	Delete                // the key becomes absent; for siblings, see Op.SetPartialContext
 	Append                // Arg: the text appended (index into History.Texts)
 	Transact              // Arg: the transaction asked for, Out: the one with its reads filled in (indices into History.Txns)
 	Acquire               // of a mutex, or of one permit of a semaphore
@@ -167,6 +167,20 @@ func (o *Op) Saw() (Value, bool) {
 // the system's answer names it, or when the operation went to another node than the one that it was opened
 // for: to the leader, for example. Node stays what it was.
 func (o *Op) ServedBy(node int) { o.server = int16(node + 1) }
+
+// partialContext is the Out of a delete with [Op.PartialContext].
+const partialContext = Nil + 4
+
+// SetPartialContext records that a delete of siblings covers less than its process has last read of the key. A client
+// calls it in Invoke when it sends an older context, or none. The checkers then allow those values to remain.
+func (o *Op) SetPartialContext() {
+	if o.F == Delete {
+		o.Out = partialContext
+	}
+}
+
+// PartialContext reports whether an operation is a delete that was marked by [Op.SetPartialContext].
+func (o *Op) PartialContext() bool { return o.F == Delete && o.Out == partialContext }
 
 // Served reports whether the system answered the operation: it is OK, or it is a compare-and-set that found
 // another value.

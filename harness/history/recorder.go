@@ -224,17 +224,17 @@ func (r *Recorder) Complete(id int, out Value, outcome Outcome, at int64, err st
 		r.misuse("completion of operation %d, which is not in flight", id)
 		return
 	}
-	if !hasOut(o.f, outcome) {
-		out = Nil
-	}
 	done := Op{F: o.f, Call: o.call, Return: at, Out: out, Outcome: outcome}
+	if !hasOut(o.f, outcome) && !done.PartialContext() {
+		done.Out = Nil
+	}
 	if err := r.tables.validComplete(&done); err != nil {
 		r.misuse("operation %d: %v", id, err)
 		return
 	}
 	r.numbers = r.numbers || r.tables.numeric(&done)
 	delete(r.open, id)
-	r.enc.complete(id, out, outcome, at, r.errorIndex(err))
+	r.enc.complete(id, done.Out, outcome, at, r.errorIndex(err))
 	switch outcome {
 	case OK:
 		r.counts.OK++

@@ -232,3 +232,18 @@ func TestSimulatedDisksFailOnlyByName(t *testing.T) {
 		}
 	}
 }
+
+// Deletes with a whole context are checked, so the others must be marked.
+func TestMixedContextsMarkPartialDeletes(t *testing.T) {
+	out := holds(t, "--setting causal-siblings --with mixed-contexts --deletes 0.3 --nemesis none --duration 3s")
+	require.True(t, out.Run.Account.WholeContexts)
+
+	deletes := make(map[bool]int) // by whether they are partial
+	for _, o := range out.Run.History.Ops {
+		if o.F == history.Delete {
+			deletes[o.PartialContext()]++
+		}
+	}
+	require.Positive(t, deletes[true])
+	require.Greater(t, deletes[false], deletes[true])
+}

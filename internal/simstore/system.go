@@ -58,6 +58,9 @@ func (s *System) Name() string {
 // Profile gives the setting that the system runs with.
 func (s *System) Profile() Profile { return s.profile }
 
+// WholeContexts declares [harness.Account.WholeContexts]. The variation mixed-contexts marks its exceptions.
+func (s *System) WholeContexts() bool { return s.profile.Causal() }
+
 func unknownWorld(w harness.World) error {
 	return fmt.Errorf("the reference store does not run in the %q world (%T)", w.Name(), w)
 }

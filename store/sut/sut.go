@@ -43,6 +43,9 @@ func (s *System) Name() string { return s.sim.Name() }
 // Profile gives the setting that the system runs with.
 func (s *System) Profile() Profile { return profileOf(s.sim.Profile()) }
 
+// WholeContexts declares [harness.Account.WholeContexts].
+func (s *System) WholeContexts() bool { return s.sim.WholeContexts() }
+
 // Open connects a client to a node.
 func (s *System) Open(ctx context.Context, world harness.World, node int) (harness.Client, error) {
 	if w, ok := world.(*docker.World); ok {

@@ -12,17 +12,35 @@ import (
 
 // This file finds deletes of siblings that were ignored or lost.
 
-// contextless returns the deletes, by index into History.Ops, whose client may have had no context. The runner may
-// replace a client, and thus its contexts, within a process: when it moves to another node, after a failure or a
-// redirected write, and when a fault ends. A user's own client may also choose to send less than it has read.
+// contextless returns the deletes, by index into History.Ops, that may have covered less than their process had read.
 func contextless(in verdict.Input) map[int]bool {
 	h := in.History
-	if (in.Account == nil && len(h.Phases) == 0) || !view.SeveralValues(h) {
+	if !view.SeveralValues(h) {
 		return nil
 	}
+	if in.Account == nil && len(h.Phases) == 0 { // Another tool has recorded the history.
+		return deletesWith(h, (*history.Op).PartialContext)
+	}
+	if undeclaredContexts(in) {
+		return deletesWith(h, func(*history.Op) bool { return true })
+	}
+	return lackingContext(h)
+}
 
-	maySendLess := in.Account != nil && !in.Account.WholeContexts && !deletesNeverWork(h)
+func deletesWith(h *history.History, selected func(*history.Op) bool) map[int]bool {
+	deletes := make(map[int]bool)
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.F == history.Delete && selected(o) {
+			deletes[i] = true
+		}
+	}
+	return deletes
+}
 
+// lackingContext returns the deletes of a run that are marked as partial, or whose client may have had no context. The
+// runner may replace a client, and thus its contexts, within a process: when it moves to another node, after a failure
+// or a redirected write, and when a fault ends.
+func lackingContext(h *history.History) map[int]bool {
 	type client struct {
 		node int16
 		read map[[2]int32]int64 // by key and server: when it was last read
@@ -50,7 +68,7 @@ func contextless(in verdict.Input) map[int]bool {
 		case history.Delete:
 			since, wasRead := c.read[copyOfKey]
 			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
-			deletes[i] = maySendLess || !wasRead || slices.ContainsFunc(h.Faults, endedSince)
+			deletes[i] = o.PartialContext() || !wasRead || slices.ContainsFunc(h.Faults, endedSince)
 		}
 
 		if o.Outcome != history.OK || (server != int(o.Node) && !o.F.ReadOnly()) {
@@ -58,31 +76,6 @@ func contextless(in verdict.Input) map[int]bool {
 		}
 	}
 	return deletes
-}
-
-// deletesNeverWork reports whether many deletes were acknowledged, and no client saw a key lose all of its values.
-// Partial contexts do not explain that.
-func deletesNeverWork(h *history.History) bool {
-	const many = 50
-	deletes := 0
-	hadValues := make(map[[2]int32]bool) // by process and key
-	for i := range h.Ops {
-		o := &h.Ops[i]
-		if o.Outcome != history.OK {
-			continue
-		}
-
-		reader := [2]int32{o.Process, o.Key}
-		switch {
-		case o.F == history.Delete:
-			deletes++
-		case o.F == history.ReadAll && len(view.Accesses(h, o)[0].List) > 0:
-			hadValues[reader] = true
-		case o.F == history.ReadAll && hadValues[reader]:
-			return false
-		}
-	}
-	return deletes >= many
 }
 
 // removesSomething reports whether a delete was acknowledged, and its process had read a value.

@@ -44,7 +44,7 @@ type DurabilityOptions struct {
 // loststructures.go, losttransfers.go and siblings.go.
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
-		res := FindLosses(in, opts, false).Result
+		res := doubtIgnoredDeletes(in, func(in verdict.Input) verdict.Result { return FindLosses(in, opts, false).Result })
 		if res.Code == code.NoEvidence && endsByConsuming(in) {
 			res = checkUndelivered(in.History, b)
 			res.Claim = verdict.NoLostWrites

@@ -32,6 +32,14 @@ func checkListings(
 	if res, fit := view.Answer(claim, in.History); !fit {
 		return res
 	}
+	return doubtIgnoredDeletes(in, func(in verdict.Input) verdict.Result {
+		return tallyListings(in, claim, opts, held, rule)
+	})
+}
+
+func tallyListings(
+	in verdict.Input, claim verdict.Claim, opts verdict.Options, held string, rule listingRule,
+) verdict.Result {
 	h := withoutUnrecordedReads(in.History, opts)
 	doubtful := contextless(in)
 	var t tally

@@ -461,6 +461,7 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 	if p.op.Out, err = b.output(e, &p, outcome); err != nil {
 		return err
 	}
+	markPartialContext(&p.op, e)
 	if at < p.op.Call {
 		return fmt.Errorf("called at %d ns, but returned earlier, at %d ns", p.op.Call, at)
 	}
