@@ -48,6 +48,7 @@ type slot struct {
 	open     openCall
 	options  OpOptions
 	txn      history.Txn // op's transaction as requested; after success, with the results of its reads
+	listed   int         // the length of the list that op has returned
 	op       history.Op
 	sent     history.Op // op as it was passed to the client
 	err      error      // of op, once it has completed
@@ -164,10 +165,11 @@ func (cs *clients) attempt(ctx context.Context, s *slot, op *history.Op) error {
 	if op.F.Open() {
 		return cs.doOpen(ctx, s, op)
 	}
-	return cs.invokeClient(ctx, s.client, cs.keys()[op.Key], op)
+	return cs.invokeClient(ctx, s, cs.keys()[op.Key], op)
 }
 
-func (cs *clients) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
+func (cs *clients) invokeClient(ctx context.Context, s *slot, key string, op *history.Op) (err error) {
+	c := s.client
 	if !op.F.ReturnsList() {
 		return guard("Client.Invoke", func() error { return c.Invoke(ctx, key, op) })
 	}
@@ -180,6 +182,7 @@ func (cs *clients) invokeClient(ctx context.Context, c Client, key string, op *h
 		list, err = all.InvokeAll(ctx, key, op)
 		return err
 	})
+	s.listed = len(list)
 	if err == nil && list != nil {
 		op.Out = cs.rec.List(list)
 	}

@@ -97,7 +97,7 @@ func (cs *clients) complete(c *Completion) error {
 		cs.roster.serves(s.node)
 		s.broken = cs.leaders.acknowledged(&s.op, s.txn) || s.broken
 	}
-	cs.recovery.completed(&s.op, s.txn, cs.test.Recovery)
+	cs.recovery.completed(&s.op, s.txn, s.listed, cs.test.Recovery)
 	cs.stopping.rejections.note(&s.op, c.Err)
 	cs.observe(s, true)
 

@@ -123,10 +123,11 @@ func (v *recovery) invoked(op *history.Op, txn history.Txn) {
 
 // completed notes the outcome of a call. After an outage the load goes on for half of the planned
 // phase, because other claims need operations on the recovered system.
-func (v *recovery) completed(op *history.Op, txn history.Txn, planned time.Duration) {
+func (v *recovery) completed(op *history.Op, txn history.Txn, listed int, planned time.Duration) {
 	if v.test.Script == nil || v.probes != nil { // The load cannot repeat a script's operations.
 		faulty := v.activity.inForce.Load() > 0 || op.Call < v.activity.lastHealed.Load()
 		v.services.Note(0, op, txn, faulty)
+		v.services.NoteValues(op, listed)
 	}
 	if op.Return < int64(v.test.Before) && op.Served() && txn.Writes() && !slices.Contains(v.writers, int(op.Node)) {
 		v.writers = append(v.writers, int(op.Node))

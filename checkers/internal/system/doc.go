@@ -21,6 +21,7 @@
 //   - Locks, updates of a custom model and blocking removals may wait, and must succeed only once.
 //   - Keys that the load has left are checked only by the final reads. A single key may reject a compare-and-set or a
 //     further sibling, and any operation after a fault that damages files.
+//   - A limit on siblings explains no failed write of an empty key, and none that replaces the only value of its key.
 //   - Absent keys count as one key for reads. If no node accepts the first change of a key within the bound, the claim
 //     is unknown, because a store may have limits.
 //

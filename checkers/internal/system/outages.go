@@ -68,6 +68,7 @@ func (r recovery) track() *uptime.Tracker {
 	for _, i := range order {
 		if o := &r.h.Ops[i]; o.Call < r.healed() {
 			t.Note(i, o, r.h.TxnOf(o), o.Return >= firstFault)
+			t.NoteValues(o, listed(r.h, o))
 		}
 	}
 
@@ -77,9 +78,18 @@ func (r recovery) track() *uptime.Tracker {
 		justBegun := o.Return == history.Never && r.end-o.Call < r.within()/4
 		if r.healed() <= o.Call && o.Call <= r.end && !justBegun {
 			t.Note(i, o, r.h.TxnOf(o), false)
+			t.NoteValues(o, listed(r.h, o))
 		}
 	}
 	return t
+}
+
+// listed returns the number of values that a read of all values has returned.
+func listed(h *history.History, o *history.Op) int {
+	if o.F != history.ReadAll {
+		return 0
+	}
+	return len(view.Accesses(h, o)[0].List)
 }
 
 // judgeOutages revises a result if one of the required services, or one of its keys, had an outage after healing.

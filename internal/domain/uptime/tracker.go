@@ -3,7 +3,6 @@ package uptime
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -38,8 +37,7 @@ type Tracker struct {
 	elements     map[int32]int // by key: how many a container certainly holds
 	reportsEmpty bool          // a removal has found a container empty, so removals do not wait
 
-	justListed        map[int32]int32 // by process: the key whose values its previous operation has listed
-	lists, overwrites bool            // both mean that keys have siblings
+	siblings siblings
 }
 
 type state struct {
@@ -61,7 +59,7 @@ func (c *counts) rate(assumedFailures int) float64 {
 func NewTracker(limit int64) *Tracker {
 	return &Tracker{
 		limit: limit, services: map[Service]*state{}, classes: map[Service]*counts{},
-		elements: map[int32]int{}, justListed: map[int32]int32{},
+		elements: map[int32]int{}, siblings: newSiblings(),
 		present: map[int32]bool{}, responsive: map[int16]bool{},
 	}
 }
@@ -78,10 +76,10 @@ func (t *Tracker) Reset(at int64) {
 
 // Note adds an operation. If a fault may have affected it, only its success counts.
 func (t *Tracker) Note(index int, op *history.Op, txn history.Txn, faulty bool) {
-	crowded := t.mayBeCrowded(op)
-	excused := faulty || t.mayWait(op) || (crowded && !t.resolvesSiblings(op))
+	crowded := t.siblings.mayBeCrowded(op)
+	excused := faulty || t.mayWait(op) || (crowded && !t.siblings.resolves(op))
 	t.countElements(op)
-	t.noteListing(op)
+	t.siblings.note(op)
 	t.notePresence(op)
 	t.responsive[op.Node] = !faulty && (t.responsive[op.Node] || op.Served())
 	if excused && !op.Served() {
@@ -121,28 +119,6 @@ func (t *Tracker) mayWait(op *history.Op) bool {
 		return !t.reportsEmpty && t.elements[op.Key] == 0
 	}
 	return op.F.MayBlock()
-}
-
-// mayBeCrowded reports whether an operation is a write of siblings that did not hang. A store may limit their number or
-// their size, and refuse further ones until a client has resolved the conflict.
-func (t *Tracker) mayBeCrowded(op *history.Op) bool {
-	answered := op.Outcome == history.Fail || op.Return-op.Call < int64(100*time.Millisecond)
-	return t.lists && t.overwrites && answered && (op.F == history.Write || op.F == history.Add)
-}
-
-// resolvesSiblings reports whether a write directly follows a read of its key.
-func (t *Tracker) resolvesSiblings(op *history.Op) bool {
-	key, listed := t.justListed[op.Process]
-	return op.F == history.Write && listed && key == op.Key
-}
-
-func (t *Tracker) noteListing(op *history.Op) {
-	t.overwrites = t.overwrites || op.F == history.Write
-	delete(t.justListed, op.Process)
-	if op.F == history.ReadAll && op.Served() {
-		t.lists = true
-		t.justListed[op.Process] = op.Key
-	}
 }
 
 func (t *Tracker) countElements(op *history.Op) {
