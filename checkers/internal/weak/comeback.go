@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // A read confirms a write if the write is its only source, or if it was called after the write was called
@@ -21,8 +22,8 @@ func NoComebacksWith(opts verdict.Options) verdict.Checker { return noComebacks.
 
 var noComebacks = comebackRule{
 	claim: verdict.NoComebacks, anomaly: code.RevertedWrite,
-	held:     "none returned a value after its replacement was observed",
-	untested: "no read observed a replaced value, so none could reappear",
+	change:   "replacement",
+	untested: "no read observed an acknowledged replacement of a value",
 }
 
 // NoResurrectionsWith checks that no value comes back after a delete.
@@ -30,35 +31,69 @@ func NoResurrectionsWith(opts verdict.Options) verdict.Checker { return noResurr
 
 var noResurrections = comebackRule{
 	claim: verdict.NoResurrections, anomaly: code.Resurrection, deletes: true,
-	held:     "none returned a value after its deletion was observed",
-	untested: "no read observed a deletion, so no deleted value could reappear",
+	change:   "deletion",
+	untested: "no read observed an acknowledged deletion",
 }
 
 type comebackRule struct {
-	claim          verdict.Claim
-	anomaly        code.Code
-	deletes        bool // the replacing writes are the deletes, and otherwise all others
-	held, untested string
+	claim    verdict.Claim
+	anomaly  code.Code
+	deletes  bool   // the replacing writes are the deletes, and otherwise all others
+	change   string // the noun for such a write
+	untested string
+
+	// observedSuffices makes a write of unknown outcome count as complete once a read has confirmed it. The claim does
+	// not require that, because a regular register may show such a write to some reads and hide it from later ones.
+	observedSuffices bool
+}
+
+func (c comebackRule) held() string {
+	return fmt.Sprintf("none returned an acknowledged value after its %s was acknowledged and observed", c.change)
 }
 
 func (c comebackRule) checker(opts verdict.Options) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if view.SeveralValues(in.History) {
-			return checkListings(in, c.claim, opts, c.held, c.staysRemoved)
+			return checkListings(in, c.claim, opts, c.held(), c.staysRemoved)
 		}
 		if why := unfitForRegisters(in.History); why != "" {
 			return view.Unsuitable(c.claim, why)
 		}
-		origin, _ := in.Common(view.RetimedKey{History: in.History}, func() any { return nil }).(view.Retimed)
-		found := registersOf(in, opts).tally(func(r *register) tally { return c.check(r, origin) })
-		return together(in.History, c.claim, found, "read", c.held, c.untested)
+		res := c.checkRegisters(in, opts)
+		if res.Verdict != verdict.Broken {
+			res.Reason += c.describeAllowed(in, opts)
+		}
+		return res
 	}
+}
+
+func (c comebackRule) checkRegisters(in verdict.Input, opts verdict.Options) verdict.Result {
+	origin, _ := in.Common(view.RetimedKey{History: in.History}, func() any { return nil }).(view.Retimed)
+	found := registersOf(in, opts).tally(func(r *register) tally { return c.check(r, origin) })
+	return together(in.History, c.claim, found, "read", c.held(), c.untested)
+}
+
+// describeAllowed reports the values that came back, but that an unknown outcome excuses, as the end of a reason.
+func (c comebackRule) describeAllowed(in verdict.Input, opts verdict.Options) string {
+	unknownWrite := func(o history.Op) bool { return o.Outcome == history.Info && !o.F.ReadOnly() }
+	if !slices.ContainsFunc(in.History.Ops, unknownWrite) {
+		return ""
+	}
+
+	c.observedSuffices = true
+	strict := c.checkRegisters(in, opts)
+	if strict.Violations == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %s did return a value after its %s was observed, first on %s, but the write or the %[2]s "+
+		"has an unknown outcome: this claim allows that, and linearizable does not",
+		textfmt.Plural(strict.Violations, "read"), c.change, view.KeyText(in.History, strict.Key))
 }
 
 func (c comebackRule) check(r *register, origin view.Retimed) (t tally) {
 	var replacing []overwrite
 	for i, a := range r.accesses {
-		if a.wrote && (r.values[a.value] == history.Nil) == c.deletes && r.acknowledged(int32(i)) {
+		if a.wrote && (r.values[a.value] == history.Nil) == c.deletes && (a.acknowledged || c.observedSuffices) {
 			replacing = append(replacing, overwrite{call: r.At(i).Call, since: history.Never, place: int32(i)})
 		}
 	}
@@ -68,8 +103,13 @@ func (c comebackRule) check(r *register, origin view.Retimed) (t tally) {
 	confirmedBy := confirmations(r, origin)
 	for i := range replacing {
 		w := &replacing[i]
-		if read := confirmedBy[w.place]; read != none {
-			w.since = max(r.op(w.place).Return, r.op(read).Return)
+		read := confirmedBy[w.place]
+		if read == none {
+			continue
+		}
+		w.since = r.op(read).Return
+		if r.acknowledged(w.place) {
+			w.since = max(w.since, r.op(w.place).Return)
 		}
 	}
 	replacing = slices.DeleteFunc(replacing, func(w overwrite) bool { return w.since == history.Never })
@@ -82,12 +122,16 @@ func (c comebackRule) check(r *register, origin view.Retimed) (t tally) {
 			continue
 		}
 		t.checked++
-		if !now.obsolete(from.newest(), r.op(i).Call) {
+		source := *from.newest()
+		if c.observedSuffices && len(from) == 1 && source.end == history.Never {
+			source.end = r.op(confirmedBy[source.place]).Return // At least this read confirms its only source.
+		}
+		if !now.obsolete(&source, r.op(i).Call) {
 			continue
 		}
 		t.add(r.Key, func() (code.Code, []int, string) {
-			newer, _ := over.of(from.newest())
-			old, observer := from.newest().place, confirmedBy[newer]
+			newer, _ := over.of(&source)
+			old, observer := source.place, confirmedBy[newer]
 			why := fmt.Sprintf("%s saw %s, although %s had replaced it and %s had observed that",
 				r.describe(i), r.describe(old), r.describe(newer), r.describe(observer))
 			return c.anomaly, r.proof(i, old, newer, observer), why
