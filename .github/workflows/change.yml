@@ -18,6 +18,7 @@ jobs:
           - packages chaos
           - packages tests docs reference
           - packages releases newcomer
+          - hunts
           - format vet staticcheck tidy workflows
     uses: ./.github/workflows/tier.yml
     with:
