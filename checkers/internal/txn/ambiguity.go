@@ -43,8 +43,8 @@ func (s *attribution) findAmbiguities() {
 					m = &ambiguity{key: c.key, rank: ranks[r], overwriter: overwriter(t, c.key)}
 					s.all = append(s.all, m)
 				}
-				if sources := x.sourcesFor(t, r); m.sources == nil || len(sources) < len(m.sources) {
-					m.reader, m.sources = t, sources
+				if m.sources == nil || x.txns.at(t).ret < x.txns.at(m.reader).ret {
+					m.reader, m.sources = t, r.sources
 				}
 				if k.list && !s.from.dirty {
 					shared[place] = m
@@ -93,6 +93,9 @@ func (s *attribution) candidates(m *ambiguity, limit int) (found []source) {
 	k, reader := s.from.keys.at(m.key), s.txns.at(m.reader)
 	if k.list {
 		found = slices.Clone(m.sources)
+		if s.level.implies(level{readCommitted, strict}) {
+			found = found[:max(1, begunBy(found, reader.ret))]
+		}
 		if m.rank >= len(found) || (len(k.orders) > 1 && !s.from.dirty) { // a duplicate or a fork in any case
 			return found[min(m.rank, len(found)-1):][:1]
 		}

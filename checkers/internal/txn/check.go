@@ -49,7 +49,6 @@ func load(h *history.History, opts verdict.Options, l limits) *index {
 		x.complete(int32(i), o, mops)
 		x.within(l)
 	}
-	x.untimed = h != nil && h.Untimed
 	x.ended = h != nil && h.Cut == nil
 	return x
 }
@@ -76,10 +75,9 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 	// where nil of a register is not its initial value.
 	nilDiffers, readNil := opts.Begins() != history.Nil || opts.NilRead == verdict.NilAny, make(nilReads)
 	cut, err = read(history.Sink{
-		Txns:    true,
-		Untimed: func() { x.untimed = true },
-		Key:     func(_ int32, name string) { names.Keys = append(names.Keys, name) },
-		Text:    func(_ history.Value, text string) { names.Texts = append(names.Texts, text) },
+		Txns: true,
+		Key:  func(_ int32, name string) { names.Keys = append(names.Keys, name) },
+		Text: func(_ history.Value, text string) { names.Texts = append(names.Texts, text) },
 		Event: func(e *history.Event) error {
 			// Among texts the initial value is an index, which the caller cannot have known.
 			if !Knows(e.Op.F) || names.Texts != nil && opts.Begins() != history.Nil {

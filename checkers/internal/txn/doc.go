@@ -119,12 +119,11 @@
 // it may have been read and then rolled back, so its appends count only in the lists that show them.
 //
 // A value that failed transactions and at most one other wrote to a key, as in a retry, belongs to
-// that other transaction. A read that ended before the retry began is a G1a. Read-uncommitted may read
-// either attempt.
+// that other transaction. Read-uncommitted may read either attempt.
 //
 // A value may also have several possibly committed writers. The initial value of a register counts as
-// written once, so a delete repeats it. The sources of a read are the writes that had begun when it ended,
-// or all writes if none had or the history is untimed. A level holds if it does for some choice of sources.
+// written once, so a delete repeats it. The sources of a read are all writes of its value. Only the strict
+// forms rule out those that began after it ended. A level holds if it does for some choice of sources.
 // That is searched fully for requested levels, and briefly for the strongest that are "not refuted".
 //
 // # Reports

@@ -20,14 +20,13 @@ type index struct {
 	misreads []misread
 	// Values that were written more than once; see repeats.go.
 	repeated map[view.ValueAt]bool // by writers that did not fail, or the initial value by one
-	retried  map[versionOf]int32   // also by a failed transaction: the first of those
+	retried  map[versionOf]bool    // also by a failed transaction
 	attempts []attempt             // all of those
 
 	ok        int    // transactions
 	keyBytes  int    // of versions and orders
 	registers bool   // some key is one
 	unsorted  bool   // calls do not ascend
-	untimed   bool   // see history.History.Untimed
 	dropped   bool   // reads of a list, which had too many orders already
 	ended     bool   // nothing follows
 	unfit     string // why the history cannot be judged

@@ -34,13 +34,12 @@ func Project(h *history.History, ops []int) *history.History {
 		var asked, done history.Txn
 		for _, m := range mopsOf(o, h.TxnOf(o)).Clone() {
 			from := origins[view.ValueAt{Key: m.Key, Value: m.Value}]
-			initially := m.Value == history.Nil && o.End() < from.first && !h.Untimed
-			erasedRead := m.F == history.Read && from.erases(o) && !initially
+			erasedRead := m.F == history.Read && from.erased()
 			if mixed[m.Key] || erasedRead || (m.F == history.Append && from.ambiguous) {
 				continue
 			}
 			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool {
-				return origins[view.ValueAt{Key: m.Key, Value: v}].erases(o)
+				return origins[view.ValueAt{Key: m.Key, Value: v}].erased()
 			})
 			done = append(done, m)
 			if m.F.ReadOnly() {
@@ -59,28 +58,17 @@ func Project(h *history.History, ops []int) *history.History {
 
 // origin describes the writers of a value for a projection.
 type origin struct {
-	writers, failures int
-	// The earliest calls of the writers that did not fail: of all, of the kept ones, and of the omitted ones.
-	first, kept, omitted int64
-	untimed, keptFailure bool
-	ambiguous            bool // it is an element of a list, which some read may have from a kept or an omitted writer
+	kept, omitted       bool // it has such a writer that did not fail
+	failed, keptFailure bool
+	ambiguous           bool // it is an element of a list, which some read may have from a kept or an omitted writer
 }
 
-// reaches reports whether a reader may have observed a write with the given call; see index.sourcesFor.
-func (o origin) reaches(call int64, reader *history.Op) bool {
-	return call != history.Never && (o.untimed || call <= reader.End() || reader.End() < o.first)
-}
-
-func (o origin) ambiguousFor(reader *history.Op) bool {
-	return o.writers > 1 && o.reaches(o.kept, reader) && o.reaches(o.omitted, reader)
-}
-
-// erases reports whether the projection omits the value from the reads of an operation.
-func (o origin) erases(reader *history.Op) bool {
-	if o.writers == 0 {
-		return o.failures > 0 && !o.keptFailure
+// erased reports whether the projection omits the value from reads.
+func (o origin) erased() bool {
+	if !o.kept && !o.omitted {
+		return o.failed && !o.keptFailure
 	}
-	return o.ambiguous || o.reaches(o.omitted, reader)
+	return o.omitted
 }
 
 // originsOf returns the origins of the values of some keys for a projection on ops, and the keys that are
@@ -95,21 +83,13 @@ func originsOf(h *history.History, ops []int, keys map[int32]bool) (map[view.Val
 				continue
 			}
 			at, appends := view.ValueAt{Key: m.Key, Value: m.Value}, m.F == history.Append
-			from, known := origins[at]
-			if !known {
-				from = origin{first: history.Never, kept: history.Never, omitted: history.Never, untimed: h.Untimed}
-			}
+			from := origins[at]
 			if o.Outcome == history.Fail {
-				from.failures++
+				from.failed = true
 				from.keptFailure = from.keptFailure || kept
 			} else {
-				from.writers++
-				from.first = min(from.first, o.Call)
-				if kept {
-					from.kept = min(from.kept, o.Call)
-				} else {
-					from.omitted = min(from.omitted, o.Call)
-				}
+				from.kept = from.kept || kept
+				from.omitted = from.omitted || !kept
 			}
 			if was, known := isList[m.Key]; known && was != appends {
 				mixed[m.Key] = true
@@ -122,7 +102,7 @@ func originsOf(h *history.History, ops []int, keys map[int32]bool) (map[view.Val
 		for _, m := range h.TxnOf(&h.Ops[i]) {
 			for j := 0; kept && j < len(m.List); j++ {
 				at := view.ValueAt{Key: m.Key, Value: m.List[j]}
-				if from := origins[at]; from.ambiguousFor(&h.Ops[i]) {
+				if from := origins[at]; from.kept && from.omitted {
 					from.ambiguous = true
 					origins[at] = from
 				}

@@ -30,12 +30,6 @@ func (a *analysis) inspectRead(t int32, r access, k *key) {
 	if !k.list && r.at != initial {
 		a.noteSeen(k.version(r.at).writer, t)
 		a.inspectSource(t, r.key, r.at)
-		a.inspectRetry(t, r.key, r.at)
-	}
-	if k.list && a.readRetry[r.key] {
-		for _, v := range k.elements(r) {
-			a.inspectRetry(t, r.key, v)
-		}
 	}
 	switch v, next, ok := a.observed(t, r, k); {
 	case !ok:

@@ -1,8 +1,6 @@
 package txn
 
 import (
-	"fmt"
-
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -33,11 +31,9 @@ func (x *index) aborted(t int32) bool { return t != nobody && x.txns.at(t).outco
 func (x *index) noteRetry(v versionOf, failed int32) {
 	x.attempts = append(x.attempts, attempt{v, failed})
 	if x.retried == nil {
-		x.retried = make(map[versionOf]int32)
+		x.retried = make(map[versionOf]bool)
 	}
-	if other, known := x.retried[v]; !known || x.txns.at(failed).call < x.txns.at(other).call {
-		x.retried[v] = failed
-	}
+	x.retried[v] = true
 }
 
 func (x *index) noteRepeat(key int32, value history.Value) {
@@ -71,7 +67,7 @@ func (a *analysis) ambiguousElements(repeats map[view.ValueAt]*repeat) map[view.
 
 // noteAmbiguous reports whether a read by transaction t has several sources, and records that.
 func (a *analysis) noteAmbiguous(t int32, r *repeat) bool {
-	sources := a.sourcesFor(t, r)
+	sources := r.sources
 	if len(sources) == 1 {
 		return false
 	}
@@ -132,22 +128,6 @@ func (a *analysis) reportOn(key int32, name verdict.AnomalyName, from tier, txns
 		from, a.excused = readCommitted, true
 	}
 	return a.report(name, from, txns...)
-}
-
-// inspectRetry reports a read of a retried value that had ended before the retry began.
-func (a *analysis) inspectRetry(t, key, v int32) {
-	failed, retried := a.retried[versionOf{key, v}]
-	if !retried || a.untimed {
-		return
-	}
-	retry, end := a.writer(key, v), a.txns.at(t).ret
-	if a.aborted(retry) || end >= a.txns.at(retry).call || end < a.txns.at(failed).call {
-		return
-	}
-	a.excused = a.excused || a.keys.at(key).list // the list does not show the position of the retry
-	if f := a.report(verdict.G1a, readCommitted, t, failed, retry); f != nil {
-		f.evidence = fmt.Sprintf("%s, written by %s, which failed; %s wrote it again only later", a.readText(t, key, v), a.name(failed), a.name(retry))
-	}
 }
 
 // dependsOnRetry reports whether a form of read uncommitted holds only if a retried value was read from the

@@ -22,7 +22,7 @@ type picker func(reader int32, r *repeat) (version int32, ok bool)
 // rewrite returns a copy without the open reads, except that the part of a list before an open element
 // still orders its writers. While the copy is built, the numbers of the versions serve as unique values.
 func (w rewriter) rewrite(pick picker, l limits) *index {
-	x, failed := &index{ended: w.ended, dropped: w.dropped, untimed: w.untimed}, w.failedWrites()
+	x, failed := &index{ended: w.ended, dropped: w.dropped}, w.failedWrites()
 	var mops, prefixes history.Txn
 	for t := int32(0); t < w.txns.n && x.within(l); t++ {
 		mops, prefixes = append(mops[:0], failed[t]...), prefixes[:0]

@@ -6,7 +6,6 @@ import (
 	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
-	"github.com/assay-chaos/assay/harness/history"
 )
 
 // source is a write that a read may have observed.
@@ -19,7 +18,6 @@ type source struct {
 // repeat lists the writes of one value to one key.
 type repeat struct {
 	sources []source // in order of calls
-	failed  int64    // the earliest call of a failed write that is not among them
 }
 
 // repeats returns the repeated values that were read. If dirty, failed attempts are sources too.
@@ -28,7 +26,7 @@ func (x *index) repeats(dirty bool) map[view.ValueAt]*repeat {
 	read := make(map[*repeat]bool)
 	note := func(at view.ValueAt) {
 		if found[at] == nil {
-			keys[at.Key], found[at] = true, &repeat{failed: history.Never}
+			keys[at.Key], found[at] = true, &repeat{}
 		}
 	}
 	add := func(r *repeat, version, t int32) {
@@ -41,8 +39,6 @@ func (x *index) repeats(dirty bool) map[view.ValueAt]*repeat {
 		if at := x.valueAt(f.key, f.version); dirty {
 			note(at)
 			add(found[at], ^int32(i), f.txn)
-		} else if r := found[at]; r != nil {
-			r.failed = min(r.failed, x.txns.at(f.txn).call)
 		}
 	}
 	for key := range keys {
@@ -74,16 +70,6 @@ func (x *index) repeats(dirty bool) map[view.ValueAt]*repeat {
 
 func (x *index) valueAt(key, v int32) view.ValueAt {
 	return view.ValueAt{Key: key, Value: x.value(key, v)}
-}
-
-// sourcesFor returns the writes that had begun when transaction t ended. It returns all if there is no such
-// write, or no clock.
-func (x *index) sourcesFor(t int32, r *repeat) []source {
-	end := x.txns.at(t).ret
-	if x.untimed || end < min(r.failed, r.sources[0].call) {
-		return r.sources
-	}
-	return r.sources[:max(1, begunBy(r.sources, end))] // if only a failed one had begun, inspectRetry reports that
 }
 
 func begunBy(sources []source, at int64) int {

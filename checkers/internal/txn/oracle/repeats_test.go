@@ -25,16 +25,18 @@ func TestRepeatedValues(t *testing.T) {
 		{"a retry and a lost update", "fail x=1; x=1; x?1 x=2; x?1 x=3", si, verdict.Broken, "lost-update"},
 		{"a retry of unknown outcome", "fail x=1 y=2; info x=1 y=2; x?1 y?", si, verdict.Broken, "fractured-read"},
 		{"no retry commits", "fail x=1; fail x=1; x?1", rc, verdict.Broken, "G1a"},
-		{"a read before the retry", "fail @0-1 x=1; @2-3 x?1; @4-5 x=1", rc, verdict.Broken, "wrote it again only later"},
-		{"the same of a list", "fail @0-1 x+1; @2-3 x:1; @4-5 x+1", rc, verdict.Broken, "G1a"},
+		{"a read before the retry", "fail @0-1 x=1; @2-3 x?1; @4-5 x=1", rc, verdict.Held, ""},
+		{"which real time forbids", "fail @0-1 x=1; @2-3 x?1; @4-5 x=1", rc.Strict(), verdict.Broken, "G1c-realtime"},
+		{"the same of a list", "fail @0-1 x+1; @2-3 x:1; @4-5 x+1", rc.Strict(), verdict.Broken, "G1c-realtime"},
 		{"both attempts are in the list", "fail x+1; x+1; x:11", rc, verdict.Broken, "duplicate-elements"},
 		{"which read uncommitted may allow", "fail x+1; x+1; x:11", ru, verdict.Held, ""},
 		{"a G0 beside a retry", "fail z+5; z+5; z:5; x+1 y+4; x+2 y+3; x:12 y:34", ru, verdict.Broken, "G0"},
 		{"a repeat that nobody reads", "x=1; x=1; x=2; x?2", si, verdict.Held, ""},
 		{"a repeat that is read", "x=1; x=1; x?1", si, verdict.Held, ""},
 		{"a repeat after the read", "x=1; x?1; @10-11 x=1", si, verdict.Held, ""},
-		{"a repeat after a lost update", "x=1; x?1 x=2; x?1 x=3; @10-11 x=1; @12-13 x?1", si, verdict.Broken, "lost-update"},
-		{"a repeat after a duplicate", "x+1; x:11; @10-11 x+1", ru, verdict.Broken, "duplicate-elements"},
+		{"a repeat after a lost update", "x=1; x?1 x=2; x?1 x=3; @10-11 x=1; @12-13 x?1", si.Strict(), verdict.Broken, "lost-update"},
+		{"which a later source explains", "x=1; x?1 x=2; x?1 x=3; @10-11 x=1; @12-13 x?1", si, verdict.Held, ""},
+		{"a repeat after a duplicate", "x+1; x:11; @10-11 x+1", rc.Strict(), verdict.Broken, "duplicate-elements"},
 		{"a retry after a timeout", "info x+1; x+1; x:11", si, verdict.Held, ""},
 		{"a lost update of the same key", "x=1; x=1; x?1 x=2; x?2 x=3; x?2 x=4", si, verdict.Broken, "lost-update"},
 		{"a lost update behind a repeated element", "info x+1; x+1; x:11 x+2; x:11 x+3", si, verdict.Broken, "lost-update"},
@@ -67,7 +69,7 @@ func TestRepeatedValuesAgree(t *testing.T) {
 		if a, b := writes[r.IntN(len(writes))], writes[r.IntN(len(writes))]; a.Key == b.Key && a.Value != b.Value {
 			merged := renamed(all, a.Key, a.Value, b.Value)
 			for i, res := range check(merged, asked, "") {
-				if res.Verdict == verdict.Broken && !readsTheFuture(all) {
+				if res.Verdict == verdict.Broken {
 					require.False(t, want.hold(asked[i]), "%s: %s\n%v\nfrom %v", res.Claim, res.Reason, merged, all)
 					stillBroken++
 				}
@@ -110,14 +112,4 @@ func TestAmbiguousReadsAgree(t *testing.T) {
 			require.Equal(t, held[res.Claim], res.Verdict != verdict.Broken, "%s: %s\n%v", res.Claim, res.Reason, all)
 		}
 	}
-}
-
-// readsTheFuture reports whether a value was read before its writer began. The plain levels allow
-// that, but not if an aborted transaction had written the value by then.
-func readsTheFuture(all txns) bool {
-	return all.has(func(w txn, write history.Mop) bool {
-		return !write.F.ReadOnly() && all.has(func(t txn, m history.Mop) bool {
-			return t.ret < w.call && m.Key == write.Key && m.F.ReadOnly() && slices.Contains(shown(m), write.Value)
-		})
-	})
 }

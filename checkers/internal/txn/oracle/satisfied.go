@@ -82,16 +82,13 @@ func choose(choices []choice, visit func() bool) (proceed bool) {
 func writeID(txn, mop int) history.Value { return history.Value(-1 - txn<<8 - mop) }
 
 // withUniqueWrites returns a copy in which each write has its own value, and the choices for its reads.
-// A read observed a write that had begun, if there is one.
+// A read may have observed any write of its value; the strict levels reject a later one themselves.
 func (all txns) withUniqueWrites() (unique txns, choices []choice) {
 	for i, t := range all {
 		t.mops = t.mops.Clone()
 		unique = append(unique, t)
 		addChoice := func(key int32, value *history.Value, earlier history.List) {
-			writes, later := all.sources(t, key, *value)
-			if writes == nil {
-				writes = later
-			}
+			writes := slices.Concat(all.sources(t, key, *value))
 			if writes != nil && t.outcome == history.OK {
 				choices = append(choices, choice{value, writes, earlier})
 			}
