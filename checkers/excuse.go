@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -48,27 +49,43 @@ func lostWorld(in Input, fatal bool) string {
 	return ""
 }
 
-// notHealed describes the first fault whose healing was not verified. Other tools do not verify their faults, so
-// those count only if they were still active during the violation.
+// notHealed describes the first fault that may have caused a violation, because its healing was not verified or
+// came too late.
 func notHealed(in Input, r Result) string {
 	h := in.History
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		unreported := in.Account == nil && f.Recovery == history.Proof{} && f.Effect == history.Proof{}
-		if f.Recovery.OK || unreported {
-			continue
-		}
-		if in.Account != nil || f.Effect.OK || len(h.Phases) > 0 {
+		reported := f.Recovery != history.Proof{} || f.Effect != history.Proof{}
+		// Other tools do not verify their faults, so a missing proof means nothing there.
+		verifiable := in.Account != nil || f.Effect.OK || (reported && len(h.Phases) > 0)
+		if verifiable && !f.Recovery.OK {
 			return fmt.Sprintf("the healing of fault %d (%s %s) was not verified: %s",
 				f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
 		}
-
-		// A wrong clock does not keep replicas from exchanging their data.
-		harmless := f.Kind == "clock" && r.Claim == Converges
-		overlaps := func(op int) bool { return f.Start <= h.Ops[op].Return && h.Ops[op].Call <= f.End }
-		if !harmless && (slices.ContainsFunc(r.Ops, overlaps) || (len(r.Ops) == 0 && f.End == history.Never)) {
+		if in.Account == nil && activeDuring(in, f, r, reported) {
 			return fmt.Sprintf("fault %d (%s) had not been healed", f.ID, f.Kind)
 		}
 	}
 	return ""
+}
+
+// activeDuring reports whether a fault of an imported history was active during a violation that it can explain.
+func activeDuring(in Input, f *history.Fault, r Result, reported bool) bool {
+	overlaps := func(op int) bool {
+		o := &in.History.Ops[op]
+		return f.Start <= o.Return && o.Call <= f.End
+	}
+	active := slices.ContainsFunc(r.Ops, overlaps) || (len(r.Ops) == 0 && f.End == history.Never)
+
+	switch {
+	case r.Claim == Recovers: // Its checker has excluded the times of all faults.
+		return false
+	case r.Claim != Converges && r.Claim != ConvergesWhenRead: // Other claims also apply during faults.
+		return active && reported && !f.Recovery.OK
+	case f.Kind == "clock": // A wrong clock does not keep replicas from exchanging their data.
+		return false
+	case system.UsesFinalReads(in):
+		return active
+	}
+	return f.End == history.Never // The replicas were read after the history had ended.
 }

@@ -84,6 +84,9 @@ func needsOverlap(in Input, c Claim) bool {
 // Check checks the claims in order, each within the budget. Unlike [Judge], it does not require that the
 // run tested enough, so it suits histories from other tools.
 func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
+	if hasExpiry(in) {
+		return checkWithExpiry(in, claims, b, opts)
+	}
 	in = in.Shared()
 	if in.History != nil {
 		opts.Linearizable.Model = cmp.Or(opts.Linearizable.Model, in.History.Model)
@@ -130,6 +133,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	opts.requireDurability(in, results)
 	for i := range results {
+		explainRemoval(in.History, &results[i])
 		ensureCode(&results[i])
 		results[i].Informational = slices.Contains(opts.Informational, results[i].Claim)
 	}
@@ -192,6 +196,10 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 		check := o.checker(shown.Claim)
 		if r.Verdict != Broken || check == nil || o.restsOnEnding(in, r) {
 			continue
+		}
+		in := in
+		if hasExpiry(in) && dependsOnValues(r.Claim) {
+			in = withoutExpiringKeys(in)
 		}
 		if d, _ := Define(shown.Claim); d.evidence != nil {
 			r.Minimal = d.evidence(in.History, r.Ops)

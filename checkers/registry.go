@@ -223,12 +223,14 @@ func (o JudgeOptions) checker(c Claim) Checker {
 	return d.Checker(o)
 }
 
-// understood normalizes the input for a claim about values: in the model kv, an absent key equals one that
-// holds "".
+// understood normalizes the input for a claim: in the model kv, an absent key equals one that holds "". For a claim
+// about the system, a compare-and-set that failed its comparison was served.
 func (o JudgeOptions) understood(c Claim, in Input) Input {
 	d, _ := Define(c)
 	if d.Models != nil {
 		in = withoutMisread(in)
+	} else if in.History != nil && o.understanding(c).FailedCAS == ObserveFailedCAS {
+		in = withMismatches(in)
 	}
 	if in.History == nil || openmodel.Builtin(o.understanding(c).Model) != ModelKV ||
 		c == Linearizable || d.Models == nil {

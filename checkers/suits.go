@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -17,7 +19,7 @@ import (
 func ModelOf(h *history.History) string { return models.GuessModel(h) }
 
 // Suits returns an error if a history does not fit the model in opts, in which case a verdict would be
-// meaningless. The error names the first foreign operation and a model that has it.
+// meaningless. The error names the first foreign operation and a model that fits, if there is one.
 func Suits(h *history.History, opts Options) error {
 	if slices.Contains(verdict.EventualCounters(), openmodel.Builtin(opts.Model)) {
 		return eventual.Suits(h, opts)
@@ -28,21 +30,68 @@ func Suits(h *history.History, opts Options) error {
 	}
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		if _, _, err := m.Convert(h, o, opts); !errors.Is(err, models.ErrUnsupported) {
+		if !isForeign(m, h, o, opts) {
 			continue
 		}
 		if o.F.Open() && h.Model != ModelWatch && openmodel.Named(h.Model) == nil {
 			return openmodel.Missing(h.Model)
 		}
-		if other := models.GuessModel(h); other != m.Name {
-			return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s; try --model %s",
-				i, o.F, m.Name, other)
+		if why := unsupportedRemoval(h); why != "" {
+			return errors.New(why)
 		}
-		return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
+		return fmt.Errorf("wrong model: operation %d is %s, which is not in the model %s%s",
+			i, withArticle(o.F), m.Name, adviseModel(h, opts))
 	}
 	if len(h.Texts) > 0 && !m.Open() &&
 		(m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
 		return errors.New("wrong model: " + view.NotNumbers(m.Name, h))
 	}
 	return nil
+}
+
+func isForeign(m *models.Model, h *history.History, o *history.Op, opts Options) bool {
+	_, _, err := m.Convert(h, o, opts)
+	return errors.Is(err, models.ErrUnsupported)
+}
+
+func withArticle(f history.F) string {
+	if strings.ContainsRune("aeiou", rune(f.String()[0])) {
+		return "an " + f.String()
+	}
+	return "a " + f.String()
+}
+
+// adviseModel returns the end of an error, which names the model that the operations suggest unless it lacks one too.
+func adviseModel(h *history.History, opts Options) string {
+	named := opts.Model
+	opts.Model = models.GuessModel(h)
+	m, err := models.ModelFor(h, opts)
+	lacks := func(o history.Op) bool { return isForeign(m, h, &o, opts) }
+	if named == "" || named == opts.Model || (err == nil && slices.ContainsFunc(h.Ops, lacks)) {
+		return ""
+	}
+	return "; try --model " + opts.Model
+}
+
+// unsupportedRemoval describes the first delete of a history whose other changes are all adds, or returns "".
+func unsupportedRemoval(h *history.History) string {
+	first := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.F == history.Delete })
+	adds := func(o history.Op) bool { return o.F == history.Add }
+	other := func(o history.Op) bool { return o.F != history.Add && o.F != history.Delete && !o.F.ReadOnly() }
+	if first < 0 || !slices.ContainsFunc(h.Ops, adds) || slices.ContainsFunc(h.Ops, other) {
+		return ""
+	}
+	return fmt.Sprintf("operation %d is a delete, but sets, lists and counters have only adds and reads: "+
+		"assay cannot check removals from them", first)
+}
+
+// explainRemoval corrects the reason of a claim about values that a delete has made unsuitable. The checker takes
+// such a history for one of registers, and would name an add.
+func explainRemoval(h *history.History, r *Result) {
+	if d, _ := Define(r.Claim); h == nil || r.Code != code.Unsuitable || d.Models == nil || d.custom {
+		return
+	}
+	if why := unsupportedRemoval(h); why != "" {
+		r.Reason = why
+	}
 }

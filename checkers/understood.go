@@ -36,6 +36,19 @@ func withoutEmpty(in Input) Input {
 	return in
 }
 
+// withMismatches records that each failed compare-and-set saw a different value, unless it reported one itself.
+func withMismatches(in Input) Input {
+	h := *in.History
+	h.Ops = slices.Clone(h.Ops)
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.F == history.CAS && o.Outcome == history.Fail && o.Out == history.Nil {
+			o.Out = history.Other
+		}
+	}
+	in.History = &h
+	return in
+}
+
 // mapValues returns a copy of the final states, with change applied to each value.
 func mapValues(states [][]harness.Replica, change func(*history.Value)) [][]harness.Replica {
 	states = slices.Clone(states)

@@ -55,6 +55,23 @@ func (d *decoder) chunk(c *chunk) error {
 	return nil
 }
 
+func (d *decoder) expiring() {
+	key, field := d.string(), d.string()
+	if d.err != nil {
+		return
+	}
+	if d.sink != nil { // A sink cannot exclude the key.
+		d.sinkErr = ErrNoStream
+		d.err = ErrNoStream
+		return
+	}
+
+	if d.h.Expiring == nil {
+		d.h.Expiring = make(map[string]string)
+	}
+	d.h.Expiring[key] = field
+}
+
 func (d *decoder) event(tag byte) {
 	switch tag {
 	case evKey:
@@ -101,6 +118,8 @@ func (d *decoder) event(tag byte) {
 		}
 	case evUnitGuessed:
 		d.h.UnitGuessed = true
+	case evExpiring:
+		d.expiring()
 	case evServed:
 		d.served()
 	case evFault:

@@ -51,6 +51,7 @@ import (
 //	17 model     s name                              of the open operations
 //	18 untimed                                       the times only count lines
 //	19 guessed                                       the unit of the times is uncertain
+//	20 expiring  s key, s field                      the values of a key may expire
 //
 // A fault that cuts links is directly followed by an effect event at its start time, which is not OK and whose evidence
 // is "cuts " and the Partition as JSON. A later effect event replaces it with the actual observation, so older readers
@@ -63,6 +64,7 @@ import (
 // no numbers of chunks, so that a chunk could be missing without a trace; it is still
 // read. Version 3 added the events untimed and guessed, and only files with one of them
 // have it, so that earlier releases read all others. Release 6 wrote untimed in version 2.
+// Version 4 added the event expiring in the same way.
 const (
 	// Magic begins every file.
 	Magic = "\x89assay\r\n"
@@ -95,12 +97,17 @@ const (
 	evModel
 	evUntimed
 	evUnitGuessed
+	evExpiring
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // The versions that are written.
-const timedVersion, untimedVersion = 2, 3
+const (
+	timedVersion    = 2
+	untimedVersion  = 3
+	expiringVersion = 4
+)
 
 // appendHeader appends the file's header.
 func appendHeader(b []byte, version uint32) []byte {

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -89,6 +90,10 @@ func (h *History) hash(version int) [32]byte {
 	}
 	if h.Model != "" {
 		s.string(h.Model)
+	}
+	for _, key := range slices.Sorted(maps.Keys(h.Expiring)) {
+		s.string(key)
+		s.string(h.Expiring[key])
 	}
 	s.h.Write(s.buf)
 	return [32]byte(s.h.Sum(nil))

@@ -35,6 +35,9 @@ type History struct {
 	Untimed bool `json:",omitempty"`
 	// UnitGuessed means that the history was imported from times of an uncertain unit, so only their order is known.
 	UnitGuessed bool `json:",omitempty"`
+	// Expiring maps the name of each key whose values may expire to the field of the imported file that showed it.
+	// The operations do not record when a value expires, so checkers.Check gives no verdict on these keys.
+	Expiring map[string]string `json:",omitempty"`
 	// Recorded is set only in a copy whose times were changed, as checkers do to order operations
 	// with equal timestamps. It maps such a time back, for reports, and is not stored.
 	Recorded func(int64) int64 `json:"-"`

@@ -29,8 +29,11 @@ func Decode(r io.Reader) (*History, error) {
 		switch {
 		case err == io.EOF || err == nil && c == nil:
 			h := assemble(chunks, cr.cut, cr.offset)
-			if cr.untimed && !h.Untimed && !h.UnitGuessed && h.Cut == nil { // the header has no checksum
+			if cr.version == untimedVersion && !h.Untimed && !h.UnitGuessed && h.Cut == nil { // the header has no checksum
 				return nil, errors.New("read history: the header is damaged: it has version 3, but the history has times")
+			}
+			if cr.version == expiringVersion && len(h.Expiring) == 0 && h.Cut == nil {
+				return nil, errors.New("read history: the header is damaged: it has version 4, but no value expires")
 			}
 			return h, nil
 		case err != nil:
@@ -57,7 +60,7 @@ func newChunkReader(r io.Reader) (*chunkReader, error) {
 	if err := formats.History.Check("the file", int(v)); err != nil {
 		return nil, fmt.Errorf("read history: %w", err)
 	}
-	return &chunkReader{r: r, offset: int64(headerSize), numbered: v > 1, untimed: v == untimedVersion}, nil
+	return &chunkReader{r: r, offset: int64(headerSize), numbered: v > 1, version: v}, nil
 }
 
 // ReadFile reads a history from a file, as [Decode] does.
@@ -82,7 +85,7 @@ type chunkReader struct {
 	cut     *CutError // why it has ended there
 	// numbered is false for files of version 1.
 	numbered bool
-	untimed  bool   // the header has untimedVersion
+	version  uint32
 	number   uint32 // of the next chunk
 }
 

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 
 	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
@@ -164,6 +166,9 @@ func Encode(w io.Writer, h *History) error {
 	if h.Untimed || h.UnitGuessed {
 		version = untimedVersion
 	}
+	if len(h.Expiring) > 0 {
+		version = expiringVersion
+	}
 	// A bufio.Writer keeps its first error, and the final Flush returns it.
 	b.Write(appendHeader(nil, version))
 	var e encoder
@@ -181,6 +186,11 @@ func Encode(w io.Writer, h *History) error {
 	}
 	if h.UnitGuessed {
 		e.tag(evUnitGuessed)
+	}
+	for _, key := range slices.Sorted(maps.Keys(h.Expiring)) {
+		e.name(evExpiring, key)
+		e.string(h.Expiring[key])
+		spill()
 	}
 	for _, k := range h.Keys {
 		e.key(k)

@@ -74,6 +74,9 @@ func (k *check) guess(name string, h *history.History) error {
 	case checkers.SeveralValues(h):
 		return fmt.Errorf("%s has siblings, which need no --model: name the claims, as in --claims no-stale-read", name)
 	case h.Model == "" && !slices.Contains(verdict.Structures(), model):
+		if err := checkers.Suits(h, checkers.Options{Model: model}); err != nil && model == verdict.ModelSet {
+			return fmt.Errorf("%s: %w", name, err)
+		}
 		return fmt.Errorf("%s: specify the data model with --model (%s), or the claims with --claims; the operations fit --model %s",
 			name, strings.Join(checkers.Models(), ", "), model)
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -176,6 +177,10 @@ func (k *check) begin(h *history.History) error {
 		}
 		v, err = history.Value(at), nil
 	}
+	if err != nil && holdsAnyValue(h, k.opts.Model) {
+		v, err = unusedNumber(h), nil
+		h.Names = map[history.Value]string{v: k.initial}
+	}
 	if err != nil {
 		return err
 	}
@@ -186,6 +191,39 @@ func (k *check) begin(h *history.History) error {
 		return fmt.Errorf("--initial %s: %w", k.initial, err)
 	}
 	return nil
+}
+
+// holdsAnyValue reports whether a history is one of registers, whose initial value need not be a number even if all
+// others are.
+func holdsAnyValue(h *history.History, model string) bool {
+	registers := []string{checkers.ModelRegister, checkers.ModelCASRegister, checkers.ModelMultiRegister, checkers.ModelTxn}
+	return len(h.Ops) > 0 && slices.Contains(registers, cmp.Or(model, checkers.ModelOf(h)))
+}
+
+// unusedNumber returns a value that no operation of a history of numbers writes or reads.
+func unusedNumber(h *history.History) history.Value {
+	const lowest = math.MaxInt64 - math.MaxInt32 // Above it, few values of a history need to be remembered.
+	used := make(map[history.Value]bool)
+	note := func(values ...history.Value) {
+		for _, v := range values {
+			if v >= lowest {
+				used[v] = true
+			}
+		}
+	}
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		note(o.Arg, o.Arg2, o.Out)
+		for _, m := range h.TxnOf(o) {
+			note(m.Value)
+		}
+	}
+
+	v := history.Value(lowest)
+	for used[v] {
+		v++
+	}
+	return v
 }
 
 // readsOnlyNil reports whether a history has operations but no value, so that it may be one of

@@ -7,6 +7,7 @@ package models
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -278,7 +279,7 @@ func GuessModel(h *history.History) string {
 		return name
 	}
 	if len(h.Texts) > 0 {
-		return verdict.ModelKV
+		return guessOfTexts(h)
 	}
 	adds := false
 	for i := range h.Ops {
@@ -301,6 +302,14 @@ func GuessModel(h *history.History) string {
 		return verdict.ModelCounter
 	}
 	return verdict.ModelCASRegister
+}
+
+// guessOfTexts guesses for a history whose values are not numbers.
+func guessOfTexts(h *history.History) string {
+	if slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == history.Add }) {
+		return verdict.ModelSet
+	}
+	return verdict.ModelKV
 }
 
 // guessAll guesses for a history with reads of all. A list cannot be told from a

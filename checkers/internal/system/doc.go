@@ -9,6 +9,11 @@
 // node is ready. The time for which a slow disk's sync may still block calls is added. The phase
 // continues until every node has served every kind of operation or the bound has passed.
 //
+// An imported history may have faults in its recovery phase. The bound then starts again after each. If it
+// has no phases, the bound starts when its last fault is healed. Such a file does not say why an operation
+// failed or whether a node may stay down, so failures that conflicts or damaged files may explain leave the
+// claim unknown. So do late failures of operations that name no node.
+//
 // The claim is broken only if calls fail up to the bound, so a history whose clients stop earlier is
 // unknown. A violation needs at least three failed calls of one kind at one node. If calls also fail
 // at the recovered nodes, as they do under contention, it needs enough that chance would produce them

@@ -62,34 +62,31 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		if w := in.Account.MissedWait(); w != nil && w.Loaded { // it ended the run, and stands for the phase
 			phase = &history.Phase{Name: history.PhaseRecovery, Start: w.From, End: history.Never}
 		}
-		if phase == nil {
+		if phase == nil && (in.Account != nil || len(h.Phases) > 0 || len(h.Faults) == 0) {
 			res.Code, res.Reason = code.Unsuitable, "the history has no recovery phase"
+			if len(h.Phases) == 0 && in.Account == nil {
+				res.Reason += ", and no fault whose healing would begin one"
+			}
 			return res
 		}
 		if why := view.UnknownDurations(h); why != "" {
 			res.Code, res.Reason = code.Unsuitable, why
 			return res
 		}
-		end := phase.End
-		if end == history.Never {
-			end = h.End()
+		if phase == nil {
+			return judgeAfterLastFault(res, in, opts)
 		}
-		within := opts.Within
-		if within == 0 && in.Account != nil {
-			within = in.Account.RecoverWithin
+
+		span := interval{phase.Start, phase.End}
+		if span.to == history.Never {
+			span.to = h.End()
 		}
-		r := recovery{h: h, nodes: servingIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
-		r.overloads, r.kinds = overloadsOf(in), workloadKinds(in)
-		r.lead = max(r.start-healedAt(in), 0)
-		r.unread = unreadKeys(in)
-		for i := range h.Faults {
-			r.damaged = r.damaged || in.Account.Traits(&h.Faults[i]).Any(damagesRecords)
-			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
-				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
-			}
+		r := newRecovery(in, opts, span)
+		blank := res
+		res = r.judgeIntact(blank, in)
+		if in.Account == nil && res.Verdict != verdict.Held && faultDuring(h, span) != nil {
+			res = judgeBetweenFaults(blank, in, opts, span)
 		}
-		r.bound = max(r.start, r.calm) + int64(cmp.Or(within, harness.DefaultRecoverWithin))
-		res = r.judgeIntact(res, in)
 		if node, ok := r.bypassed(in); ok && res.Verdict == verdict.Held {
 			res.Verdict, res.Code, res.Reason = verdict.Unknown, code.NoEvidence, fmt.Sprintf("other nodes served all clients of node %d after healing", node)
 		}
@@ -103,6 +100,28 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		}
 		return res
 	}
+}
+
+// newRecovery prepares to judge a time without faults.
+func newRecovery(in verdict.Input, opts RecoveryOptions, span interval) recovery {
+	h := in.History
+	r := recovery{h: h, nodes: servingIn(in), start: span.from, end: span.to, minTries: opts.MinTries}
+	r.overloads, r.kinds = overloadsOf(in), workloadKinds(in)
+	r.lead = max(r.start-healedAt(in), 0)
+	r.unread = unreadKeys(in)
+	for i := range h.Faults {
+		r.damaged = r.damaged || in.Account.Traits(&h.Faults[i]).Any(damagesRecords)
+		if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
+			r.calm = max(r.calm, min(f.End, r.end)+int64(opts.Lingers[f.Kind]))
+		}
+	}
+
+	within := opts.Within
+	if within == 0 && in.Account != nil {
+		within = in.Account.RecoverWithin
+	}
+	r.bound = max(r.start, r.calm) + int64(cmp.Or(within, harness.DefaultRecoverWithin))
+	return r
 }
 
 // damagesRecords are the faults after which a correct node may refuse single keys.

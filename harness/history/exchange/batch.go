@@ -41,6 +41,7 @@ func (b *builder) invokeBatch(e foreign.Event, at int64) (err error) {
 	case "assign":
 		b.consumer(e.Process).seeks = seeksToBeginning(&e)
 	}
+	b.noteExpiry(&e, &p)
 	b.open[e.Process], b.batches.alone, b.batches.last = p, 0, e.Process
 	return cmp.Or(err, b.clock.Agrees(&e, p.op.Key, true, false))
 }

@@ -43,6 +43,7 @@ type builder struct {
 	reads    reads
 	removals removals
 	ignored  ignoredValues
+	expiries expiries
 	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
 	// lists maps each read that returned a collection to its list. collections maps the keys of those reads to the
@@ -101,13 +102,17 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 			}
 		}
 		b.own.any = true
+		if err == nil && b.to != nil && b.expiries.found() { // A sink cannot exclude the keys.
+			err = foreign.Again{How: b.how}
+		}
 	}
 	if p := &b.pairs; p.certain || err == io.EOF && p.doubt != nil && !p.values {
 		return nil, p.line, p.doubt
 	} else if err != io.EOF {
 		return nil, events.Line(), err
 	}
-	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind, b.refuseBatches, b.requireValues} {
+	ends := []func() (int, error){b.endBatches, b.refuseScans, b.settleReads, b.oneKind, b.refuseBatches, b.requireValues}
+	for _, end := range ends {
 		if line, err := end(); err != nil {
 			return nil, line, err
 		}
@@ -143,6 +148,7 @@ func (b *builder) add(e *foreign.Event) error {
 	if b.ops == 0 {
 		b.first = e.Order
 		b.h.Model = cmp.Or(e.Whole.Get(ednModel).Text, b.h.Model)
+		b.expiries.addExported(e.Whole.Get(ednExpiring))
 	}
 	e.Query = b.h.Model != "" && e.Whole.Get("query").Text == "true"
 	if err := b.number(e); err != nil {
@@ -157,7 +163,7 @@ func (b *builder) add(e *foreign.Event) error {
 	case err != nil:
 		return err
 	case e.Nemesis:
-		b.nemeses = append(b.nemeses, nemesisEvent{at: at, typ: e.Type, f: e.Fault, value: e.Value})
+		b.nemeses = append(b.nemeses, newNemesisEvent(e, at))
 		return nil
 	}
 	if b.ops == 0 && (!e.Order.Timed || b.how.Still) {
@@ -252,6 +258,7 @@ func (b *builder) history() (*history.History, error) {
 		h.Texts = b.values.List
 	}
 	h.Keys, h.Nodes, h.Accounts = b.keys.List, b.nodes.List, b.accounts.List
+	h.Expiring = b.expiries.of(h.Keys)
 	b.own.close(h)
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	slices.SortStableFunc(h.Faults, func(a, b history.Fault) int { return cmp.Compare(a.Start, b.Start) })
@@ -367,6 +374,7 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	if err := markFinal(&p.op, &e); err != nil {
 		return err
 	}
+	b.noteExpiry(&e, &p)
 	b.ops++
 	b.open[e.Process] = p
 	return b.emit(&p, false)
@@ -450,6 +458,7 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 	if err := b.clock.Agrees(e, placeOf(p.op.F, p.op.Key, p.apart), false, binds(&p.op)); err != nil {
 		return err
 	}
+	b.noteExpiry(e, &p)
 	if p.op.F == 0 {
 		return b.completeBatch(*e, p)
 	}
@@ -521,6 +530,9 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 			"with null or nil if it found nothing", p.f)
 	}
 	b.ignored.note(e, p)
+	if p.op.F == history.Read || p.op.F == history.ReadAll {
+		b.reads.noteCollection(p.op.Key, e.Value)
+	}
 	switch p.op.F {
 	case history.Delete:
 		if functions[p.f] == history.Write && !e.Value.IsNil() && !acknowledges(e.Value, p.asked) {

@@ -143,6 +143,7 @@ func writeEDN(b *bufio.Writer, h *history.History) error {
 	}
 	x := exporter{h: h}
 	lists := listed(h)
+	expiring := len(h.Expiring) > 0
 	b.WriteString("[")
 	for i, m := range order {
 		if i > 0 {
@@ -152,6 +153,10 @@ func writeEDN(b *bufio.Writer, h *history.History) error {
 			x.ednFault(m)
 		} else {
 			x.ednOp(m, lists)
+		}
+		if expiring && m.kind == invokes {
+			x.expiring()
+			expiring = false
 		}
 		x.write(b, foreign.EDN)
 	}
@@ -241,6 +246,8 @@ type (
 		Cut         string   `json:"cut,omitempty"`
 		Untimed     bool     `json:"untimed,omitempty"`
 		UnitGuessed bool     `json:"unit_guessed,omitempty"`
+
+		Expiring map[string]string `json:"expiring,omitempty"`
 	}
 	phaseLine struct {
 		Type  string `json:"type"`
@@ -279,8 +286,11 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 	lines := json.NewEncoder(b)
 	head := headLine{Type: "history", Version: 1, Model: h.Model,
 		Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts,
-		Untimed: h.Untimed, UnitGuessed: h.UnitGuessed}
+		Untimed: h.Untimed, UnitGuessed: h.UnitGuessed, Expiring: h.Expiring}
 	if h.UnitGuessed { // A reader of version 1 may ignore this field, and would then check time bounds.
+		head.Version = 2
+	}
+	if len(h.Expiring) > 0 { // An earlier reader would check those keys.
 		head.Version = formats.HistoryLines.Current
 	}
 	if h.Cut != nil {

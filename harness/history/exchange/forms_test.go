@@ -159,7 +159,7 @@ func TestNemeses(t *testing.T) {
 		"start, stop":           {all(twice("start", "1"), twice("stop", "2"), twice("start", "3"), twice("stop", "4")), []string{"nemesis 10–25", "nemesis 30–45"}},
 		"kill, start":           {all(twice("start", "1"), twice("kill", "2"), twice("start", "3"), twice("start", "4")), []string{"kill 20–35"}},
 		"kill, restart":         {all(twice("kill", "1"), twice("restart", "2"), twice("start", "3"), twice("stop", "4")), []string{"kill 10–25", "nemesis 30–45"}},
-		"kill, start, stop":     {all(twice("kill", "1"), twice("start", "2"), twice("stop", "3")), nil},
+		"kill, start, stop":     {all(twice("kill", "1"), twice("start", "2"), twice("stop", "3")), []string{"kill 10–…"}},
 		"stop, start":           {all(twice("stop", "1"), twice("start", "2")), nil},
 		"only healed":           {all(twice("stop-partition", "1"), twice("reset-clock", "2"), twice("resume", "3")), nil},
 		"names before":          {all(twice("start-partition", "1"), twice("stop-partition", "2")), []string{"partition 10–25"}},
@@ -168,11 +168,11 @@ func TestNemeses(t *testing.T) {
 		"of two processes":      {all(twice("kill-pd", "1"), twice("pause-kv", "2"), twice("start-pd", "3"), twice("resume-kv", "4")), []string{"kill 10–35", "pause 20–45"}},
 		"to the end":            {twice("pause", "1"), []string{"pause 10–…"}},
 		"reported once":         {[]string{":nemesis info partition nil @10", ":nemesis info heal nil @20"}, []string{"partition 10–20"}},
-		"words that say little": {all(twice("check-clock-offsets", "1"), twice("shuffle-leader", "2"), twice("bitflip", "3")), nil},
+		"words that say little": {all(twice("check-clock-offsets", "1"), twice("shuffle-leader", "2")), nil},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, c.want, told(t, c.lines...)) })
 	}
-	require.Equal(t, []string{"cut 10–25"}, told(t, all(twice("[:cut,:start]", "1"), twice("[:cut,:stop]", "2"))...))
+	require.Equal(t, []string{"partition 10–25"}, told(t, all(twice("[:cut,:start]", "1"), twice("[:cut,:stop]", "2"))...))
 }
 
 // Other tools write a nemesis in JSON as Jepsen does in EDN.

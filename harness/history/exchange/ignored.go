@@ -22,7 +22,7 @@ type ignoredValue struct {
 }
 
 // workloadFields have no role, but are read from [foreign.Event.Whole].
-var workloadFields = []string{"query", "seek-to-beginning?", "rebalance-log", ednModel}
+var workloadFields = []string{"query", "seek-to-beginning?", "rebalance-log", ednModel, ednExpiring}
 
 // note records the values of an ok operation for which its function has no place.
 func (v *ignoredValues) note(e *foreign.Event, p *pending) {

@@ -147,7 +147,7 @@ INFO  jepsen.util - 0	:fail	:read	:timed-out
 INFO  jepsen.util - 1	:invoke	:write	3
 INFO  jepsen.util - :nemesis	:info	:start-partition	"Cut off n1"
 INFO  jepsen.util - 1	:info	:write	3	indeterminate: no answer
-INFO  jepsen.util - :nemesis	:info	:stop-partition	nil
+INFO  jepsen.util - :nemesis	:info	:stop-partition	:done
 INFO  jepsen.util - 2	:invoke	:write	4
 `)
 	require.Equal(t, []string{"", "timed-out", "indeterminate: no answer"}, h.Errors)
@@ -155,7 +155,7 @@ INFO  jepsen.util - 2	:invoke	:write	4
 	require.Equal(t, history.Op{F: history.Write, Process: 1, Node: -1, Arg: 3, Out: history.Nil, Call: 3, Return: 5, Err: 2}, h.Ops[1])
 	require.Equal(t, history.Never, h.Ops[2].Return)
 	require.Equal(t, []history.Fault{{Kind: "partition", Start: 1, End: 6,
-		Effect: history.Proof{At: 4, Evidence: `"Cut off n1"`}, Recovery: history.Proof{At: 6}}}, h.Faults)
+		Effect: history.Proof{At: 4, Evidence: `"Cut off n1"`}, Recovery: history.Proof{At: 6, Evidence: ":done"}}}, h.Faults)
 }
 
 func TestImportJSONLines(t *testing.T) {
@@ -260,7 +260,7 @@ func TestImportHostile(t *testing.T) {
 		{"JSON: time goes back", `{"type":"invoke","process":0,"f":"read","time":5}` + "\n" + `{"type":"ok","process":0,"f":"read","time":4}`, 2, "time 4 is before"},
 		{"JSON: time here and there", `{"type":"invoke","process":0,"f":"read","time":5}` + "\n" + `{"type":"ok","process":0,"f":"read"}`, 2, "for all or for none"},
 		{"JSON: late header", jinv + `{"type":"history","version":1}`, 2, "first line"},
-		{"JSON: version", `{"type":"history","version":3}`, 1, "version 3"},
+		{"JSON: version", `{"type":"history","version":4}`, 1, "version 4"},
 		{"JSON: after the end", `{"type":"end","time":5}` + "\n" + jinv, 2, "after the end"},
 		{"JSON: phases backwards", `{"type":"phase","name":"a","start":5}` + "\n" + `{"type":"phase","name":"b","start":4}`, 2, `phase "b" starts before`},
 		{"JSON: seen of a write", jinv + `{"type":"fail","process":0,"f":"write","seen":3}`, 2, "only a failed cas"},

@@ -59,6 +59,8 @@ func (b *builder) header(d foreign.Datum) error {
 	b.h.UnitGuessed = d.Get("unit_guessed").Text == "true"
 	b.h.Model = cmp.Or(d.Get("model").Text, b.h.Model)
 	b.own.ours, b.own.cut = true, d.Get("cut").Text
+	b.expiries.addExported(d.Get("expiring"))
+	b.expiries.ofEvery = (&foreign.ExpiryFinder{Fields: b.how.Fields}).InHeader(d)
 	for _, k := range d.Get("keys").Items {
 		if _, err := b.key(k); err != nil {
 			return err

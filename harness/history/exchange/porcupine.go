@@ -42,7 +42,8 @@ type call struct {
 	key, in, out    foreign.Datum
 	outcome         history.Outcome
 	err             string
-	query, refused  bool // it only reads; it is a cas that saw another value
+	expiry          string // the field that makes its value expire
+	query, refused  bool   // it only reads; it is a cas that saw another value
 }
 
 // field returns what an object has under a name, in any case and with or without underscores.
@@ -59,6 +60,7 @@ func plainName(d foreign.Datum) string { return strings.ToLower(strings.ReplaceA
 
 // readCalls reads all operations, as open ones if a model is named. The returned line locates an error.
 func readCalls(from foreign.Source, model string, fields *foreign.Fields) (calls []call, line int, err error) {
+	expiries := foreign.ExpiryFinder{Fields: fields}
 	from = &pairedEvents{Source: from, open: make(map[int64]callEvent)}
 	for {
 		d, err := from.Next()
@@ -70,10 +72,12 @@ func readCalls(from foreign.Source, model string, fields *foreign.Fields) (calls
 		if model == "" && calls == nil && ofEtcd(field(d, "input")) {
 			model = etcdreport.Model
 		}
-		c, err := callOf(withRoles(d, fields, outerNames), model, fields)
+		d = withRoles(d, fields, outerNames)
+		c, err := callOf(d, model, fields, &expiries)
 		if err != nil {
 			return nil, d.Line, err
 		}
+		c.expiry = expiryOfCall(d, &c, &expiries)
 		calls = append(calls, c)
 	}
 }
@@ -92,13 +96,7 @@ func withRoles(d foreign.Datum, fields *foreign.Fields, names map[string]string)
 	if d.Kind != foreign.KindMap || fields == nil {
 		return d
 	}
-	var kept []foreign.Datum
-	for entry := range slices.Chunk(d.Items, 2) {
-		if !fields.Ignores(entry[0].Text) {
-			kept = append(kept, entry...)
-		}
-	}
-	d.Items = kept
+	d = without(d, func(name foreign.Datum) bool { return fields.Ignores(name.Text) })
 
 	for entry := range slices.Chunk(d.Items, 2) {
 		if name := names[fields.Role(entry[0].Text)]; name != "" && field(d, name).Kind == foreign.KindAbsent {
@@ -117,7 +115,7 @@ func ofRenamedPorcupine(head []byte, fields *foreign.Fields) bool {
 	return err == nil && !hasFunction && field(first, "call").Kind == foreign.KindInt && !field(input, "op").IsNil()
 }
 
-func callOf(d foreign.Datum, model string, fields *foreign.Fields) (c call, err error) {
+func callOf(d foreign.Datum, model string, fields *foreign.Fields, expiries *foreign.ExpiryFinder) (c call, err error) {
 	names := innerNames
 	if model != "" {
 		names = nil // A custom model defines its own fields.
@@ -139,6 +137,8 @@ func callOf(d foreign.Datum, model string, fields *foreign.Fields) (c call, err 
 	}
 	switch openmodel.Builtin(model) {
 	case "":
+		c.in = withoutExpiry(c.in, expiries)
+		c.out = withoutExpiry(c.out, expiries)
 		err = c.builtIn()
 	case etcdreport.Model:
 		err = c.etcd()
@@ -304,6 +304,9 @@ func (s *callSource) Next() (foreign.Datum, error) {
 		x.field("query", foreign.Datum{Kind: foreign.KindBool, Text: fmt.Sprint(c.query)})
 		x.field("key", c.key)
 		x.field("value", c.in)
+		if c.expiry != "" {
+			x.field(c.expiry, number(1)) // Only the name is kept.
+		}
 	case c.outcome == history.OK:
 		x.field("value", c.out)
 	case c.refused:

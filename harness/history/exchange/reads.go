@@ -22,6 +22,7 @@ type reads struct {
 	// unfit is the error of the first map that holds no balances, which is only an error in a bank.
 	unfit     error
 	unfitLine int
+	samples   map[int32]foreign.Datum // by key: see noteCollection
 }
 
 // read returns the output of a read that is ok.

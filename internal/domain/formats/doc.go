@@ -6,8 +6,9 @@
 // can ignore needs no new version.
 //
 // assay writes the highest version, except for histories. A binary history has version 3 only if it was imported
-// without times or their unit, and a JSON-lines history has version 2 only without that unit. Release 1 wrote version 1
-// of the binary history and its hash, and only release 3 wrote a corpus.
+// without times or their unit, and a JSON-lines history has version 2 only without that unit. They have versions 4
+// and 3 only if values expire. Release 1 wrote version 1 of the binary history and its hash, and only release 3 wrote a
+// corpus.
 //
 // Package results/rundir lists the files of a run. The following sections describe their less obvious fields.
 //

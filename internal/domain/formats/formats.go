@@ -17,9 +17,9 @@ type Format struct {
 
 // The formats.
 var (
-	History      = Format{"binary history", "version", 1, 3}
+	History      = Format{"binary history", "version", 1, 4}
 	HistoryHash  = Format{"history hash", "history_hash_version", 1, 2}
-	HistoryLines = Format{"JSON-lines history", "version", 1, 2}
+	HistoryLines = Format{"JSON-lines history", "version", 1, 3}
 
 	Test       = Format{"test", "schema", 1, 1}
 	Verdicts   = Format{"verdicts", "schema", 1, 1}

@@ -36,6 +36,9 @@ type Event struct {
 	Anonymous bool  // it names no process, as transactions of Elle need not
 	Own       bool  // a line of our JSON that is no operation; only Line and Whole are set
 	Whole     Datum // the map, with the fields that only one workload has; see [Source.Next]
+
+	// Expiry names a field that makes the value expire, and ExpiryInValue such an entry of the value itself.
+	Expiry, ExpiryInValue string
 }
 
 // fill sets what can be copied from the fields of an event without being checked.

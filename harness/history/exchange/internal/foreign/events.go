@@ -18,6 +18,7 @@ type Events struct {
 	times    times
 	suspects suspects
 	clients  clients
+	expiries ExpiryFinder
 	sorted   []placed // the events that are left, if they are sorted
 	drained  bool     // the source has been read into them
 	line     int
@@ -33,17 +34,18 @@ type Events struct {
 // NewEvents returns the events of a source. It may change the reading. Known reports whether an
 // event has the function of an operation, and answers whether that function returns a value.
 func NewEvents(from Source, how *Reading, known, answers func(*Event) bool) *Events {
-	return &Events{from: from, how: how, known: known, answers: answers, record: record{fields: how.Fields}, times: times{how: how}}
+	return &Events{from: from, how: how, known: known, answers: answers,
+		record: record{fields: how.Fields}, times: times{how: how}, expiries: ExpiryFinder{Fields: how.Fields}}
 }
 
 // Line returns the line of the latest event or error.
 func (s *Events) Line() int { return s.line }
 
 // UnknownFields returns the sorted names of the fields of ok completions that have no role and
-// that the user has not excluded.
+// that the user has not excluded. It omits those that have set an expiry.
 func (s *Events) UnknownFields() (names []string) {
 	for name, u := range s.evidence.fields {
-		if u.succeeded {
+		if u.succeeded && !s.expiries.applied[name] {
 			names = append(names, name)
 		}
 	}
@@ -119,6 +121,8 @@ func (s *Events) decode(fresh bool) (skip bool, err error) {
 		return false, nil // the time of a nemesis decides nothing
 	}
 	anonymous := e.who(process)
+	e.Expiry = s.expiries.amongFields(r, e)
+	e.ExpiryInValue = s.expiries.inValue(r, e)
 	if !fresh {
 		return false, s.stamp()
 	}
