@@ -196,7 +196,9 @@ func (k *check) begin(h *history.History) error {
 // holdsAnyValue reports whether a history is one of registers, whose initial value need not be a number even if all
 // others are.
 func holdsAnyValue(h *history.History, model string) bool {
-	registers := []string{checkers.ModelRegister, checkers.ModelCASRegister, checkers.ModelMultiRegister, checkers.ModelTxn}
+	registers := []string{
+		checkers.ModelRegister, checkers.ModelCASRegister, checkers.ModelKV, checkers.ModelMultiRegister, checkers.ModelTxn,
+	}
 	return len(h.Ops) > 0 && slices.Contains(registers, cmp.Or(model, checkers.ModelOf(h)))
 }
 
