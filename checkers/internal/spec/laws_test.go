@@ -6,11 +6,13 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
@@ -91,11 +93,41 @@ func (l laws) appendingRepairsNothing() {
 	for i := 1; i < len(ops); i += 1 + len(ops)/10 {
 		prefix := checkers.Input{History: recordedBefore(l.in.History, ops[i].Call)}
 		for _, early := range l.check(prefix, safety) {
-			if early.Verdict == checkers.Broken {
+			if early.Verdict == checkers.Broken && !mayReadLaterWrite(early.Claim, prefix.History, l.in.History) {
 				l.fail("in a prefix", early, checkers.ResultOf(l.results, early.Claim))
 			}
 		}
 	}
+}
+
+// mayReadLaterWrite reports whether a level lets a transaction of a prefix read from one that follows the prefix.
+// Such a level can be broken in the prefix, and hold in the whole history.
+func mayReadLaterWrite(c checkers.Claim, prefix, whole *history.History) bool {
+	realTime := strings.HasPrefix(string(c), "strict-") && c != verdict.ReadUncommitted.Strict()
+	if !checkers.IsLevel(c) || realTime {
+		return false
+	}
+
+	type write struct {
+		key   int32
+		value history.Value
+	}
+	later := make(map[write]bool)
+	for _, o := range whole.Ops[len(prefix.Ops):] {
+		for _, m := range whole.TxnOf(&o) {
+			if !m.F.ReadOnly() {
+				later[write{m.Key, m.Value}] = true
+			}
+		}
+	}
+
+	readsLater := func(m history.Mop) bool {
+		isLater := func(v history.Value) bool { return later[write{m.Key, v}] }
+		return (m.F == history.Read && isLater(m.Value)) || slices.ContainsFunc(m.List, isLater)
+	}
+	return slices.ContainsFunc(prefix.Ops, func(o history.Op) bool {
+		return o.Outcome == history.OK && slices.ContainsFunc(prefix.TxnOf(&o), readsLater)
+	})
 }
 
 // recordedBefore returns a history as it was just before a time.
