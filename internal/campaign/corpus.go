@@ -29,6 +29,8 @@ import (
 const (
 	// ListFile is the name of the list.
 	ListFile = "failing.json"
+	// NightlyDir is the default directory of nightly runs, which has their list.
+	NightlyDir = "results/nightly"
 	// CasesDir is where regression cases are kept below the --out of a command.
 	CasesDir = "known"
 )
@@ -150,6 +152,7 @@ func WriteCase(dir string, t results.Test) (string, error) {
 	// The file is meant to be committed, so it has only what determines the run.
 	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = formats.Case.Current, time.Time{}, results.Build{}, nil, nil, false
 	t.Standalone = nil
+	t.Local = nil
 	t.RejectMasked = false
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err

@@ -94,6 +94,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	var first *results.Dir
+	var originals []originalRun
 	shrunk := false // the first
 	for i, f := range r.Violations() {
 		// Shards do not update the known failures, because all shards must see the same ones.
@@ -101,7 +102,8 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		if !r.WorthShrinking(i) {
 			shrink = 0
 		}
-		kept, failed := k.keep(ctx, &f, dir.Path(), asCase, shrink)
+		run, failed := k.keep(ctx, &f, dir.Path(), asCase, shrink)
+		kept := run.dir
 		if errors.Is(failed, context.Canceled) && !inRealTime {
 			var replay []string
 			if replay, failed = k.keepPlan(&f, dir.Path(), asCase); failed == nil {
@@ -110,7 +112,10 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			}
 		}
 		if kept != nil {
-			page.Link(&f, hunt.SavedIn(&f, kept))
+			page.Link(&f, run.link(&f))
+		}
+		if run.original != nil {
+			originals = append(originals, *run.original)
 		}
 		if err = errors.Join(err, failed); first == nil {
 			first, shrunk = kept, shrink > 0
@@ -140,11 +145,16 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	case first == nil:
 		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", page.Command})...))
 	}
+	err = errors.Join(err, answer(os.Stdout, "", hints...))
+	for _, original := range originals {
+		err = errors.Join(err, show(os.Stdout, "\n"), original.print(os.Stdout))
+	}
+
 	lead := "\n"
 	if shrunk {
 		lead += "The first failure after shrinking; its seed, keys and values may differ:\n\n"
 	}
-	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, lead), report(os.Stdout, first, false))
+	return errors.Join(err, show(os.Stdout, lead), report(os.Stdout, first, false))
 }
 
 // repeated returns the command that repeats a hunt with further flags, and uses the same directories.
@@ -172,23 +182,55 @@ func (k *findings) keepPlan(f *hunt.Failure, root string, known bool) ([]string,
 	return append(append(results.CommandWith("replay"), of.FileFlag()...), file), err
 }
 
-func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool,
-	shrink time.Duration) (*results.Dir, error) {
-	if !experiment.Simulated(f.Test.World) && (shrink == 0 || ctx.Err() != nil) {
-		return k.keepOriginal(f, asCase)
+// keptRuns are the saved runs of one failure. Either may be nil.
+type keptRuns struct {
+	dir      *results.Dir
+	original *originalRun
+}
+
+func (r *keptRuns) link(f *hunt.Failure) hunt.SavedRun {
+	run := hunt.SavedIn(f, r.dir)
+	if r.original != nil {
+		run.Original = new(hunt.SavedIn(f, r.original.dir))
+		run.Difference = r.original.Difference
 	}
+	return run
+}
+
+func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool,
+	shrink time.Duration) (keptRuns, error) {
+	if !experiment.Simulated(f.Test.World) && (shrink == 0 || ctx.Err() != nil) {
+		dir, err := k.keepOriginal(f, asCase)
+		return keptRuns{dir: dir}, err
+	}
+
 	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
 	defer say.end()
-	dir, out, err := f.Keep(ctx, k.subjects, root, experiment.ShrinkOptions{
+	saved, err := hunt.Save(ctx, f, k.subjects, root, experiment.ShrinkOptions{
 		Time: shrink, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Logf: say.line},
 	})
 	if err != nil {
-		return nil, err
+		return keptRuns{}, err
+	}
+
+	kept := keptRuns{dir: saved.Dir}
+	if saved.Difference == "" {
+		if asCase {
+			_, err = k.writeCase(f, k.knownDir(), campaign.CaseOf(saved.Outcome))
+		}
+		return kept, err
+	}
+
+	// The original run gets its own directory and case, which the shrunk one must not replace.
+	unshrunk, err := k.keep(context.WithoutCancel(ctx), f, root, asCase, 0)
+	if unshrunk.dir != nil {
+		kept.original = newOriginalRun(unshrunk.dir, &saved)
 	}
 	if asCase {
-		_, err = k.writeCase(f, k.knownDir(), campaign.CaseOf(out))
+		_, failed := campaign.WriteCase(k.knownDir(), campaign.CaseOf(saved.Outcome))
+		err = errors.Join(err, failed)
 	}
-	return dir, err
+	return kept, err
 }
 
 // keepOriginal returns the directory that a run in real time wrote. It is nil if a shard has left that

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -34,7 +35,7 @@ not be done or decided), 3 a run could not be carried out.`
 
 func (p *Program) nightlyCommand() *cobra.Command {
 	cfg := nightly.Config{
-		Budget: 30 * time.Minute, Date: time.Now().UTC().Format(time.DateOnly), Dir: "results/nightly",
+		Budget: 30 * time.Minute, Date: time.Now().UTC().Format(time.DateOnly), Dir: campaign.NightlyDir,
 		DockerNemesis: "all", DockerDuration: 30 * time.Second, Accepted: nightly.AcceptedFile,
 	}
 	var worlds, settings string

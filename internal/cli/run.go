@@ -242,8 +242,9 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 
 // additions are the fields of a report's JSON that the run directory does not have.
 type additions struct {
-	Recipe  *recipe  `json:"recipe,omitempty"`
-	Omitted []string `json:"omitted,omitempty"`
+	Recipe   *recipe      `json:"recipe,omitempty"`
+	Omitted  []string     `json:"omitted,omitempty"`
+	Original *originalRun `json:"original,omitempty"`
 }
 
 // reportWith is report with further fields in the JSON.

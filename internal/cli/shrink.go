@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -23,8 +24,9 @@ The search removes faults, nodes, operations, keys, clients and time, and keeps
 each change after which the claim is still broken. If the run stays large, it
 also tries other seeds. In the simulator it tries each change with several
 seeds. A crash or an assertion must stay the same, but the code of a violation
-may change, as from a stale read to a lost write. The smallest run gets its own
-directory, and the last line of its report repeats it.
+may change, as from a stale read to a lost write. If it does, or if no kind of
+the original faults remains, both runs are reported. The smallest run gets its
+own directory, and the last line of its report repeats it.
 
 In docker and local it tries the faults around the counterexample in short runs,
 then a lighter load, and reports how often that recipe fails. It saves the recipe
@@ -112,11 +114,39 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say.line("%s: from %s to %s, from %d to %s, from %s to %s%s", textfmt.Plural(small.Runs, "run"),
 		textfmt.Count(was), textfmt.Plural(small.Ops, "operation"), len(spec.Schedule), textfmt.Plural(small.Faults, "fault"),
 		textfmt.Span(spec.Duration()), textfmt.Span(small.Spec.Duration()), more)
+
+	original, err := k.reportOriginal(before, &small)
 	if small.Recurrence != nil {
-		return exit(small.Outcome.Verdict, k.reportRecipe(&small))
+		return exit(small.Outcome.Verdict, errors.Join(err, k.reportRecipe(&small, original)))
 	}
-	return exit(small.Outcome.Verdict, report(os.Stdout, small.Dir, k.asJSON))
+	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, additions{Original: original}))
+	return exit(small.Outcome.Verdict, err)
 }
+
+// reportOriginal prints and returns the run that was shrunk, if it may show another bug than the result.
+func (k *shrink) reportOriginal(before *results.Run, small *campaign.Saved) (*originalRun, error) {
+	if small.Difference == "" {
+		return nil, nil
+	}
+	dir, err := results.Open(before.Path)
+	if err != nil {
+		return nil, err
+	}
+
+	// A recipe becomes a regression case, so the original needs one too.
+	if small.Recurrence != nil {
+		unshrunk := campaign.CaseOf(trial.Stored(before))
+		_, err = campaign.WriteCase(k.casesDir(), unshrunk)
+	}
+
+	original := newOriginalRun(dir, small)
+	if k.asJSON {
+		return original, err
+	}
+	return original, errors.Join(err, original.print(os.Stdout), show(os.Stdout, "\n"))
+}
+
+func (k *shrink) casesDir() string { return filepath.Join(k.root, "hunt", campaign.CasesDir) }
 
 func (k *shrink) options(before *results.Run, say *teller) experiment.ShrinkOptions {
 	o := experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk, Original: before,
@@ -136,9 +166,10 @@ type recipe struct {
 }
 
 // reportRecipe saves the result as a regression case, and prints it with how often it fails.
-func (k *shrink) reportRecipe(small *campaign.Saved) error {
-	file, err := campaign.WriteCase(filepath.Join(k.root, "hunt", campaign.CasesDir), campaign.CaseOf(small.Outcome))
-	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, additions{Recipe: &recipe{small.Recurrence, file}}))
+func (k *shrink) reportRecipe(small *campaign.Saved, original *originalRun) error {
+	file, err := campaign.WriteCase(k.casesDir(), campaign.CaseOf(small.Outcome))
+	more := additions{Recipe: &recipe{small.Recurrence, file}, Original: original}
+	err = errors.Join(err, reportWith(os.Stdout, small.Dir, k.asJSON, more))
 	if err != nil || k.asJSON {
 		return err
 	}

@@ -199,6 +199,9 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		Clients []string
 //		// Replay is the command that repeats the run. It defaults to [Spec.Command].
 //		Replay []string
+//		// Local returns the command for a spec in the local world, or nil; see rundir.Test.Local. It defaults to
+//		// [Spec.Command].
+//		Local func(*Spec) []string
 //		// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 //		// command that needs only the run directory, and simulated runs share the processors with those of other tests.
 //		InGoTest bool
@@ -306,13 +309,17 @@ type ShrinkOptions = experiment.ShrinkOptions
 //		Complete bool
 //		// Recurrence is nil in a simulated world, where Spec always fails.
 //		Recurrence *Recurrence
+//		// Difference says why it may show another bug than the original run, which should then be kept too. It is
+//		// usually empty.
+//		Difference string
 //	}
 //	func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error)
 type Shrunk = experiment.Shrunk
 
 // Shrink searches for a smaller run that breaks the claim, which the spec must break. It tries fewer faults, nodes,
 // operations, keys and clients, shorter faults and phases, and constant delays. It keeps each step after which the
-// claim is still broken, by the same crash, log pattern, invariant or assertion if there is one. The code may change.
+// claim is still broken, by the same crash, log pattern, invariant or assertion if there is one. The code may change,
+// and the faults may disappear; see Shrunk.Difference.
 //
 // In a simulated world, the result is deterministic unless the time runs out.
 //

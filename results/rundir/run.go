@@ -210,6 +210,9 @@ type Test struct {
 	Replay []string `json:"replay,omitempty"`
 	// Standalone runs it again from the subject file alone, where Replay is a go test command.
 	Standalone []string `json:"standalone,omitempty"`
+	// Local repeats its load in the local world. It is set if a simulated program failed without faults, because the
+	// native build of that program may behave differently.
+	Local []string `json:"local,omitempty"`
 	// HistoryHash is the hash of the history that failed, in a regression case or a known failure
 	// that records it. A run directory has it in [Verdicts].
 	HistoryHash string `json:"history_hash,omitempty"`

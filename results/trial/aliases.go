@@ -57,6 +57,8 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		// Record describes the run and how to repeat it. If it is nil, it is derived from the test and the
 //		// world.
 //		Record *results.Test
+//		// Local becomes the record's field of that name if no fault precedes the run's most serious violation.
+//		Local []string
 //		// StopOnViolation stops the load at the first certain violation. The run is then healed and
 //		// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
 //		// registers the load stops at once; otherwise it stops within 25 % more operations.

@@ -89,7 +89,11 @@ func (l List) markdown() string {
 		if !strings.Contains(it.Command, it.Path) {
 			lines = append(lines, "Saved in "+code(it.Path))
 		}
-		lines = append(lines, code(it.Command), MarkdownText(it.SnippetUse))
+		lines = append(lines, code(it.Command))
+		if it.Other.Line != "" {
+			lines = append(lines, MarkdownText(it.Other.Label), code(it.Other.Line))
+		}
+		lines = append(lines, MarkdownText(it.SnippetUse))
 		entry := "- " + join("  \n  ", lines...)
 		if it.Snippet != nil {
 			entry += "\n"

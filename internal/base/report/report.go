@@ -86,6 +86,8 @@ type Item struct {
 	Steps       []string // are numbered
 	Facts       []string // a line each
 	Command     string
+	// Other is a further command, whose label is a sentence that says what it is for.
+	Other Command
 	// Snippet has lines to copy into a file, and SnippetUse says why.
 	SnippetUse string
 	Snippet    []string

@@ -60,6 +60,9 @@ func (l List) text(width int) string {
 		if it.Command != "" {
 			text += indent + textfmt.Printable(it.Command) + "\n"
 		}
+		if it.Other.Line != "" {
+			text += wrap(width, indent, indent, it.Other.Label) + indent + "  " + textfmt.Printable(it.Other.Line) + "\n"
+		}
 		text += wrap(width, indent, indent, it.SnippetUse)
 		for _, line := range it.Snippet {
 			text += indent + "  " + textfmt.Printable(line) + "\n"

@@ -43,11 +43,20 @@ func (f *Failure) Spec(of ...*subject.Subject) (experiment.Spec, error) {
 
 // Keep shrinks a violation, and leaves the smallest run in a new directory under root. With no
 // o.Time, or once ctx is done, the run is kept as it is by then. A run of programs is too slow for
-// that: Keep then returns the error of ctx, and leaves the smallest run in f.Test.
+// that: Keep then returns the error of ctx, and leaves the smallest run in f.Test, unless that
+// run may show another bug.
 func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, o experiment.ShrinkOptions) (*results.Dir, *trial.Outcome, error) {
+	saved, err := Save(ctx, f, of, root, o)
+	return saved.Dir, saved.Outcome, err
+}
+
+// Save is [Failure.Keep] with the whole result of shrinking.
+func Save(
+	ctx context.Context, f *Failure, of []*subject.Subject, root string, o experiment.ShrinkOptions,
+) (campaign.Saved, error) {
 	s, err := f.Spec(of...)
 	if err != nil {
-		return nil, nil, err
+		return campaign.Saved{}, err
 	}
 	servers := experiment.WorldNamed(s.World).Compiled
 	o.Seeds, o.Run.Counted = ShrinkSeeds, servers
@@ -60,8 +69,10 @@ func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, 
 		Replay: campaign.RepeatCommand,
 	})
 	if servers && err != nil && ctx.Err() != nil {
-		f.Test = Record(saved.Spec)
-		return nil, nil, ctx.Err()
+		if saved.Difference == "" {
+			f.Test = Record(saved.Spec)
+		}
+		return campaign.Saved{}, ctx.Err()
 	}
 	if o.Time > 0 && !saved.Complete && ctx.Err() == nil && o.Run.Logf != nil {
 		o.Run.Logf("there may be a smaller run: %v", cmp.Or(saved.ShrinkErr, errors.New("the time to shrink it ran out")))
@@ -69,7 +80,7 @@ func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, 
 	if saved.Recurrence != nil && o.Run.Logf != nil {
 		o.Run.Logf("the smallest recipe broke %s in %s", f.Claim, saved.Recurrence)
 	}
-	return saved.Dir, saved.Outcome, err
+	return saved, err
 }
 
 // WriteCase saves a run that broke the first of its claims in a directory, and returns the file.

@@ -29,11 +29,14 @@ type Page struct {
 type SavedRun struct {
 	Dir     string
 	Command []string
+	// Original is the run before shrinking, if Difference says why it may show another bug.
+	Original   *SavedRun
+	Difference string
 }
 
 // SavedIn describes the run of a violation that was saved in a directory.
 func SavedIn(f *Failure, dir *results.Dir) SavedRun {
-	return SavedRun{dir.Path(), campaign.RepeatCommand(&experiment.Spec{World: f.Test.World}, dir)}
+	return SavedRun{Dir: dir.Path(), Command: campaign.RepeatCommand(&experiment.Spec{World: f.Test.World}, dir)}
 }
 
 // Link makes a failure refer to a run.
@@ -65,11 +68,23 @@ func RepeatArgs(r *Report) (args []string) {
 
 // failure describes a failure with its saved run.
 func (p *Page) failure(f *Failure) view.Failure {
-	v, run := f.describe(), p.runs[f.Key()]
+	run := p.runs[f.Key()]
+	v := p.describeRun(f, run)
+	if run.Original != nil {
+		original := p.describeRun(f, *run.Original)
+		original.Origin = run.Difference
+		v.Original = &original
+	}
+	return v
+}
+
+func (p *Page) describeRun(f *Failure, run SavedRun) view.Failure {
+	v := f.describe()
 	v.Link, v.Command = p.linkTo(cmp.Or(run.Dir, f.Path)), textfmt.Command(run.Command)
 	if saved, err := results.Peek(cmp.Or(run.Dir, f.Path)); err == nil && v.Link != "" {
 		d := results.Describe(saved, f.Claim)
 		v.Reason, v.Steps, v.Faults = cmp.Or(d.Sentence, v.Reason), d.Steps, results.FaultSummary(&saved.Test)
+		v.Local = textfmt.Command(saved.Test.Local)
 	}
 	return v
 }

@@ -16,9 +16,7 @@ func Suspects(h *history.History, a *harness.Account, r *checkers.Result) (plann
 	if a == nil {
 		return nil
 	}
-	// The final state may show the effect of any fault, such as the loss of an earlier write.
-	final := slices.Contains([]checkers.Claim{checkers.NoLostWrites, checkers.Converges, checkers.ConvergesWhenRead},
-		r.Claim)
+	final := inFinalState(r.Claim)
 	times := evidenceTimes(h, a, r)
 	scores := map[int]float64{}
 	for i, p := range a.Planned {
@@ -43,6 +41,25 @@ func Suspects(h *history.History, a *harness.Account, r *checkers.Result) (plann
 	}
 	slices.SortStableFunc(planned, func(i, j int) int { return cmp.Compare(scores[j], scores[i]) })
 	return planned
+}
+
+// FaultKinds returns the kinds of the faults that began before a violation, sorted. The account may be nil.
+func FaultKinds(h *history.History, a *harness.Account, r *checkers.Result) (kinds []string) {
+	end := slices.Max(evidenceTimes(h, a, r))
+	for _, f := range h.Faults {
+		if f.Start <= end || inFinalState(r.Claim) {
+			kinds = append(kinds, f.Kind)
+		}
+	}
+
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// inFinalState reports whether a claim is about the final state, which may show the effect of any fault, such as the
+// loss of an earlier write.
+func inFinalState(c checkers.Claim) bool {
+	return c == checkers.NoLostWrites || c == checkers.Converges || c == checkers.ConvergesWhenRead
 }
 
 // evidenceTimes returns when the events of a counterexample ended, or else when the history did.

@@ -43,6 +43,9 @@ type Options struct {
 	Clients []string
 	// Replay is the command that repeats the run. It defaults to [Spec.Command].
 	Replay []string
+	// Local returns the command for a spec in the local world, or nil; see rundir.Test.Local. It defaults to
+	// [Spec.Command].
+	Local func(*Spec) []string
 	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
 	// command that needs only the run directory, and simulated runs share the processors with those of other tests.
 	InGoTest bool
@@ -90,6 +93,8 @@ type Options struct {
 	started func(harness.World)
 	// player is set by ExecuteScript.
 	player *player
+	// localCommand is trial.Options.Local.
+	localCommand []string
 
 	// Self are the arguments that make the running program a node of the reference store.
 	//
@@ -110,6 +115,10 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 // [trial.Run]. A simulated violation that is saved is run a second time for its message diagram
 // and for the stacks of stuck nodes.
 func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
+	if o.Dir != nil || o.Reported {
+		o.localCommand = r.localCommand(ctx, &o)
+	}
+
 	out, err := r.executeOnce(ctx, o)
 	if out != nil {
 		r.spec.failovers.record(r.attempt(), leadership.Of(out.Run.Account))
@@ -239,6 +248,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Budget:   r.spec.Budget,
 		Dir:      o.Dir,
 		Record:   &record,
+		Local:    o.localCommand,
 		Progress: o.Progress,
 		Sample:   r.sampleInterval(&o),
 		Known:    o.Known,

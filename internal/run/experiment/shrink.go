@@ -59,6 +59,9 @@ type Shrunk struct {
 	Complete bool
 	// Recurrence is nil in a simulated world, where Spec always fails.
 	Recurrence *Recurrence
+	// Difference says why it may show another bug than the original run, which should then be kept too. It is
+	// usually empty.
+	Difference string
 }
 
 // RecipeTime is the default time for shrinking a run in real time.
@@ -82,7 +85,8 @@ func (r *Recurrence) String() string {
 
 // Shrink searches for a smaller run that breaks the claim, which the spec must break. It tries fewer faults, nodes,
 // operations, keys and clients, shorter faults and phases, and constant delays. It keeps each step after which the
-// claim is still broken, by the same crash, log pattern, invariant or assertion if there is one. The code may change.
+// claim is still broken, by the same crash, log pattern, invariant or assertion if there is one. The code may change,
+// and the faults may disappear; see Shrunk.Difference.
 //
 // In a simulated world, the result is deterministic unless the time runs out.
 //
@@ -112,10 +116,12 @@ func (e effort) shrink(ctx context.Context, s Spec, claim checkers.Claim, o Shri
 	if err := k.begin(s); err != nil {
 		return Shrunk{}, err
 	}
+	original := trial.Report(k.base.Example)
 	k.deadline = time.Now().Add(o.Time)
 	complete := k.search()
 	small := k.result()
 	small.Complete = complete
+	small.Difference = Difference(original, trial.Report(k.best.Example), claim)
 	if k.replays {
 		small.Spec.Claims = s.Claims
 	}

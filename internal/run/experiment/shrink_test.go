@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/subject"
@@ -45,11 +46,14 @@ func TestShrink(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, checkers.Broken, out.Result(checkers.Linearizable).Verdict)
 	require.Len(t, out.Run.History.Ops, small.Ops)
+	require.Empty(t, small.Difference)
+
+	shown := failure.Of(new(out.Result(checkers.Linearizable)))
 	fewer := small.Spec
 	fewer.MaxOps = small.Ops - 1
 	out, err = experiment.Execute(t.Context(), fewer, experiment.Options{})
 	require.NoError(t, err)
-	require.NotEqual(t, checkers.Broken, out.Result(checkers.Linearizable).Verdict, "one operation fewer does not do")
+	require.False(t, shown.In(out.Results), "one operation fewer does not do")
 }
 
 // fragile is a system whose last node panics at its first message.

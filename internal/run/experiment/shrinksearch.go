@@ -217,6 +217,9 @@ func (k *shrinker) first(candidates []candidate) (found bool) {
 		if f == nil || (k.fitting && f.ops > base.ops) {
 			return proceed()
 		}
+		if k.fitting && k.endsInLostWrite(f) && !k.endsInLostWrite(base) {
+			return proceed()
+		}
 		// Without its fault, a frequent failure may give way to a rare one of another cause, which needs more load.
 		if k.cheap && len(f.episodes) < len(base.episodes) && f.needed > k.best.ops {
 			return proceed()
@@ -235,6 +238,12 @@ func (k *shrinker) first(candidates []candidate) (found bool) {
 		return false
 	})
 	return k.base != base
+}
+
+// endsInLostWrite reports whether the violation of a run is a lost write. Stopping the clients early turns many a stale
+// read into one, which saves only that read, and would make the original run worth keeping; see [Difference].
+func (k *shrinker) endsInLostWrite(f *failing) bool {
+	return f.Example.Result(k.kind.Claim).Code == "lost-write"
 }
 
 // accept makes a run the base. It is also the best one unless that is smaller, as it may be until the base is cut.

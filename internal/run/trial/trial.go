@@ -20,6 +20,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/diagnose/violation"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/nemesis"
@@ -44,6 +45,8 @@ type Options struct {
 	// Record describes the run and how to repeat it. If it is nil, it is derived from the test and the
 	// world.
 	Record *results.Test
+	// Local becomes the record's field of that name if no fault precedes the run's most serious violation.
+	Local []string
 	// StopOnViolation stops the load at the first certain violation. The run is then healed and
 	// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
 	// registers the load stops at once; otherwise it stops within 25 % more operations.
@@ -254,6 +257,7 @@ func (t *trial) run() (*Outcome, error) {
 		out.report.Verdicts.Error = errors.Join(runErr, err).Error()
 		runErr = errors.Join(runErr, t.saveDisagreement(out, err))
 	}
+	t.offerLocal(out)
 	if t.opts.Trace != nil {
 		out.report.Trace = t.redactTrace(t.opts.Trace())
 	}
@@ -262,6 +266,18 @@ func (t *trial) run() (*Outcome, error) {
 	}
 	out.report.Statements = t.sent.of(&out.report)
 	return out, errors.Join(runErr, t.keep(func(d *results.Dir) error { return t.finish(d, out) }))
+}
+
+// offerLocal records Options.Local if the run has failed without faults.
+func (t *trial) offerLocal(out *Outcome) {
+	broken := out.Broken()
+	if t.opts.Local == nil || len(broken) == 0 {
+		return
+	}
+	if len(violation.FaultKinds(out.Run.History, out.Run.Account, broken[0])) == 0 {
+		t.record.Local = t.opts.Local
+		out.report.Test.Local = t.opts.Local
+	}
 }
 
 // recordPlan adds the faults and the claims to the record.

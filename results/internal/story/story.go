@@ -64,6 +64,10 @@ func In(run *rundir.Run, width int) string {
 	for _, line := range append([]string{answer(run)}, Remedies(run)...) {
 		b.wrap("", "  ", line)
 	}
+	if len(run.Test.Local) > 0 {
+		b.wrap("", "  ", label.PortableCode)
+		fmt.Fprintf(&b, "%-15s %s\n", label.InLocal+":", textfmt.Printable(textfmt.Command(run.Test.Local)))
+	}
 	if run.Path != "" {
 		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", textfmt.Printable(run.Path), rundir.PageFile)
 	}

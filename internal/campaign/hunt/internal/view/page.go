@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/report"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/label"
 )
 
 const style = `
@@ -54,22 +55,34 @@ func (h *Hunt) failures() report.Section {
 	for _, c := range h.Causes {
 		list := report.List{Verdict: "broken"}
 		for i, f := range c.Failures {
-			it := report.Item{Title: f.Title, Text: f.Reason, Steps: f.Steps, Link: f.Link, Command: f.Command}
+			it := f.item()
 			if i > 0 {
 				it.Title = "Probably the same cause: " + f.Title
 			} else if !f.Broken {
 				it.Title = "Not carried out: " + f.Title
 			}
-			if f.Faults != "" {
-				it.Facts = []string{"Faults: " + f.Faults}
-			}
-			it.Facts = append(it.Facts, f.Origin)
 			list.Items = append(list.Items, it)
+
+			if f.Original != nil {
+				original := f.Original.item()
+				original.Title = "Before shrinking: " + original.Title
+				list.Items = append(list.Items, original)
+			}
 		}
 		b.add(list)
 		b.say(c.Evidence)
 	}
 	return report.Titled("Failures", b...)
+}
+
+func (f *Failure) item() report.Item {
+	it := report.Item{Title: f.Title, Text: f.Reason, Steps: f.Steps, Link: f.Link, Command: f.Command}
+	if f.Faults != "" {
+		it.Facts = []string{"Faults: " + f.Faults}
+	}
+	it.Facts = append(it.Facts, f.Origin)
+	it.Other = report.Command{Label: label.PortableCode, Line: f.Local}
+	return it
 }
 
 func (h *Hunt) unreached() report.Section {

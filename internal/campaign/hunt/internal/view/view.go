@@ -65,6 +65,10 @@ type Failure struct {
 	Faults string // of the first run
 
 	Link, Command string // of the saved run, if there is one
+	// Local is the command that repeats a failure without faults in the local world, or "".
+	Local string
+	// Original is the run before shrinking, if it may show another bug.
+	Original *Failure
 }
 
 // A Table has its headings in the first row. All columns but the first are numbers.
