@@ -133,6 +133,9 @@ type Config = nightly.Config
 //		Accepted string `json:"accepted,omitempty"`
 //		// Description replaces Reason in reports, if it is present.
 //		Description rundir.Description `json:"description,omitzero"`
+//		// Original is the run before shrinking, if Difference says why it may show another bug.
+//		Original   *Failure `json:"original,omitempty"`
+//		Difference string   `json:"difference,omitempty"`
 //	}
 //	func (f *Failure) Sentence() string
 type Failure = nightly.Failure

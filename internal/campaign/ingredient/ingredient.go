@@ -171,3 +171,15 @@ func withSchedule(s experiment.Spec, schedule []harness.Episode) experiment.Spec
 	s.Schedule, s.Nemesis = schedule, nemesis.List(list)
 	return s
 }
+
+// Principal returns the ingredients that no other one includes. It takes torn writes for a power loss, because most
+// power losses have them, and few bugs need them.
+func Principal(names []string) (principal []string) {
+	for _, name := range xslices.Without(names, TornWrites) {
+		includedInDisk := name == Network && slices.Contains(names, "disk")
+		if !includedIn(principal, name) && !includedInDisk {
+			principal = append(principal, name)
+		}
+	}
+	return principal
+}

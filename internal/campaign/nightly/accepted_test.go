@@ -1,9 +1,6 @@
 package nightly
 
 import (
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 )
 
 func TestAnAcceptanceNeedsTheListOfFailures(t *testing.T) {
@@ -20,25 +18,11 @@ func TestAnAcceptanceNeedsTheListOfFailures(t *testing.T) {
 	} {
 		n := newNight(config(t))
 		n.know(listed)
-		n.accepted = []acceptance{{Failure: "old"}}
+		n.accepted = accepted.List{{Failure: "old"}}
 		n.summary.Failures = []Failure{{Name: "new"}}
 		n.accept()
 		require.Len(t, n.summary.Notes, 1)
 		require.Contains(t, n.summary.Notes[0], want)
-	}
-}
-
-func TestLimitsOfAcceptedFailures(t *testing.T) {
-	for want, text := range map[string]string{
-		"more than 1 MiB": strings.Repeat("\n", maxAcceptedSize+1),
-		"too many keys":   "[]\n---\n- reason: {" + strings.Repeat("a,", 1000) + "}",
-		"expected a list": strings.Repeat("- oops\n", 1000),
-	} {
-		path := filepath.Join(t.TempDir(), AcceptedFile)
-		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-		_, err := readAccepted(path)
-		require.ErrorContains(t, err, want)
-		require.Less(t, len(err.Error()), 1000)
 	}
 }
 
@@ -53,7 +37,7 @@ func TestEveryRunMustLogTheAcceptedLine(t *testing.T) {
 	} {
 		n := newNight(config(t))
 		var err error
-		n.accepted, err = parseAccepted([]byte("[{logged: stuck, claims: [linearizable], reason: known}]"))
+		n.accepted, err = accepted.Parse([]byte("[{logged: stuck, claims: [linearizable], reason: known}]"))
 		require.NoError(t, err)
 		for _, lines := range c.lines {
 			matches := []harness.LogMatches{{Pattern: "stuck", Lines: lines}, {Pattern: "started", Lines: 1}}

@@ -22,10 +22,8 @@ func (n *night) missingControls(f *Failure, g *group) (needs []string) {
 	if g.members[0].repeatable() || campaign.SelfEvident(g.symptoms[0]) {
 		return nil
 	}
-	for _, a := range n.accepted {
-		if !a.selects(f.Name, g) || a.obstacle(f, g, n.cfg.Date) != "" {
-			continue
-		}
+	entries, _ := n.accepted.Accepting(n.candidate(f, g), n.cfg.Date)
+	for _, a := range entries {
 		for _, need := range a.Needs {
 			confirms := func(s *sighting) bool { return slices.Contains(s.profile.Needs, need) }
 			if !slices.ContainsFunc(g.members, confirms) {

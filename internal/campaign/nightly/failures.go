@@ -47,6 +47,9 @@ type Failure struct {
 	Accepted string `json:"accepted,omitempty"`
 	// Description replaces Reason in reports, if it is present.
 	Description rundir.Description `json:"description,omitzero"`
+	// Original is the run before shrinking, if Difference says why it may show another bug.
+	Original   *Failure `json:"original,omitempty"`
+	Difference string   `json:"difference,omitempty"`
 }
 
 // entry returns the failure as an entry of the list, without dates.

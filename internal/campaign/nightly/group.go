@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -114,7 +115,7 @@ func (n *night) accompanies(g *group, s *sighting) bool {
 	}
 	rare := 5*n.runsWith(s.symptom) <= n.runsWith(g.symptoms[0])
 	listedApart := s.repeats != nil
-	return slices.ContainsFunc(s.with, g.hasSymptom) && (isNew || rare || listedApart || minor(s.symptom.Claim))
+	return slices.ContainsFunc(s.with, g.hasSymptom) && (isNew || rare || listedApart || accepted.Minor(s.symptom.Claim))
 }
 
 // frequency returns how many ordinary runs had the main symptom of a failure, and none but its ingredients.
@@ -166,7 +167,7 @@ func (g *group) doubtful() (all []*sighting) {
 	for _, s := range g.members {
 		done := examined[class{s.symptom, s.cutsNetwork}]
 		open := func(name string) bool { return !g.profile.Has(name) && !slices.Contains(done, name) }
-		restates := minor(s.symptom.Claim) && s.symptom != g.symptoms[0] && slices.Contains(s.with, g.symptoms[0])
+		restates := accepted.Minor(s.symptom.Claim) && s.symptom != g.symptoms[0] && slices.Contains(s.with, g.symptoms[0])
 		if s.repeatable() && !restates && slices.ContainsFunc(s.ingredients, open) {
 			all = append(all, s)
 		}

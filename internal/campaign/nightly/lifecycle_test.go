@@ -14,11 +14,14 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/twobugs"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -206,32 +209,6 @@ func TestNeglectedSettingsComeFirst(t *testing.T) {
 	require.Equal(t, []string{"b", "c", "a"}, n.neglectedFirst(huntStage, []string{"a", "b", "c"}))
 }
 
-func TestMistakesInAcceptedFailures(t *testing.T) {
-	for text, want := range map[string]string{
-		"failure: x":                                                    "expected a list",
-		"- {failure: x, expires: 2027-01-01}":                           "expires",
-		"- {claims: [converges], reason: r}":                            "give failure",
-		"- {failure: x, reason: r}":                                     "claims is missing",
-		"- {failure: x, claims: [converges]}":                           "reason is missing",
-		"- {failure: x, claims: [converge], reason: r}":                 "unknown claim",
-		"- {failure: x, claims: [converges], reason: r, until: 1.2.27}": "is not a date",
-	} {
-		_, err := parseAccepted([]byte(text))
-		require.ErrorContains(t, err, want)
-	}
-}
-
-func FuzzAccepted(f *testing.F) {
-	f.Add("\ufeff- failure: x\r\n  claims: [converges]\r\n  reason: r\r\n  until: 2027-01-01\r\n")
-	f.Fuzz(func(t *testing.T, text string) {
-		all, _ := parseAccepted([]byte(text))
-		for _, a := range all {
-			require.NotEmpty(t, a.obstacle(&Failure{}, nil, ""), "a failed run is never accepted")
-			require.NotEmpty(t, a.Reason)
-		}
-	})
-}
-
 func TestAKnownFailureDoesNotMaskAnother(t *testing.T) {
 	// One bug needs an isolated node that still serves, and the other a restart.
 	try := func(s experiment.Spec, _ int) (*experiment.Spec, bool) {
@@ -251,7 +228,7 @@ func TestAnAcceptedFailureMustHaveBeenExamined(t *testing.T) {
 	n := newNight(config(t))
 	record(n, abd("kill"), breaking(checkers.Linearizable))
 	f := n.summary.Failures[0]
-	n.accepted = []acceptance{{Failure: f.Name, Claims: f.Claims, Reason: "ticket 7"}}
+	n.accepted = accepted.List{{Failure: f.Name, Claims: f.Claims, Reason: "ticket 7"}}
 	n.accept()
 	require.Regexp(t, "no time to check", n.ledger.Gaps)
 	require.Equal(t, "unknown", n.report().Word())
@@ -288,7 +265,7 @@ func TestAnAcceptedRealTimeFailureNeedsAControlRun(t *testing.T) {
 		record(n, s, breaking(checkers.Linearizable))
 		n.ledger.Credit(ledger.Obligation{Claim: checkers.Recovers}, ledger.Evidence{Need: ledger.Default, Held: 1})
 		var err error
-		n.accepted, err = parseAccepted(fmt.Appendf(nil, "- {failure: %s, claims: [linearizable], reason: r, %s}",
+		n.accepted, err = accepted.Parse(fmt.Appendf(nil, "- {failure: %s, claims: [linearizable], reason: r, %s}",
 			n.summary.Failures[0].Name, needs))
 		require.NoError(t, err)
 		n.sightings[0].noteControl(ingredient.Power, control)
@@ -317,4 +294,36 @@ func TestRunsThatAnAcceptedFailureBrokeAreNoEvidence(t *testing.T) {
 	n.accept()
 	require.Empty(t, n.ledger.Gaps)
 	require.Equal(t, []string{"a in sim: no run held linearizable under power"}, n.report().masked())
+}
+
+func TestAnOriginalRunIsKeptIfItMayShowAnotherBug(t *testing.T) {
+	for _, idle := range []bool{false, true} {
+		cfg := config(t)
+		cfg.Subject = twobugs.Store{StaleAfterRestart: true, EmptyWhenIdle: idle}.Subject()
+		n := newNight(cfg)
+		require.NoError(t, n.makeDir())
+
+		s := experiment.Default(cfg.Subject, experiment.Sim)
+		s.Setting = "only"
+		s.UseDefaults()
+		s.Nodes = 1
+		s.Seed = 1
+		r := n.execute(t.Context(), planner.Run{Spec: s}, experiment.Options{})
+		count(n, &r)
+		n.shrinkFailures(t.Context())
+		n.removeUnusedRuns()
+
+		_, cases, err := readKnown(cfg.Dir)
+		require.NoError(t, err)
+		original := n.summary.Failures[0].Original
+		if !idle {
+			require.Nil(t, original)
+			require.Empty(t, cases)
+			continue
+		}
+		require.NotNil(t, original)
+		require.DirExists(t, original.Path)
+		require.Len(t, cases, 1)
+		require.Contains(t, Brief(n.report(), nil).Text(200), "Runs before shrinking")
+	}
 }

@@ -38,6 +38,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
@@ -131,7 +132,7 @@ type night struct {
 	current   []*group       // parallel to summary.Failures
 	ordinary  map[string]int // runs by row
 	saved     []string       // run directories
-	accepted  []acceptance
+	accepted  accepted.List
 
 	entries []*entry
 	names   map[string]bool    // of the failures that this nightly run did not add to the list
@@ -163,12 +164,12 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	accepted, err := readAccepted(cfg.Accepted)
+	entries, err := accepted.Read(cfg.Accepted)
 	if err != nil {
 		return nil, fmt.Errorf("nightly: %w", err)
 	}
 	n := newNight(cfg)
-	n.accepted = accepted
+	n.accepted = entries
 	n.realTimeBase = experiment.WithDiskProbe(ctx, n.realTimeBase)
 	if err := n.makeDir(); err != nil {
 		return nil, err

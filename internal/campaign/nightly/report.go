@@ -53,6 +53,7 @@ func (s *Summary) findings() []findingGroup {
 	return []findingGroup{
 		{"New failures", "broken", fresh},
 		{"Known failures", "broken", known},
+		{"Runs before shrinking, which may show other bugs", "broken", s.originalItems()},
 		{unknownTitle, "unknown", append(report.Items(s.Doubts...), s.undecidedItems(false)...)},
 		{acceptedTitle, "", accepted},
 		{"Not tested, because accepted failures hide any other bug here", "unknown", report.Items(s.masked()...)},
@@ -170,7 +171,23 @@ func (f *Failure) item() report.Item {
 		it.SnippetUse, it.Snippet = "To accept it for now, add to "+AcceptedFile+":", f.acceptance()
 	}
 	it.Facts = append(it.Facts, strings.Join(facts, "; ")+".")
+	if f.Accepted == "" && f.Test.Local != nil {
+		it.Other = report.Command{Label: label.PortableCode, Line: textfmt.Command(f.Test.Local)}
+	}
 	return it
+}
+
+// originalItems returns the runs that were kept beside their shrunk forms.
+func (s *Summary) originalItems() (items []report.Item) {
+	for _, f := range s.Failures {
+		if o := f.Original; o != nil {
+			items = append(items, report.Item{
+				Title: f.Name + " in " + o.where(), Text: o.Sentence(), Steps: o.Description.Steps,
+				Facts: []string{f.Difference}, Command: o.Command, Path: o.Path,
+			})
+		}
+	}
+	return items
 }
 
 // undecidedItems returns one item per cause of undecided runs: either of the cells that tolerate

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
@@ -103,12 +102,6 @@ func (s *sighting) identity() campaign.Identity {
 // repeatable reports whether the sighting is a violation in a simulator.
 func (s *sighting) repeatable() bool {
 	return s.symptom.Claim != "" && experiment.Simulated(s.spec.World)
-}
-
-// minor reports whether a claim only restates, in weaker terms, that clients observed something wrong.
-func minor(c checkers.Claim) bool {
-	d, _ := checkers.Define(c)
-	return d.Symptom == 0 && c != checkers.Linearizable && c != checkers.NoLostWrites
 }
 
 // byPriority returns the sightings in the order in which they become reproducers: the most serious symptom first, and

@@ -90,7 +90,8 @@ type Undecided struct {
 
 // refersTo reports whether a run directory is the example of a failure or of undecided runs.
 func (s *Summary) refersTo(path string) bool {
-	return slices.ContainsFunc(s.Failures, func(f Failure) bool { return f.Path == path }) ||
+	hasRun := func(f Failure) bool { return f.Path == path || (f.Original != nil && f.Original.Path == path) }
+	return slices.ContainsFunc(s.Failures, hasRun) ||
 		slices.ContainsFunc(s.Stages, func(st *Stage) bool {
 			return slices.ContainsFunc(st.Undecided, func(u Undecided) bool { return u.Path == path })
 		})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -17,6 +18,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
 )
 
 // This file spends the end of the budget on the simulated failures. Its experiments separate or join them; see group.go.
@@ -153,7 +156,7 @@ func (n *night) toShrink() (waiting []*sighting) {
 
 // shrinkFailures divides the remaining time among the waiting failures.
 func (n *night) shrinkFailures(ctx context.Context) {
-	n.regroup()
+	n.publish(ctx) // Each shrunk run is compared with the one that was saved for its failure.
 	waiting := n.toShrink()
 	for i, s := range waiting {
 		n.progress("shrinking: %s", s.example.Cell)
@@ -188,11 +191,45 @@ func (n *night) shrink(ctx context.Context, s *sighting, limit time.Duration) er
 		return errors.Join(why, os.RemoveAll(saved.Dir.Path()))
 	}
 	s.shrunk = true
+	original := n.exampleFor(s)
 	n.adopt(ctx, s, &saved, err)
+	n.keepIfDifferent(original, s, &saved)
 	s.example.Test.Small = saved.Runs > 1
 	if s.example.Test.Small {
 		s.example.ShrunkTo = saved.Ops
 	}
 	n.checkpoint()
 	return nil
+}
+
+// exampleFor returns the saved run of the failure that a sighting belongs to.
+func (n *night) exampleFor(s *sighting) Failure {
+	for _, g := range n.current {
+		if slices.Contains(g.members, s) {
+			return g.example().example
+		}
+	}
+	return s.example
+}
+
+// keepIfDifferent keeps the original run of a shrunk sighting, if the two may show different bugs. It becomes a
+// regression case, so later nightly runs still look for it after the other bug is fixed.
+func (n *night) keepIfDifferent(original Failure, s *sighting, shrunk *campaign.Saved) {
+	// Shrinking began with the result of the examination, which may already have lost the original's faults.
+	run, err := results.Load(original.Path)
+	if err != nil || run.History == nil || run.Verdicts == nil || !s.symptom.In(run.Verdicts.Results) {
+		return // Saving it has failed, which is reported.
+	}
+	difference := experiment.Difference(run, trial.Report(shrunk.Outcome), s.symptom.Claim)
+	if difference == "" {
+		return
+	}
+
+	s.example.Original = &original
+	s.example.Difference = difference
+
+	unshrunk := original.Test
+	unshrunk.Claims = []checkers.Claim{s.symptom.Claim}
+	_, err = campaign.WriteCase(filepath.Join(n.cfg.Dir, campaign.CasesDir), unshrunk)
+	n.saveErr = cmp.Or(n.saveErr, err)
 }
