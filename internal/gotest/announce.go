@@ -14,18 +14,23 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // announce prints a violation at once, because the other runs and the shrinking may take minutes. It also saves the
 // first one as a regression case, in case the test is interrupted.
-func (k *test) announce(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) {
+func (k *test) announce(r *failedRun) {
 	k.announced.Store(true)
-	text := finding(s.Seed, out, claim)
-	if s = forClaim(s, out, claim); k.saved == "" && experiment.Simulated(s.World) && k.savesCase(&s) {
+	f := k.decisive(r.Open)
+	text := r.announcement(f)
+
+	s := forClaim(r.Spec, r.Outcome, f.Claim)
+	if k.saved == "" && experiment.Simulated(s.World) && k.savesCase(&s) && !r.follows(f) {
 		text += k.saveUnshrunk(s)
 	}
 	k.printNow(text)
@@ -45,12 +50,12 @@ func (k *test) announceIfDelayed(r *planner.Result) {
 	if len(r.Findings) == 0 || k.opts.breaks != "" || k.announced.Load() {
 		return
 	}
-	claim := k.decisive(r.Findings).Claim
-	if claim == "" {
+	judged := k.judge(*r)
+	if len(judged.Open) == 0 || k.decisive(judged.Open).Claim == "" {
 		return
 	}
 
-	text := finding(r.Spec.Seed, r.Outcome, claim) + "\n  The test waits for an earlier run."
+	text := judged.announcement(k.decisive(judged.Open)) + "\n  The test waits for an earlier run."
 	timer := time.AfterFunc(longestDelay, func() {
 		if !k.announced.Swap(true) {
 			k.printNow(text)
@@ -59,8 +64,8 @@ func (k *test) announceIfDelayed(r *planner.Result) {
 	k.Cleanup(func() { timer.Stop() })
 }
 
-func finding(seed uint64, out *trial.Outcome, claim checkers.Claim) string {
-	return fmt.Sprintf("found a violation of %s with seed %d\n%s", claim, seed, brief(out, claim))
+func (r *failedRun) announcement(f ledger.Finding) string {
+	return fmt.Sprintf("found a violation of %s with seed %d\n%s", f.Claim, r.Spec.Seed, r.brief(f))
 }
 
 func (k *test) printNow(text string) {
@@ -72,13 +77,17 @@ func (k *test) printNow(text string) {
 }
 
 // brief returns the sentence and the steps of a violation, and the command that repeats it.
-func brief(out *trial.Outcome, claim checkers.Claim) string {
-	d := results.Describe(trial.Report(out), claim)
+func (r *failedRun) brief(f ledger.Finding) string {
+	d := results.Describe(trial.Report(r.Outcome), f.Claim)
+	if r.follows(f) {
+		d = rundir.Description{Sentence: f.Sentence}
+	}
+
 	text := textfmt.Wrap(lineWidth, "  ", "  ", d.Sentence)
 	for _, step := range report.Numbered(d.Steps) {
 		text += textfmt.Wrap(lineWidth, "  ", "     ", step)
 	}
-	return text + "  Run it again: " + textfmt.Command(out.Record().Replay)
+	return text + "  Run it again: " + textfmt.Command(r.Outcome.Record().Replay)
 }
 
 // forClaim returns the spec that repeats a run, and checks only the claim that it broke.

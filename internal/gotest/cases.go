@@ -12,22 +12,25 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
 
-// broke shrinks, saves and reports a simulated run that was announced, and ends the test.
-func (k *test) broke(s experiment.Spec, out *trial.Outcome, claim checkers.Claim) {
+// broke shrinks, saves and reports a simulated run that was announced, and ends the test. failing are all runs that
+// have failed it.
+func (k *test) broke(r *failedRun, failing []failedRun) {
 	k.Helper()
-	s = forClaim(s, out, claim)
-	seeded, asCase := out.Record().Replay, k.savesCase(&s)
+	claim := k.decisive(r.Open).Claim
+	s := forClaim(r.Spec, r.Outcome, claim)
+	seeded, asCase := r.Outcome.Record().Replay, k.savesCase(&s)
 	o := k.saveOptions(seeded)
 	if asCase {
 		o = k.saveOptions(k.caseCommand())
@@ -46,6 +49,8 @@ func (k *test) broke(s experiment.Spec, out *trial.Outcome, claim checkers.Claim
 	if err != nil {
 		k.Fatalf("assay: %s is broken with seed %d, and the run cannot be saved: %v", claim, s.Seed, err)
 	}
+	bothKept := k.compareWithOriginal(r, &saved, failing)
+
 	var note string
 	if k.flags.otherTest() {
 		note = "not saved as a regression case, because flags changed the test"
@@ -55,7 +60,7 @@ func (k *test) broke(s experiment.Spec, out *trial.Outcome, claim checkers.Claim
 		note = fmt.Sprintf("which cannot be saved as a regression case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "saved in " + file + ", which every go test runs first"
-		if k.isNewCase && k.saved != file {
+		if k.isNewCase && k.saved != file && !bothKept {
 			_ = os.Remove(k.saved) // if it remains, it is one more valid case
 		}
 	}
@@ -76,6 +81,51 @@ func (k *test) broke(s experiment.Spec, out *trial.Outcome, claim checkers.Claim
 		note += "After a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path())) + "\n"
 	}
 	k.Fatalf("%s is broken with seed %d\n%s\n%s", claim, s.Seed, note, saved.Outcome.Story())
+}
+
+// compareWithOriginal reports a run beside its shrunk form if the two may show different bugs, and returns whether it
+// has. In either case it shows the entries that would accept the failures.
+func (k *test) compareWithOriginal(original *failedRun, saved *campaign.Saved, failing []failedRun) (different bool) {
+	k.Helper()
+	shrunk := k.judge((&planner.Run{Spec: saved.Spec}).Classify(k.Context(), saved.Outcome, nil))
+	shrunk.Open = xslices.Filter(shrunk.Open, func(f ledger.Finding) bool { return f.Claim == saved.Claim })
+
+	difference := saved.Difference
+	if shrunk.Open == nil {
+		difference = "The shrunk run has an accepted failure, which the original run does not have."
+	}
+
+	var other *accepted.Run
+	if difference != "" {
+		k.reportOriginal(original, difference)
+		other = new(k.unaccepted(original))
+	}
+
+	var s accepted.Suggestions
+	s.AddShrunk(k.unaccepted(&shrunk), other)
+	k.suggest(&s, failing)
+	return difference != ""
+}
+
+// reportOriginal reports a run whose shrunk form may show another bug.
+func (k *test) reportOriginal(r *failedRun, difference string) {
+	k.Helper()
+	f := k.decisive(r.Open)
+	text := textfmt.Wrap(lineWidth, "  ", "  ", difference) + r.brief(f)
+	s := forClaim(r.Spec, r.Outcome, f.Claim)
+	if k.saved != "" && k.savesCase(&s) {
+		text += "\n  Saved in " + k.saved + ", which every go test runs first."
+	}
+
+	if k.runsRoot() != "" {
+		saved, err := campaign.Save(k.Context(), s, k.saveOptions(r.Outcome.Record().Replay))
+		if err != nil {
+			text += "\n  Its run directory cannot be saved: " + advice(err)
+		} else if saved.Dir != nil {
+			text += "\n  Run directory: " + saved.Dir.Path()
+		}
+	}
+	k.Errorf("%s is also broken with seed %d, before shrinking\n%s", f.Claim, r.Spec.Seed, text)
 }
 
 // savesCase reports whether a failing run becomes a regression case.
@@ -112,15 +162,15 @@ func (k *test) caseDir() string {
 }
 
 // knownCases runs the regression cases. They can only fail the test: the evidence for its claims comes from
-// its own runs.
-func (k *test) knownCases() (ran int) {
+// its own runs. It records their accepted failures.
+func (k *test) knownCases(excused *acceptedFailures) (ran int) {
 	k.Helper()
 	corpus, err := campaign.ReadCorpus(k.caseDir())
 	const stale = "assay: a regression case cannot be run: %v (delete the file if it no longer applies)"
 	if err != nil {
 		k.Fatalf(stale, err)
 	}
-	fixed := 0
+	fixed, stillFailing := 0, 0
 	for _, c := range corpus {
 		if c.Test.Subject != "" && c.Test.Subject != k.subject.Name {
 			k.other(c.File, c.Test.Subject)
@@ -140,27 +190,30 @@ func (k *test) knownCases() (ran int) {
 			continue
 		}
 		s.Checker = k.base.Checker
-		if k.recheck(&c, s) {
+		switch k.recheck(&c, s, excused) {
+		case ledger.Fixed:
 			fixed++
+		case ledger.StillFailing:
+			stillFailing++
 		}
 		ran++
 	}
 	if ran > 0 {
-		k.Logf("%s in %s: none fails again; %d shown to be fixed",
-			textfmt.Plural(ran, "regression case"), k.caseDir(), fixed)
+		again := "none fails again"
+		if stillFailing > 0 {
+			again = fmt.Sprintf("%d with an accepted failure", stillFailing)
+		}
+		k.Logf("%s in %s: %s; %d shown to be fixed", textfmt.Plural(ran, "regression case"), k.caseDir(), again, fixed)
 	}
 	return ran
 }
 
-// recheck runs a regression case and its variations, and ends the test if one of them fails.
-func (k *test) recheck(c *campaign.Known, stored experiment.Spec) (fixed bool) {
+// recheck runs a regression case and its variations, and ends the test if one of them has a failure that is not
+// accepted.
+func (k *test) recheck(c *campaign.Known, stored experiment.Spec, excused *acceptedFailures) ledger.Standing {
 	k.Helper()
-	var last struct {
-		spec experiment.Spec
-		out  *trial.Outcome
-		err  error
-		run  ledger.Run
-	}
+	var last failedRun
+	standing := ledger.NotReproduced
 	runs, change := 0, ""
 	k.progress.set("running the regression case %s", c.File)
 	execute := func(ctx context.Context, s experiment.Spec) campaign.Rechecked {
@@ -170,45 +223,77 @@ func (k *test) recheck(c *campaign.Known, stored experiment.Spec) (fixed bool) {
 		}
 		out, err := k.execute(ctx, s, o)
 		return func() (ledger.Run, string) {
-			last.out, last.err = out, err
-			last.spec, last.run = s, campaign.Classify(ctx, &s, out, err, nil)
+			last = k.judge((&planner.Run{Spec: s}).Classify(ctx, out, err))
+			excused.note(&last)
 			runs++
-			if err != nil {
-				return last.run, ""
-			}
-			if runs == 1 {
+			if out != nil && err == nil && runs == 1 {
 				change = c.Change(out.Hash)
 			}
-			return last.run, out.Hash
+
+			switch {
+			case last.Accepted != nil && last.Open == nil && !hasFailureOf(c, &last.Run):
+				return ledger.Run{}, "" // Another accepted bug must not end the search for this one.
+			case err != nil:
+				return last.Run, ""
+			}
+			return last.Run, out.Hash
 		}
 	}
 	evidence := c.RecheckParallel(k.Context(), stored, k.flags.jobs, execute)
+	if evidence.Sufficient() {
+		standing = ledger.Fixed
+	} else if hasFailureOf(c, &last.Run) {
+		standing = ledger.StillFailing
+	}
+
 	// Messages come after the search, where they get the line of the user's test.
-	if change != "" && (k.flags.details || len(last.run.Findings) > 0) {
+	if change != "" && (k.flags.details || len(last.Open) > 0) {
 		k.Logf("%s: %s", c.File, change)
 	}
-	if errors.Is(last.err, errNoTime) {
+	if errors.Is(last.Err, errNoTime) {
 		k.planned += 2 * evidence.Needed
 		k.failIfLate()
 	}
-	if last.err != nil {
-		k.saveFailedStart(last.err) // the error names the directory from now on
-		k.Fatalf("assay: the run of %s with seed %d failed: %v", c.File, last.spec.Seed, last.err)
+	if onlyAccepted := last.Accepted != nil && last.Open == nil; last.Err != nil && !onlyAccepted {
+		k.saveFailedStart(last.Err) // the error names the directory from now on
+		k.Fatalf("assay: the run of %s with seed %d failed: %v", c.File, last.Spec.Seed, last.Err)
 	}
-	if len(last.run.Findings) > 0 {
-		report := last.out.Story()
-		if experiment.Simulated(stored.World) {
-			o := k.saveOptions(k.caseCommand())
-			o.Run.Small = true // A case is a shrunk run, so it gets the same report as when it was saved.
-			report = k.report(last.spec, o)
-		}
-		k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, last.spec.Seed, report)
+	if len(last.Open) > 0 {
+		k.logAccepted(excused)
+		k.failsAgain(c, &last)
 	}
 	if k.flags.details {
 		k.Logf("%s: %d of %s held, and %d are needed to show a fix",
 			c.File, evidence.Held, textfmt.Plural(runs, "run"), evidence.Needed)
 	}
-	return evidence.Sufficient()
+	return standing
+}
+
+// hasFailureOf reports whether a run has the symptom for which a case was saved.
+func hasFailureOf(c *campaign.Known, r *ledger.Run) bool {
+	for _, saved := range c.Cases() {
+		if slices.ContainsFunc(r.Findings, func(f ledger.Finding) bool { return saved.Symptom().Covers(f.Kind) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// failsAgain reports a failing run of a regression case, and ends the test.
+func (k *test) failsAgain(c *campaign.Known, r *failedRun) {
+	k.Helper()
+	report := r.Outcome.Story()
+	if f := k.decisive(r.Open); r.follows(f) {
+		report = r.brief(f)
+	} else if experiment.Simulated(r.Spec.World) {
+		o := k.saveOptions(k.caseCommand())
+		o.Run.Small = true // A case is a shrunk run, so it gets the same report as when it was saved.
+		report = k.report(r.Spec, o)
+	}
+
+	k.explainObstacles(r)
+	k.suggest(k.suggestions(r), nil)
+	k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, r.Spec.Seed, report)
 }
 
 // caseCommand returns the command that runs the test, which starts with its regression cases.

@@ -14,6 +14,7 @@ import (
 func Untimed(t *testing.T, s *subject.Subject, opts ...Option) (run func()) {
 	k, _ := begin(t, s, "register", opts)
 	k.progress.stop()
+	k.readAcceptances()
 	require.NoError(t, k.prepare(experiment.Sim, "register"))
 	k.shrink = time.Hour
 	k.deadline.timeout = 0

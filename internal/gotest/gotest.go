@@ -1,7 +1,8 @@
 // Package gotest implements assay.Test and assay.Hunt.
 //
 // A test first runs its regression cases from testdata/assay/NAME, and then consecutive seeds. A
-// simulated run that breaks a promise is shrunk, saved as a regression case, and reported.
+// simulated run that breaks a promise is shrunk, saved as a regression case, and reported. A failure that
+// assay-accepted.yaml accepts is only printed.
 package gotest
 
 import (
@@ -108,10 +109,12 @@ type test struct {
 	// defaultFaults is the list from which the faults of base were selected, or "" if the test named them.
 	defaultFaults string
 
+	acceptances   acceptances
 	severalWorlds bool
 	announced     *atomic.Bool // a violation has been printed
 
-	// saved is the regression case of the first failure, before it is shrunk. If isNewCase, the shrunk run replaces it.
+	// saved is the regression case of the first failure, before it is shrunk. If isNewCase, the shrunk run replaces it,
+	// unless the two may show different bugs.
 	saved     string
 	isNewCase bool
 }
@@ -127,6 +130,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	if len(worlds) == 0 {
 		t.Skipf("this test of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
+	k.readAcceptances()
 	for _, world := range worlds {
 		k.began = budgetclock.Now()
 		k.allowance = new(planner.Allowance)
@@ -258,6 +262,7 @@ func (k *test) overrides() experiment.Overrides {
 // with adds the options that all runs share.
 func (k *test) with(o experiment.Options) experiment.Options {
 	o.InGoTest = true
+	o.Local = k.localCommand
 	o.Logf, o.Building = k.Logf, k.progress.print
 	// In the program world, this test binary is the client program. With -test.v it logs why it skips the test.
 	if k.call != "" {

@@ -33,8 +33,9 @@ type series struct {
 	crossCheck  checkers.CrossCheck
 	leader      *harness.Leadership
 	code        coverage.Code
-	failing     []planner.Result
-	distinct    []planner.Result    // the unexpected violations that differ from all earlier ones
+	accepted    acceptedFailures
+	failing     []failedRun         // those with a failure that is not accepted
+	distinct    []failedRun         // the unexpected violations that differ from all earlier ones
 	listed      []campaign.Identity // of those
 	undecided   *planner.Result     // the first such ordinary run
 }
@@ -47,9 +48,6 @@ func (all *series) add(r planner.Result) {
 		all.faults += len(out.Run.History.Faults)
 	}
 	all.code.Add(r.Cover)
-	if len(r.Findings) > 0 {
-		all.failing = append(all.failing, r)
-	}
 	if r.Entry != nil {
 		all.aimed++
 	} else if r.Status() == tally.Unknown && all.undecided == nil {
@@ -68,7 +66,7 @@ func (k *test) runAll() {
 	}
 	var all series
 	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
-		all.cases = k.knownCases()
+		all.cases = k.knownCases(&all.accepted)
 	}
 	request, l := k.request(), new(ledger.Ledger)
 	charge := k.deadline.meter()
@@ -76,7 +74,7 @@ func (k *test) runAll() {
 		charge()
 		all.add(r)
 		coverage.ExpectLogs(l, coverage.ExpectedIn(r.Outcome))
-		k.noteFailure(&all, &r)
+		k.noteFailure(&all, new(k.judge(r)))
 		return all.failing == nil || k.seeksOthers(&r, len(all.failing))
 	}
 	if k.flags.named != "" {
@@ -95,10 +93,12 @@ func (k *test) runAll() {
 	k.progress.set("building the store for %s, and checking its client", label.World(k.base.World))
 	runs.Run(k.Context())
 	runs.Conclude(k.Context())
+	k.runControls(&all)
 	if all.failing != nil {
 		k.reportFailures(&all)
 		return
 	}
+	l = k.excuse(l, &all.accepted)
 	k.failIfLate()
 	k.requireHeld(l, &all)
 	k.reportCut()
@@ -119,33 +119,43 @@ func (k *test) runNamed(request *planner.Request, all *series) {
 
 	r := k.runPlanned(k.Context(), run)
 	request.Each(r)
+	k.runControls(all)
 	if all.failing != nil {
 		k.reportFailures(all)
 		return
 	}
+	k.excuse(new(ledger.Ledger), &all.accepted)
 	k.failIfLate()
-	if r.Status() != tally.Held {
+	if r.Status() != tally.Held && all.accepted.all == nil {
 		k.Fatalf("the run %s could not be decided: %s", name, r.Reason())
 	}
 	if k.opts.breaks != "" {
 		k.Fatalf("the run %s did not break %s, which was expected", name, k.opts.breaks)
 	}
-	k.Logf("held: only the run %s, in %s. For the whole test, omit -assay.runs.", name, label.World(k.base.World))
+	k.Logf("%s: only the run %s, in %s. For the whole test, omit -assay.runs.",
+		all.accepted.verdict(), name, label.World(k.base.World))
 }
 
-// noteFailure announces an unexpected violation, unless it resembles an earlier one.
-func (k *test) noteFailure(all *series, r *planner.Result) {
+// noteFailure records the failures of a run. It announces an unexpected violation, unless that is accepted or resembles
+// an earlier one.
+func (k *test) noteFailure(all *series, r *failedRun) {
 	if len(r.Findings) == 0 {
 		return
 	}
-	claim, identities := k.decisive(r.Findings).Claim, k.identities(r)
-	if claim == "" || claim == k.opts.breaks || !identities[0].IsNew(all.listed) {
+	all.accepted.add(r)
+	if len(r.Open) == 0 {
+		return
+	}
+
+	all.failing = append(all.failing, *r)
+	f, identities := k.decisive(r.Open), k.identities(r)
+	if f.Claim == "" || k.expects(f) || !identities[0].IsNew(all.listed) {
 		return
 	}
 
 	all.distinct = append(all.distinct, *r)
 	all.listed = append(all.listed, identities...)
-	k.announce(r.Spec, r.Outcome, claim)
+	k.announce(r)
 }
 
 // seeksOthers reports whether a test that has failed goes on after a run, because the store may have several bugs.
@@ -158,9 +168,9 @@ func (k *test) seeksOthers(last *planner.Result, failures int) bool {
 
 // identities returns the failures of a run, beginning with the decisive one. The codes of violations depend on the load,
 // which differs between scenarios, so they are left out.
-func (k *test) identities(r *planner.Result) (all []campaign.Identity) {
+func (k *test) identities(r *failedRun) (all []campaign.Identity) {
 	profile := ingredient.Profile{Maybe: ingredient.Of(&r.Spec)}
-	for _, f := range slices.Concat([]ledger.Finding{k.decisive(r.Findings)}, r.Findings) {
+	for _, f := range slices.Concat([]ledger.Finding{k.decisive(r.Open)}, r.Open) {
 		key := ledger.Key{Kind: f.Symptom()}
 		all = append(all, campaign.Identity{Key: key, Profile: profile, Final: true, Provisional: true})
 	}
@@ -183,12 +193,13 @@ func (k *test) decisive(findings []ledger.Finding) ledger.Finding {
 // reportFailures fails the test, unless the decisive failure of each run is the one that it expects.
 func (k *test) reportFailures(all *series) {
 	k.Helper()
+	k.logAccepted(&all.accepted)
 	for _, r := range all.failing {
 		if r.Err != nil && !r.Stopped {
 			k.saveFailedStart(r.Err) // the error names the directory from now on
 			k.Errorf("assay: the run with seed %d failed: %v", r.Spec.Seed, r.Err)
 		}
-		if f := k.decisive(r.Findings); f.Claim != "" && f.Claim == k.opts.breaks {
+		if f := k.decisive(r.Open); k.expects(f) {
 			k.logWrapped(fmt.Sprintf("as expected, %s is broken with seed %d. %s", f.Claim, r.Spec.Seed, f.Sentence))
 		}
 	}
@@ -200,18 +211,26 @@ func (k *test) reportFailures(all *series) {
 	}
 
 	for _, r := range all.distinct[1:] {
-		claim := k.decisive(r.Findings).Claim
-		k.Errorf("%s is also broken with seed %d\n%s", claim, r.Spec.Seed, brief(r.Outcome, claim))
+		f := k.decisive(r.Open)
+		k.Errorf("%s is also broken with seed %d\n%s", f.Claim, r.Spec.Seed, r.brief(f))
 	}
 
-	first := all.distinct[0]
+	first := &all.distinct[0]
 	if first.Entry != nil {
 		k.logWrapped(fmt.Sprintf("the aimed run %s failed. %s", first.Entry.Name, first.Entry.Doc))
 	}
-	if !experiment.Simulated(k.base.World) {
+	k.explainObstacles(first)
+
+	// Shrinking keeps only the first crash of a run.
+	if f := k.decisive(first.Open); first.follows(f) {
+		k.suggest(k.suggestions(first), all.failing)
+		k.Fatalf("%s is broken with seed %d, after an accepted failure\n%s", f.Claim, first.Spec.Seed, first.brief(f))
+	}
+	if !experiment.Simulated(first.Spec.World) {
+		k.suggest(k.suggestions(first), all.failing)
 		k.Fatalf("\n%s", first.Outcome.Story()) // it cannot be repeated
 	}
-	k.broke(first.Spec, first.Outcome, k.decisive(first.Findings).Claim)
+	k.broke(first, all.failing)
 }
 
 // undecidedReport returns a paragraph with the report of a run, or "" for nil.
@@ -229,7 +248,9 @@ func (k *test) undecidedReport(r *planner.Result) string {
 // runPlanned does one run of the series, on a worker.
 func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 	s := run.Spec
-	o := experiment.Options{Replay: k.commandOf(&run), FailFast: k.opts.breaks == ""}
+	o := experiment.Options{Replay: k.commandOf(&run)}
+	// The other claims of a run still matter after an accepted violation.
+	o.FailFast = k.opts.breaks == "" && k.acceptances.entries == nil
 	if !experiment.Simulated(s.World) { // it cannot be saved afterwards
 		o.Dir = k.directory(&s)
 	}

@@ -97,13 +97,13 @@ func (k *test) summarize(l *ledger.Ledger, all *series) {
 		next = "For " + textfmt.List(hidden) + ", add -assay.details. " + next
 	}
 
-	verdict := "held: " + k.describeRuns(l, all) + "\n"
+	verdict := all.accepted.verdict() + ": " + k.describeRuns(l, all) + "\n"
 	if all.cases == 0 || k.flags.details { // Otherwise the regression cases have taken this line.
 		verdict += wrapEach([]string{strings.Join(facts, "; ") + "."})
 	}
 	k.Log(verdict + l.GridText(lineWidth) + untested + next)
 	if !testing.Verbose() && len(l.Remarks()) > 0 { // The log of a passing test is not shown.
-		k.print("held\n" + untested + next)
+		k.print(all.accepted.verdict() + "\n" + untested + next)
 	}
 }
 
