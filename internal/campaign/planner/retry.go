@@ -85,7 +85,9 @@ func (p *Plan) retry() *retryRun {
 			if !ok || p.retries[id] == MostAttempts {
 				continue
 			}
-			if p.ledger.Evidence[o].Masked > 0 {
+			// A node that has crashed under another fault leaves this one untested.
+			crashed := p.ledger.Evidence[ledger.Obligation{Scope: o.Scope, Claim: checkers.NoCrash, Fault: o.Fault}].Broken > 0
+			if p.ledger.Evidence[o].Masked > 0 || crashed {
 				s = onlyFault(s, o.Fault)
 			}
 			run := x.withFaultsOf(s)
