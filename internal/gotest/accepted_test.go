@@ -92,6 +92,10 @@ func TestShrinkingKeepsBothBugs(t *testing.T) {
 	require.Contains(t, p.fails("restart"), "a regression case fails again")
 	require.Contains(t, p.fails("idle"), "a regression case fails again")
 
+	// The entry for one case does not accept the other.
+	p.accept("- {claims: [linearizable], needs: [restart], reason: r}")
+	require.Contains(t, p.suggested(p.fails("restart idle")), "without: [restart]")
+
 	// The entry for the shrunk run does not accept the original.
 	shrunkOnly, _, _ := strings.Cut(p.suggested(out), "#")
 	p.accept(shrunkOnly)
@@ -135,6 +139,7 @@ func TestAnAcceptedCrashDoesNotHideAnother(t *testing.T) {
 	out := p.passes("panic:first", "-assay.nemesis=kill,pause")
 	require.Contains(t, out, "accepted: no-crash is broken")
 	require.Regexp(t, `Not tested, because of an accepted failure: .* no run held`, out)
+	require.Regexp(t, `pause +[1-9]`, out, "a further run has tested the other fault alone")
 
 	require.Contains(t, p.fails("panic:second"), "second")
 	require.NoError(t, os.RemoveAll(filepath.Join(p.dir, "testdata")))

@@ -292,8 +292,21 @@ func (k *test) failsAgain(c *campaign.Known, r *failedRun) {
 	}
 
 	k.explainObstacles(r)
-	k.suggest(k.suggestions(r), nil)
+	var s accepted.Suggestions
+	s.AddCase(k.unaccepted(r), k.caseSpecs())
+	k.suggest(&s, nil)
 	k.Fatalf("a regression case fails again: %s (seed %d)\n%s", c.File, r.Spec.Seed, report)
+}
+
+// caseSpecs returns the runs of the test's regression cases, without those that its subject cannot run.
+func (k *test) caseSpecs() (specs []experiment.Spec) {
+	corpus, _ := campaign.ReadCorpus(k.caseDir()) // The test has read it already.
+	for _, c := range corpus {
+		if s, err := c.Spec(k.subject, k.base.Budget); err == nil {
+			specs = append(specs, s)
+		}
+	}
+	return specs
 }
 
 // caseCommand returns the command that runs the test, which starts with its regression cases.

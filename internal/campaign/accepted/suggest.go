@@ -28,23 +28,42 @@ type Suggestions struct {
 // AddShrunk adds the entries for a shrunk run, which is taken to need all that shrinking has left. If original is not
 // nil, it may show another bug, which those entries must not accept.
 func (s *Suggestions) AddShrunk(shrunk Run, original *Run) {
-	ingredients := ingredient.Of(&shrunk.Spec)
-	s.add(shrunk, ingredient.Principal(ingredients))
+	s.add(shrunk, ingredient.Principal(ingredient.Of(&shrunk.Spec)))
 	if original == nil {
 		return
 	}
 
-	removed := xslices.Without(ingredient.Of(&original.Spec), ingredients...)
-	removed = xslices.Without(removed, ingredient.TornWrites, ingredient.Deletes, ingredient.ExtraNodes)
-	if len(removed) > 1 { // Nearly every fault includes the network.
-		removed = xslices.Without(removed, ingredient.Network)
-	}
 	for _, a := range s.entries.Judge(*original, nil, "").Accepted {
-		if a.Entry.Message == "" {
-			a.Entry.Without = removed
-		}
+		a.Entry.exclude(&original.Spec, &shrunk.Spec)
 	}
 	s.Add(*original)
+}
+
+// AddCase adds the entries for a regression case. They do not accept the further faults of other cases of its claim,
+// which may have been saved for other bugs.
+func (s *Suggestions) AddCase(r Run, others []experiment.Spec) {
+	s.Add(r)
+	for _, e := range s.entries {
+		for i := range others {
+			if slices.Contains(others[i].Claims, e.Claims[0]) {
+				e.exclude(&others[i], &r.Spec)
+			}
+		}
+	}
+}
+
+// exclude keeps the entry for a run from accepting another run, if that has further faults.
+func (e *Entry) exclude(other, own *experiment.Spec) {
+	if e.Message != "" {
+		return
+	}
+
+	further := xslices.Without(ingredient.Of(other), ingredient.Of(own)...)
+	further = xslices.Without(further, ingredient.TornWrites, ingredient.Deletes, ingredient.ExtraNodes)
+	if len(further) > 1 { // Nearly every fault includes the network.
+		further = xslices.Without(further, ingredient.Network)
+	}
+	e.Without = xslices.AppendNew(e.Without, further...)
 }
 
 // Add adds the entries for a run that was not shrunk.
