@@ -29,7 +29,9 @@ func (s *Spec) checkRanges() error {
 			first, outside = p.flag, err
 		}
 	}
-	return rangecheck.First(outside, s.boundSchedule())
+
+	connections := rangecheck.Range[int]{Field: "connection_limit", Most: 10_000}
+	return rangecheck.First(outside, connections.Check(s.ConnectionLimit), s.boundSchedule())
 }
 
 // boundSchedule rejects a schedule with faults that are outside the fault phase, out of order, or on nodes that
