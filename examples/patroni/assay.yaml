@@ -70,6 +70,9 @@ actions:
     do:
       - {http: 'POST /failover {"candidate": "{{target}}"}', port: 8008}
 
+# After a crash between the creation of this lock file and its first write, PostgreSQL deliberately waits for an operator.
+not-sites: [postmaster.pid]
+
 workload: txn-append
 rate: 50
 op-timeout: 3s

@@ -59,6 +59,9 @@ actions:
       - {query: SELECT pg_promote(), expect: ^t$}
       - {start: rejoin, on: others}
 
+# After a crash between the creation of this lock file and its first write, the server deliberately waits for an operator.
+not-sites: [postmaster.pid]
+
 # The server survives the crash of a backend, so only its log shows one.
 log-never: 'was terminated by signal 11'
 log-expect: ['started streaming WAL', 'selected new timeline ID']
