@@ -89,11 +89,11 @@ func (w workspace) writeSubjectFile(v variant) {
 		"failover":       false,
 		"recover-within": "15s",
 	}
-	if v.Protocol == behavior.HTTP {
-		file["leader"] = mapping{"http": "GET /status", "field": "leader"}
-	}
 	if !v.Has(behavior.SmallValues) {
 		file["max-value-size"] = behavior.MaxValueSize
+	}
+	if !v.Has(behavior.SmallValues) && !v.Has(behavior.RefusesBinary) && !v.Has(behavior.SavesAsText) {
+		file["binary-values"] = true
 	}
 
 	for _, h := range v.Habits {

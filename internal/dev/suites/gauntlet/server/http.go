@@ -1,9 +1,7 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -21,7 +19,6 @@ const contextHeader = "X-Context"
 func (n *node) serveHTTP(l net.Listener) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /health", n.health)
-	mux.HandleFunc("GET /status", n.status)
 	mux.HandleFunc("GET /local/{type}/{key}", n.readLocally)
 	mux.HandleFunc("GET /{type}/{key}", n.read)
 	mux.HandleFunc("PUT /{type}/{key}", n.write)
@@ -48,14 +45,6 @@ func (n *node) health(w http.ResponseWriter, _ *http.Request) {
 	if n.isWarmingUp(behavior.Loading) {
 		http.Error(w, errLoading.Error(), http.StatusServiceUnavailable)
 	}
-}
-
-func (n *node) status(w http.ResponseWriter, _ *http.Request) {
-	leader := fmt.Sprint("n", store.Primary)
-	if n.isWarmingUp(behavior.LateLeader) {
-		leader = ""
-	}
-	json.NewEncoder(w).Encode(map[string]string{"leader": leader})
 }
 
 func hasSiblings(r *http.Request) bool { return r.PathValue("type") == "siblings" }
