@@ -148,6 +148,21 @@ func TestNoRateIsTooLowToCount(t *testing.T) {
 	}
 }
 
+// With one peer per round of anti-entropy, the replicas of a larger cluster need more than the usual second.
+func TestLargerClustersHaveLongerToConverge(t *testing.T) {
+	for want, flags := range map[time.Duration][]string{5 * time.Second: nil, time.Second: {"settle", "1s"}} {
+		h := asked(t, flags...)
+		larger := 0
+		for number := range 60 {
+			if run := h.planned(t, number); run.Entry.Random && run.Spec.Nodes > 3 {
+				larger++
+				require.Equal(t, want, run.Spec.WithWaits().Settle)
+			}
+		}
+		require.Positive(t, larger)
+	}
+}
+
 func TestEveryFaultAndVariationIsDrawn(t *testing.T) {
 	testsize.Long(t)
 	h := asked(t, "setting", "causal-siblings")

@@ -45,6 +45,11 @@ func (a *fitter) load(e *catalogue.Entry, seed uint64, step string) (Run, error)
 		}
 	}
 
+	// The short default suits the ordinary cluster. Background repair takes longer if each node has more peers to visit.
+	if s.Nodes > a.Spec.Nodes && !a.pins("settle") && values["settle"] == nil {
+		s.Settle = experiment.AutoSettle
+	}
+
 	if e.Random && a.world().StateMachines {
 		least := math.Ceil(leastOpsBeforeFaults / s.Before.Seconds())
 		s.Rate = max(s.Rate, min(a.Spec.Rate, least))
