@@ -28,6 +28,9 @@ func (cn *connector) open(ctx context.Context, s *slot) error {
 	if short := cn.test.ShortConnections; short != nil && short() {
 		ctx = keepalive.Disable(ctx)
 	}
+	if cn.test.TrustConnections {
+		ctx = keepalive.Trust(ctx)
+	}
 
 	conn := connection{epoch: cn.epochs[s.node].Load()}
 	err := guard("System.Open", func() (err error) {

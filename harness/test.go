@@ -66,6 +66,9 @@ type Test struct {
 	// returns true, the drivers http and redis close their connection after each request. A server with a bounded
 	// pool of workers can then serve more clients than it has workers.
 	ShortConnections func() bool
+	// TrustConnections makes the driver redis reuse an idle connection even if the server has closed it. It is needed
+	// to replay runs saved by earlier versions.
+	TrustConnections bool
 	// ShortWaits lets the load end during an outage, and ends a step's wait for a number of writes after 5 s. It is
 	// needed to replay runs saved by earlier versions.
 	ShortWaits bool

@@ -27,7 +27,7 @@ var causeRemedies = map[Cause]string{
 		"or for a program that removes containers.",
 	NoConcurrency: "Use more clients, fewer keys or a higher --rate.",
 	UnverifiedFaults: "Raise --duration, and check what the world requires with the command faults. If a fault cannot " +
-		"affect this store, list it under not-applicable in the setting (Unfelt in Go).",
+		"affect this store, declare that in the setting, as in `not-applicable: [clock]` (Unfelt in Go).",
 	TooFewOperations: "Raise --duration, --rate or --op-timeout, or add survivable to --nemesis.",
 	IdleClients: "Check that every node serves clients or redirects them; see the client errors. " +
 		"If the store is only slow, use fewer clients or raise --duration.",

@@ -151,6 +151,9 @@ type Plan struct {
 	// FullWaits is set in test.json, except by earlier versions; see harness.Test.ShortWaits. A specification need
 	// not set it.
 	FullWaits bool `json:"full_waits,omitempty"`
+	// ChecksConnections is set in the test.json of simulated programs, except by earlier versions; see
+	// harness.Test.TrustConnections. A specification need not set it.
+	ChecksConnections bool `json:"checks_connections,omitempty"`
 	// ConnectionLimit is how many open connections a node served in the client check; 0: it found no limit. A run
 	// whose clients would approach it closes each connection after one request. A specification need not set it.
 	ConnectionLimit int `json:"connection_limit,omitempty"`

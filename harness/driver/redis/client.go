@@ -20,9 +20,10 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 	if err := d.checkCluster(c); err != nil {
 		return nil, err
 	}
-	cl := &client{driver: d, cluster: c, node: node, shortLived: keepalive.Disabled(ctx)}
+	cl := &client{driver: d, cluster: c, node: node, shortLived: keepalive.Disabled(ctx), trusting: keepalive.Trusted(ctx)}
 	if d.Topology == clustered { // it connects on demand, because one shard may be down while others serve
 		cl.router = &router{driver: d, cluster: c, own: node, informant: node, conns: map[route]*conn{}}
+		cl.router.trusting = cl.trusting
 		return cl, nil
 	}
 	if err := cl.use(ctx, "", d.Reads != readOwn, func(*conn) error { return nil }); err != nil {
@@ -41,6 +42,7 @@ type client struct {
 	router       *router // replaces primary and own in a Redis Cluster
 	last         *conn   // used by the current operation
 	shortLived   bool    // primary and own are closed after each use
+	trusting     bool    // see [keepalive.Trust]
 }
 
 func (c *client) Close() error {
@@ -63,6 +65,9 @@ func (c *client) use(ctx context.Context, key string, primary bool, f func(*conn
 	cn, connect := &c.own, c.driver.dial
 	if primary && c.driver.topology() != standalone {
 		cn, connect = &c.primary, c.driver.dialPrimary
+	}
+	if !c.trusting && (*cn).closeIfStale() {
+		*cn = nil
 	}
 	if *cn == nil {
 		if *cn, err = connect(ctx, c.cluster, c.node); err != nil {

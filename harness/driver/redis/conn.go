@@ -97,6 +97,17 @@ func (c *conn) close() {
 	}
 }
 
+// closeIfStale closes an idle connection that the server has closed, and reports whether it has. Many servers have an
+// idle timeout, after which a command on that connection would fail, and a change would have an unknown outcome.
+func (c *conn) closeIfStale() bool {
+	if c == nil || !c.socket.Readable() {
+		return false
+	}
+
+	c.close()
+	return true
+}
+
 // do sends one command. An error reply is returned as an error; see [conn.classify].
 func (c *conn) do(ctx context.Context, q command) (any, error) {
 	if c.asking { // it applies to one command, or from MULTI to EXEC

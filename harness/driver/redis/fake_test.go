@@ -20,6 +20,8 @@ import (
 const (
 	hangUp = "hang up"
 	silent = "silent"
+	// timeOut acknowledges a command, and then closes the idle connection.
+	timeOut = "time out"
 )
 
 // script maps a command, or its first words, to a reply in RESP without the last line end.
@@ -60,6 +62,9 @@ func (f *fake) serve(c net.Conn) {
 			return
 		}
 		if reply := f.answer(words); reply == hangUp {
+			return
+		} else if reply == timeOut {
+			io.WriteString(c, "+OK\r\n")
 			return
 		} else if reply != silent {
 			io.WriteString(c, reply+"\r\n")

@@ -27,6 +27,7 @@ type router struct {
 	informant int // the first node to ask for the next slot map
 	slots     slotMap
 	conns     map[route]*conn
+	trusting  bool // see keepalive.Trust
 }
 
 // A route identifies a connection. On a read-only one, a replica serves the slots of its primary.
@@ -80,6 +81,10 @@ func (r *router) use(ctx context.Context, key string, primary bool, f func(*conn
 
 // send calls f once, connecting first if necessary.
 func (r *router) send(ctx context.Context, to route, asking bool, f func(*conn) error) (err error) {
+	if !r.trusting && r.conns[to].closeIfStale() {
+		delete(r.conns, to)
+	}
+
 	cn := r.conns[to]
 	if cn == nil {
 		dial := r.driver.dial

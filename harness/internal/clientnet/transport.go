@@ -17,7 +17,7 @@ type transport struct {
 }
 
 type httpConn struct {
-	SimulatedConn
+	Conn
 	in *bufio.Reader
 }
 

@@ -78,6 +78,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	s.OptionalActions = t.OptionalActions
 	s.unpaced = !t.PaceStuck && s.needsPacing()
 	s.shortWaits = !t.FullWaits && Simulated(t.World)
+	s.trustsConnections = !t.ChecksConnections && t.World == Program
 	s.failovers = newFailoverLog()
 	if t.World != Program {
 		s.clientChecks = new(clientLog)

@@ -63,6 +63,8 @@ type Spec struct {
 	unpaced bool
 	// shortWaits marks a stored plan without FullWaits, for the same reason.
 	shortWaits bool
+	// trustsConnections marks a stored plan without ChecksConnections, for the same reason.
+	trustsConnections bool
 	// failovers is shared by the copies of a spec from [Default] or [FromRecord]. A campaign should therefore derive
 	// its runs from one spec.
 	failovers *failoverLog

@@ -74,6 +74,7 @@ func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
 	}
 	filled.PaceStuck = !s.unpaced && s.needsPacing()
 	filled.FullWaits = !s.shortWaits
+	filled.ChecksConnections = s.World == Program && !s.trustsConnections
 	return filled
 }
 
@@ -103,6 +104,7 @@ func (r *Run) setWaits(t *harness.Test) {
 	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	t.PaceStuck = s.PaceStuck
 	t.ShortWaits = s.shortWaits
+	t.TrustConnections = s.trustsConnections && s.World == Program
 	t.Unjudged = r.unjudgedWaits()
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
 		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout

@@ -71,10 +71,14 @@ func TestTheFirstReportShowsANeededLine(t *testing.T) {
 		row(t, string(h), func(w workspace) {
 			c := registers("Test", h)
 			c.FirstAttempt = true
+			if h == behavior.IgnoresClock { // A test only names the fault as untested, and net/http reads the clock.
+				c.frontEnd = "matrix"
+				c.Protocol = behavior.Redis
+			}
 			o := c.run(w, "program")
 
 			require.NotEqual(w, results.ExitHeld, o.status, "the habit does not need its line")
-			require.Contains(w, o.stdout+o.stderr, neededLines[h].key()+": ")
+			require.Contains(w, o.stdout+o.stderr, neededLines[h].key()+":")
 		})
 	}
 }
@@ -144,7 +148,7 @@ func testFailures(t *testing.T, world string, selected []combination) {
 			if !acceptable {
 				w.Error(result)
 			}
-			if c.mustBeTriggered() && !strings.Contains(o.stderr, behavior.TriggerNotice) {
+			if c.Failure.Onset == behavior.Start && !strings.Contains(o.stderr, behavior.TriggerNotice) {
 				w.Error("the campaign never sent this kind of operation")
 			}
 
@@ -161,13 +165,6 @@ func testFailures(t *testing.T, world string, selected []combination) {
 			t.Logf("%d of %d %s:\n%s", len(names), len(selected), result, strings.Join(names, "\n"))
 		}
 	})
-}
-
-// mustBeTriggered reports whether every campaign has to reach a failure.
-func (c combination) mustBeTriggered() bool {
-	passive := c.Has(behavior.Redirects) || c.Has(behavior.RedirectsWithoutScheme) || c.Has(behavior.RefusesAsFollower)
-	unreachable := passive && !c.Failure.Scope.Includes(store.Primary)
-	return c.Failure.Onset == behavior.Start && !unreachable
 }
 
 // classify compares the exit status of a campaign with the notices of its store.

@@ -36,8 +36,9 @@ var habitGroups = []habitGroup{
 	group("absent", behavior.HTTP, behavior.AbsentIsEmpty, behavior.AbsentIsNoContent),
 	unknownRequests,
 	group("deletes", behavior.HTTP, behavior.DeleteNeedsKey),
-	group("followers", "", behavior.Redirects, behavior.RedirectsWithoutScheme, behavior.RefusesAsFollower),
+	passiveFollowers,
 	group("replies", behavior.HTTP, behavior.ChunkedReplies, behavior.TrailingNewline),
+	group("clock", "", behavior.IgnoresClock),
 	group("reconnects", "", behavior.BacksOff),
 	group("logging", "", behavior.LogsErrors),
 }
@@ -45,6 +46,10 @@ var habitGroups = []habitGroup{
 // A server with one of these habits has no deletes.
 var unknownRequests = group("unknown", behavior.HTTP,
 	behavior.UnknownIsRefused, behavior.UnknownIsError, behavior.UnknownCloses, behavior.UnknownIsIgnored)
+
+// With one of these habits, only the primary executes requests.
+var passiveFollowers = group("followers", "",
+	behavior.Redirects, behavior.RedirectsWithoutScheme, behavior.RefusesAsFollower)
 
 // A line is an entry of a subject file.
 type line struct {
@@ -59,6 +64,7 @@ var neededLines = map[behavior.Habit]line{
 	behavior.RefusesAsFollower:      {"driver/DRIVER/not-leader", "this replica is passive"},
 	behavior.ReadOnlyAfterDiskError: {"restart-after-disk-error", true},
 	behavior.LockFile:               {"not-sites", []string{"server.pid"}},
+	behavior.IgnoresClock:           {"not-applicable", []string{"clock"}},
 }
 
 // habitDimensions returns a dimension for each group. Its first value stands for none of the group's habits.

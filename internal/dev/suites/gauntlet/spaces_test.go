@@ -116,13 +116,17 @@ func variantOf(typeID string, values []string) variant {
 
 // conflict reports whether the value a of a dimension leaves the value b without a meaning.
 func conflict(a, b string) bool {
+	habit := behavior.Habit(b)
+	if a == string(behavior.OneNode) { // That node is a follower, and must execute requests in order to fail.
+		return slices.Contains(passiveFollowers.habits, habit)
+	}
+
 	typeID, op, _ := strings.Cut(a, ".")
 	protocol, name, _ := strings.Cut(typeID, "-")
 	if !slices.ContainsFunc(slices.Concat(serverTypes, inProcessTypes), func(d dataType) bool { return d.id() == typeID }) {
 		return false
 	}
 
-	habit := behavior.Habit(b)
 	switch {
 	case b == string(store.Lost):
 		return op == "query" || store.Step{Op: op}.Reads() // A read has no effect to lose.

@@ -82,14 +82,14 @@ const (
 const (
 	SmallValues      Habit = "small-values"       // refuses more than SmallValueSize, and declares no limit
 	RefusesBinary    Habit = "refuses-binary"     // accepts only UTF-8
-	SavesAsText      Habit = "saves-as-text"      // replaces bytes that are not UTF-8, as encoding/json does
+	SavesAsText      Habit = "saves-as-text"      // serves any bytes from memory, but saves only UTF-8, as with encoding/json
 	RefusesEmpty     Habit = "refuses-empty"      // requires a value
 	EmptyMeansDelete Habit = "empty-means-delete" // takes an empty value for a deletion
 )
 
 // Absent keys. By default a read gets the status 404, and a delete succeeds.
 const (
-	AbsentIsEmpty     Habit = "absent-is-empty"      // answers a read with 200 and no body
+	AbsentIsEmpty     Habit = "absent-is-empty"      // answers a read with 200, and no value or an empty list
 	AbsentIsNoContent Habit = "absent-is-no-content" // answers a read with 204
 	DeleteNeedsKey    Habit = "delete-needs-key"     // answers a delete with 404
 )
@@ -113,6 +113,7 @@ const (
 const (
 	ChunkedReplies  Habit = "chunked-replies"  // sends no Content-Length
 	TrailingNewline Habit = "trailing-newline" // ends each value with a line break, as fmt.Fprintln does
+	IgnoresClock    Habit = "ignores-clock"    // has no task that reads the wall clock
 	BacksOff        Habit = "backs-off"        // reconnects to the primary after ever longer pauses, as gRPC does
 	LogsErrors      Habit = "logs-errors"      // logs "FATAL" when a connection fails, as PostgreSQL does
 )

@@ -52,6 +52,9 @@ func recoverStore() (*durableStore, recovery) {
 
 	s, intact := store.Recover(lines)
 	found.torn = len(bytes.Trim(lines[intact:], "\x00")) > 0
+	if config.Has(behavior.SavesAsText) {
+		keepOnlyText(s)
+	}
 	return &durableStore{Store: s}, found
 }
 

@@ -135,17 +135,17 @@ func (n *node) performFor(w http.ResponseWriter, r *http.Request, step store.Ste
 }
 
 func sendValues(w http.ResponseWriter, r *http.Request, values store.State) {
-	if len(values) == 0 {
-		w.WriteHeader(absentStatus())
+	if status := absentStatus(); len(values) == 0 && status != http.StatusOK {
+		w.WriteHeader(status)
 		return
 	}
 
-	body := original(values[0])
+	body := original(strings.Join(values, ""))
 	if hasSiblings(r) {
 		w.Header().Set(contextHeader, strings.Join(values, " "))
 		body = `{"values": [` + strings.Join(values, ", ") + `]}`
 	}
-	if config.Has(behavior.TrailingNewline) {
+	if config.Has(behavior.TrailingNewline) && body != "" {
 		body += "\n"
 	}
 

@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -51,6 +52,10 @@ func main() {
 		go n.follow()
 	}
 
+	if !config.Has(behavior.IgnoresClock) {
+		go readClock()
+	}
+
 	clients := limited(listen(store.ClientPort))
 	if config.Protocol == behavior.Redis {
 		go accept(clients, n.serveRedis)
@@ -60,6 +65,17 @@ func main() {
 
 	<-stop
 	shutDown(n)
+}
+
+var lastTick atomic.Int64
+
+// readClock stands for the leases, metrics and logs of other servers. A clock fault takes effect only on a node that
+// reads its clock.
+func readClock() {
+	for {
+		time.Sleep(retryPause)
+		lastTick.Store(time.Now().UnixNano())
+	}
 }
 
 func stopSignals() <-chan os.Signal {

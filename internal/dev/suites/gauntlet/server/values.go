@@ -28,10 +28,19 @@ func accepted(value string) (store.State, error) {
 		return nil, errValue
 	case config.Has(behavior.EmptyMeansDelete) && value == "":
 		return nil, nil
-	case config.Has(behavior.SavesAsText):
-		value = strings.ToValidUTF8(value, string(utf8.RuneError))
 	}
 	return store.State{url.QueryEscape(value)}, nil
+}
+
+// keepOnlyText changes the values that a start has read, as if they had been saved as texts.
+func keepOnlyText(s *store.Store) {
+	for _, r := range s.Since(0) {
+		for _, c := range r.Changes {
+			for i, element := range c.State {
+				c.State[i] = url.QueryEscape(strings.ToValidUTF8(original(element), string(utf8.RuneError)))
+			}
+		}
+	}
 }
 
 // original returns the value that was accepted as an element.
