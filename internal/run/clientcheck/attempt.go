@@ -36,6 +36,9 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 	defer a.close(ctx)
 	r := a.invoke(ctx, history.Op{F: a.Read})
+	if a.onlyCounts() {
+		return r.err
+	}
 	if r.malformed() {
 		return r.mistake(absence, "the reply for an absent key has the wrong form")
 	}

@@ -26,7 +26,8 @@ var shortConnectors = []string{"http", "redis"}
 
 // connectionLimit returns how many open connections the attempt's node serves, or 0 if it has found no limit.
 func (a *attempt) connectionLimit(ctx context.Context) int {
-	if !a.readBack || !slices.Contains(shortConnectors, a.last.raw.Driver) {
+	served := a.readBack || a.onlyCounts()
+	if !served || !slices.Contains(shortConnectors, a.last.raw.Driver) {
 		return 0
 	}
 

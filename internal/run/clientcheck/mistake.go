@@ -67,7 +67,7 @@ func (x *exchange) mistake(p part, problem string) error {
 
 // doubt returns why the attempt has not tested the client, in one line, or nil if it has.
 func (a *attempt) doubt() error {
-	if a.readBack {
+	if a.readBack || a.onlyCounts() {
 		return nil
 	}
 	return fmt.Errorf("%w: no value was written and read back%s", replylog.ErrInconclusive, a.last.details("; %s: %s"))

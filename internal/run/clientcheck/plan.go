@@ -10,7 +10,7 @@ import (
 
 // Plan lists the operations to check.
 type Plan struct {
-	// Change stores a value that Read then returns.
+	// Change stores a value that Read then returns. If it is 0, Read only serves to count connections.
 	Change, Read history.F
 	CAS          bool
 	Type         harness.DataType
@@ -22,6 +22,8 @@ type Plan struct {
 
 // inspects reports whether a replica shows the values that a read returns.
 func (p *Plan) inspects() bool { return p.Read == history.Read || p.Read == history.ReadAll }
+
+func (p *Plan) onlyCounts() bool { return p.Change == 0 }
 
 // LayeredPlan returns the plan for a workload that is built on get, put and possibly compare-and-set.
 func LayeredPlan(cas bool) Plan {
@@ -47,6 +49,9 @@ func TxnPlan(g gen.Generator, clients int) (p Plan, ok bool) {
 func NativePlan(kinds []history.F, t harness.DataType) (p Plan, ok bool) {
 	if slices.Equal(kinds, []history.F{history.Read, history.Write, history.CAS}) {
 		return Plan{Change: history.Write, Read: history.Read, CAS: true, Type: t}, true
+	}
+	if slices.Equal(kinds, []history.F{history.Generate}) { // Further identifiers make no other one a duplicate.
+		return Plan{Read: history.Generate, Type: t}, true
 	}
 	for _, pair := range [][]history.F{
 		{history.Read, history.Write}, {history.Read, history.Add}, {history.Read, history.Raise},

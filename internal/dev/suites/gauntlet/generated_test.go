@@ -47,6 +47,17 @@ func TestCorrectStoresPass(t *testing.T) {
 	}
 }
 
+// These combinations have failed, and the sample may lack them.
+func TestHabitsOfOneProtocolPass(t *testing.T) {
+	testsize.Long(t)
+	for dataType, h := range map[string]behavior.Habit{"unique-ids": behavior.BoundedPool, "set": behavior.ClosesIdle} {
+		c := registers("Test", h)
+		c.Protocol = behavior.Redis
+		c.Type = dataType
+		testCorrect(t, "program", c)
+	}
+}
+
 // This test names the habit that makes a combination fail.
 func TestEachHabitPasses(t *testing.T) {
 	if !testsize.Full() {
