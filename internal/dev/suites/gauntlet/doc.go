@@ -7,19 +7,25 @@
 // stops the campaign in a given phase of a given run. In the sim world, budgets are measured on the clock
 // of testing/synctest, so they do not depend on the machine.
 //
+// The store is package store. A state machine runs it in the sim world, and the command server in all others.
 // The worlds local and docker need the build tag nightly.
 //
-// # Generated failures
+// # Generated stores
 //
-// A second store, testdata/faulty, implements every data type. A generated failure combines a kind of operation,
-// a symptom, an onset and the nodes that fail, and goes through a Go test, a matrix or a nightly run.
-// An observer in the clients decides, without assay's checkers, whether the failure was triggered and whether it
-// contradicts a promise. If it does, the campaign must not pass. If it was never triggered, the campaign must pass.
+// The server has replicas, a disk, and every data type that a subject file can describe for the simulator. Package
+// behavior lists its habits, which are taken from correct servers, and its failures. A failure combines a kind of
+// operation, a symptom, an onset and the nodes that fail. The tests write a subject file for each combination, and give it
+// to a Go test, a matrix or a nightly run. They check two properties:
 //
-// The long tests run a sample. This command runs all pairs of values, and lists the combinations by result:
+//   - No combination of habits fails. A habit may need one line in the subject file, if the first report shows that line.
+//   - No habit hides a failure. The server logs when its failure is triggered, and when it has contradicted a promise.
+//     The campaign must not pass after a contradiction, and must pass if the failure was never triggered.
 //
-//	ASSAY_TEST_SIZE=full go test -v -timeout 30m -run Generated . -seed 1
+// Add a habit whenever a correct store fails, and run these tests before a new scenario or rule becomes a default. The
+// long tests run a sample. This command runs all pairs of values, and lists the failures by result:
 //
-// Only registers also run in the program world. The store has no watches and one copy of its data, so the generated
-// failures test neither the watch claims nor converges.
+//	ASSAY_TEST_SIZE=full go test -v -timeout 0 -run 'Correct|Habit|Generated' . -seed 1
+//
+// The data types that need a client in Go run on the state machine. An observer in their clients decides, without assay's
+// checkers, whether a promise is contradicted. The store has no watches, and no generated failure makes replicas diverge.
 package gauntlet

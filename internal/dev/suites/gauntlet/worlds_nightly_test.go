@@ -3,10 +3,12 @@
 package gauntlet
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/behavior"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -16,6 +18,23 @@ func TestLocalDefects(t *testing.T) {
 			row(t, f.name+"/"+string(d), func(w workspace) { f.run(w, exposing("local", d)).requireVerdict(d) })
 		}
 	}
+}
+
+func TestLocalCorrectStoresPass(t *testing.T) {
+	for _, c := range inGoTests(correctStores(*pairsSeed))[:3] {
+		testCorrect(t, "local", c)
+	}
+}
+
+// A test in real time makes only a part of the first round, which need not reach a later onset.
+func TestLocalHabitsHideNoFailure(t *testing.T) {
+	onsets := texts(behavior.Start, behavior.Restart)
+	testFailures(t, "local", inGoTests(failingStores(serverTypes, onsets, habitDimensions(), *pairsSeed))[:3])
+}
+
+// inGoTests returns the combinations whose front end is a Go test. The others would need a budget in real time.
+func inGoTests(all []combination) []combination {
+	return slices.DeleteFunc(all, func(c combination) bool { return c.frontEnd != "Test" })
 }
 
 // Containers have the planners of the local world, so a sample suffices.
