@@ -414,6 +414,8 @@ func (c *client) values(a *answer) ([]string, error) {
 		return nil, nil
 	case a.meaning != Done:
 		return nil, a.err()
+	case a.code == http.StatusNoContent && c.api.Value+c.api.Siblings != "": // No body can have the fields of a value.
+		return nil, nil
 	case c.api.Siblings != "" && len(c.api.SiblingStatus) == 0:
 		return c.siblings(a)
 	}

@@ -3,6 +3,7 @@ package httpkv
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,6 +29,19 @@ func TestSeveralErrorFields(t *testing.T) {
 		err := open(t, API{Error: "error or results[0].error"}, addr).Put(t.Context(), "k", "1")
 		require.Equal(t, failed, err != nil, reply)
 	}
+}
+
+func TestNoContentMeansAnAbsentKey(t *testing.T) {
+	addr := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })
+	for _, api := range []API{{}, {Value: "node.value"}, {Siblings: "values.*"}} {
+		read, err := newClient(api, addr).values(&answer{code: http.StatusNoContent, meaning: Done})
+		require.NoError(t, err)
+		require.Empty(t, strings.Join(read, ""))
+	}
+
+	value, err := open(t, API{Value: "node.value"}, addr).Get(t.Context(), "k")
+	require.NoError(t, err)
+	require.Empty(t, value)
 }
 
 func TestMultipartSiblingsNeedAnotherDriver(t *testing.T) {
