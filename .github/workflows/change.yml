@@ -18,7 +18,7 @@ jobs:
           - packages chaos
           - packages tests docs reference
           - packages releases newcomer
-          - hunts
+          - hunts habits
           - format vet staticcheck tidy workflows
     uses: ./.github/workflows/tier.yml
     with:

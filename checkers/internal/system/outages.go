@@ -172,7 +172,7 @@ func undecided(res verdict.Result, reason string) verdict.Result {
 }
 
 func (r recovery) describe(o *uptime.Outage, k serviceKind) string {
-	kind, server := k.names()
+	kind, server := k.names(r.h)
 	if k.node < 0 {
 		server = "the system"
 	}

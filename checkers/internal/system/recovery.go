@@ -309,7 +309,7 @@ func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serv
 		if k.node == -1 && len(r.nodes) > 0 && s.tries == 0 {
 			continue // every operation names its node
 		}
-		kind, name := k.names()
+		kind, name := k.names(r.h)
 		usuallyFailing, period := failing[k.f.ReadOnly()], "after recovery"
 		if k.commits {
 			usuallyFailing = func() float64 { return r.conflictRate(k) }

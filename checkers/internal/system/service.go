@@ -1,7 +1,6 @@
 package system
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -30,7 +29,7 @@ func (k serviceKind) includes(h *history.History, o *history.Op) bool {
 }
 
 // names returns the kind and the node, as a reason names them.
-func (k serviceKind) names() (kind, node string) {
+func (k serviceKind) names(h *history.History) (kind, node string) {
 	kind = k.f.String()
 	if k.commits {
 		kind = "writing " + kind
@@ -41,7 +40,7 @@ func (k serviceKind) names() (kind, node string) {
 	case k.node < 0:
 		return kind, "a client"
 	}
-	return kind, fmt.Sprintf("node %d", k.node)
+	return kind, "node " + h.NodeName(int(k.node))
 }
 
 // services lists what must be served, in the order of a report. A correct replica may refuse writes, so commits are

@@ -120,6 +120,7 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 	h, err = b.history()
 	if err == nil && b.how.Ignored != nil {
 		*b.how.Ignored = b.ignored.describe(events.UnknownFields())
+		*b.how.Ignored = append(*b.how.Ignored, describeSkipped(b.nemeses, b.nodes.List)...)
 	}
 	return h, from.Line(), err
 }

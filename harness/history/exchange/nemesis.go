@@ -2,9 +2,13 @@ package exchange
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // faultLog builds faults from the attempts of a nemesis.
@@ -37,6 +41,24 @@ func faultsOf(events []nemesisEvent, firstID int, nodes []string) []history.Faul
 		}
 	}
 	return log.faults
+}
+
+// describeSkipped returns a phrase that names the actions which were not understood, if there are any. One of them may
+// be a fault or a healing on which a verdict depends.
+func describeSkipped(events []nemesisEvent, nodes []string) []string {
+	var names []string
+	attempts := attemptsOf(events)
+	for i, act := range actionsOf(attempts, nodes) {
+		if !act.begins && !act.ends {
+			names = xslices.AppendNew(names, strconv.Quote(foreign.Short(strings.Join(attempts[i].first.words, "-"))))
+		}
+	}
+
+	if names == nil {
+		return nil
+	}
+	list := textfmt.Clip(textfmt.List(names), 200)
+	return []string{textfmt.Plural(len(names), "unknown action") + " of the nemesis, which may begin or end a fault: " + list}
 }
 
 func (l *faultLog) begin(act action, a *attempt) {

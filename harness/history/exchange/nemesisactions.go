@@ -31,9 +31,9 @@ var faultClasses = []faultClass{
 	{name: "packet", nouns: []string{"packets"}},
 	{
 		name:   classPartition,
-		begins: []string{"partition", "isolate", "split", "disconnect", "cut", "sever"},
+		begins: []string{"partition", "isolate", "split", "disconnect", "cut", "sever", "netsplit", "blackhole"},
 		ends:   []string{"heal", "reconnect", "rejoin", "unpartition"},
-		nouns:  []string{"partitions", "partitioner", "isolation", "netsplit", "network", "net"},
+		nouns:  []string{"partitions", "partitioner", "isolation", "network", "net"},
 	},
 	{name: classRemove, begins: []string{"remove", "leave", "shrink", "decommission"}, ends: []string{"add", "join", "grow"}},
 	{name: classCorrupt, begins: []string{"corrupt", "bitflip", "truncate", "wipe"}},

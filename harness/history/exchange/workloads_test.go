@@ -136,6 +136,19 @@ func TestFinalMarkInATable(t *testing.T) {
 	}
 }
 
+func TestUnknownActionsOfTheNemesisAreNamed(t *testing.T) {
+	const in = `{:process 0 :type :invoke :f :write :value 1}
+{:process :nemesis :type :info :f :hammer-time}
+{:process :nemesis :type :info :f :netsplit}
+{:process 0 :type :ok :f :write :value 1}`
+
+	var ignored []string
+	h, err := Importer{Ignored: &ignored}.Import(strings.NewReader(in), "h")
+	require.NoError(t, err)
+	require.Len(t, h.Faults, 1)
+	require.Equal(t, []string{`1 unknown action of the nemesis, which may begin or end a fault: "hammer-time"`}, ignored)
+}
+
 func TestIgnoredValuesAreNamed(t *testing.T) {
 	for _, c := range []struct{ f, argument, result, want string }{
 		{"acquire", "nil", "0", "results of acquire, such as 0 on line 2: fencing tokens"},

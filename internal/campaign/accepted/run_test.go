@@ -97,6 +97,20 @@ func TestAllFindingsHaveEachCrash(t *testing.T) {
 	require.Equal(t, "panicked: b", all[1].Detail)
 }
 
+func TestSuggestionsKeepTheLoadThatTheFirstFailureNeeds(t *testing.T) {
+	first := under("power", stale)
+	first.Spec.Deletes = 0.2
+	second := under("kill", lost)
+	second.Spec.Deletes = 0.2
+
+	var s Suggestions
+	s.AddShrunk(first, nil)
+	s.Add(second)
+
+	require.Empty(t, s.entries.Judge(second, nil, "").Open)
+	require.NotEmpty(t, s.entries.Judge(under("kill", lost), nil, "").Open, "a run without deletes has another bug")
+}
+
 func TestSuggestionsAcceptTheirRuns(t *testing.T) {
 	runs := []Run{
 		under("kill", crash("panic: \"x\": #\tin\né\x1b"), stale, lost, down),

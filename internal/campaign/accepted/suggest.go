@@ -70,10 +70,15 @@ func (e *Entry) exclude(other, own *experiment.Spec) {
 func (s *Suggestions) Add(r Run) {
 	needs := faultsOf(&r)
 
-	// Most faults of such a run are irrelevant, so what the first failure needs is a better guess.
+	// Most faults of such a run are irrelevant, so what the first failure needs is a better guess. If the run has only
+	// a part of that, such as its deletes, this part still narrows the entry.
 	if len(s.entries) > 0 && len(s.entries[0].Needs) > 0 {
-		if first := s.entries[0].Needs; xslices.Without(first, ingredient.Of(&r.Spec)...) == nil {
+		first := s.entries[0].Needs
+		shared := xslices.Intersect(first, ingredient.Of(&r.Spec))
+		if len(shared) == len(first) {
 			needs = first
+		} else {
+			needs = xslices.AppendNew(shared, needs...)
 		}
 	}
 	s.add(r, needs)

@@ -103,6 +103,9 @@ func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 	}
 	if e.Aimed() && e.AwaitsProbe() && e.Sites == "" {
 		values[catalogue.ValuesFlag] = []string{a.intactForms()}
+		if a.mayTakeDeletesForWrites() {
+			values["deletes"] = []string{"0"}
+		}
 	}
 	return values
 }

@@ -21,10 +21,10 @@
 //   - No habit hides a failure. The server logs when its failure is triggered, and when it has contradicted a promise.
 //     The campaign must not pass after a contradiction, and must pass if the failure was never triggered.
 //
-// Add a habit whenever a correct store fails, and run these tests before a new scenario or rule becomes a default. The
-// long tests run a sample. This command runs all pairs of values, and lists the failures by result:
+// Add a habit whenever a correct store fails, and run these tests before a new scenario or rule becomes a default. CI
+// runs a few combinations with -sample. This command runs all pairs of values, and lists the failures by result:
 //
-//	ASSAY_TEST_SIZE=full go test -v -timeout 0 -run 'Correct|Habit|Generated' . -seed 1
+//	ASSAY_TEST_SIZE=full go test -v -timeout 0 -run '^TestServer|InProcess' . -seed 1
 //
 // The data types that need a client in Go run on the state machine. An observer in their clients decides, without assay's
 // checkers, whether a promise is contradicted. The store has no watches, and no generated failure makes replicas diverge.

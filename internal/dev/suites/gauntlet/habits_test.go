@@ -45,7 +45,8 @@ var habitGroups = []habitGroup{
 
 // A server with one of these habits has no deletes.
 var unknownRequests = group("unknown", behavior.HTTP,
-	behavior.UnknownIsRefused, behavior.UnknownIsError, behavior.UnknownCloses, behavior.UnknownIsIgnored)
+	behavior.UnknownIsRefused, behavior.UnknownIsError, behavior.UnknownCloses, behavior.UnknownIsIgnored,
+	behavior.UnknownIsWrite)
 
 // With one of these habits, only the primary executes requests.
 var passiveFollowers = group("followers", "",

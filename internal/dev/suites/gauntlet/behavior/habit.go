@@ -100,6 +100,7 @@ const (
 	UnknownIsError   Habit = "unknown-is-error"   // answers with an internal error
 	UnknownCloses    Habit = "unknown-closes"     // closes the connection
 	UnknownIsIgnored Habit = "unknown-is-ignored" // reports success
+	UnknownIsWrite   Habit = "unknown-is-write"   // stores the body of every request that is not a read
 )
 
 // Followers. By default they forward requests to the primary.

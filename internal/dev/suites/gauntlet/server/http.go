@@ -92,6 +92,10 @@ func (n *node) write(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *node) delete(w http.ResponseWriter, r *http.Request) {
+	if config.Has(behavior.UnknownIsWrite) && !hasSiblings(r) {
+		n.write(w, r)
+		return
+	}
 	if lacksDeletes() {
 		unknownRequest(w)
 		return

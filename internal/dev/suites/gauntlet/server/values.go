@@ -52,7 +52,7 @@ func original(element string) string {
 // lacksDeletes reports whether the server treats a delete as an unknown request.
 func lacksDeletes() bool {
 	return config.Has(behavior.UnknownIsRefused) || config.Has(behavior.UnknownIsError) ||
-		config.Has(behavior.UnknownCloses) || config.Has(behavior.UnknownIsIgnored)
+		config.Has(behavior.UnknownCloses) || config.Has(behavior.UnknownIsIgnored) || config.Has(behavior.UnknownIsWrite)
 }
 
 // expected returns the content that a compare-and-set expects. An empty text stands for an absent key.
