@@ -37,7 +37,7 @@ var inHistory = []bug{
 	{"a file that ends between two chunks is whole", guard{pkg: history, test: "TestDecodeEveryCut", says: "bytes pass for the whole"},
 		in(history+"/reader.go", "if cut == nil && !d.ended {", "if false {")},
 	{"the hash leaves out what was read", guard{pkg: history, test: "TestHashSeesEverything", says: "the same hash after changes"},
-		in(history+"/hash.go", "int64(o.Arg2), int64(o.Out)}", "int64(o.Arg2), int64(o.Arg2)}")},
+		in(history+"/hash.go", "int64(o.Arg2), int64(out)}", "int64(o.Arg2), 0 * int64(out)}")},
 	{"an unknown outcome is imported as a failure", guard{pkg: history + "/exchange", test: "TestWhatMayHaveHappenedIsUnknown", says: "it may have happened"},
 		in(history+"/exchange/builder.go", "return b.complete(e, history.Info, at)", "return b.complete(e, history.Fail, at)")},
 }
