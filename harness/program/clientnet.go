@@ -24,7 +24,7 @@ func (n clientNetwork) Until(deadline time.Time) time.Duration {
 	return deadline.Sub(virtual.Epoch) - time.Duration(n.loop.Now())
 }
 
-func (n clientNetwork) Dial(ctx context.Context, addr string) (clientnet.Conn, error) {
+func (n clientNetwork) Dial(ctx context.Context, addr string) (clientnet.SimulatedConn, error) {
 	conn, err := n.dial(ctx, addr)
 	if err != nil {
 		return nil, conn.failed("dial", err)

@@ -100,7 +100,7 @@ func (c *conn) close() {
 // closeIfStale closes an idle connection that the server has closed, and reports whether it has. Many servers have an
 // idle timeout, after which a command on that connection would fail, and a change would have an unknown outcome.
 func (c *conn) closeIfStale() bool {
-	if c == nil || !c.socket.Readable() {
+	if c == nil || !clientnet.Stale(c.socket) {
 		return false
 	}
 

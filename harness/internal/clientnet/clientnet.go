@@ -17,7 +17,7 @@ type Network struct{ simulator Simulator }
 
 // A Simulator implements the methods of [Network] in virtual time.
 type Simulator interface {
-	Dial(ctx context.Context, addr string) (Conn, error)
+	Dial(ctx context.Context, addr string) (SimulatedConn, error)
 	Until(deadline time.Time) time.Duration
 	Timeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc)
 	Sleep(ctx context.Context, d time.Duration) error
@@ -29,9 +29,20 @@ type Conn interface {
 	// Bind makes reads and writes fail once ctx is done, until release is called. After such a failure the
 	// connection is unusable.
 	Bind(ctx context.Context) (release func())
-	// Readable reports whether Read would return at once. Between requests, the server has then closed the connection,
-	// or has sent something unsolicited.
+}
+
+// SimulatedConn is a connection of a [Simulator].
+type SimulatedConn interface {
+	Conn
+	// Readable reports whether Read would return at once.
 	Readable() bool
+}
+
+// Stale reports whether the server has closed an idle connection, or has sent something unsolicited. It returns false
+// if only a request could show that.
+func Stale(idle Conn) bool {
+	c, ok := idle.(interface{ Readable() bool })
+	return ok && c.Readable()
 }
 
 // Simulated returns the network of a simulator.

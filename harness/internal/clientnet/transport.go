@@ -17,7 +17,7 @@ type transport struct {
 }
 
 type httpConn struct {
-	Conn
+	SimulatedConn
 	in *bufio.Reader
 }
 

@@ -23,7 +23,7 @@ type server struct {
 	closesIdle        bool
 }
 
-func (s *server) Dial(context.Context, string) (Conn, error) {
+func (s *server) Dial(context.Context, string) (SimulatedConn, error) {
 	if len(s.replies) == 0 {
 		return nil, errors.New("refused")
 	}
