@@ -61,9 +61,11 @@ func TestServerIsShownTheLineThatAHabitNeeds(t *testing.T) {
 		row(t, string(h), func(w workspace) {
 			c := registers(h)
 			c.FirstAttempt = true
-			if h == behavior.IgnoresClock { // A test only names the fault as untested, and net/http reads the clock.
+			if h == behavior.IgnoresClock {
+				// A test only names the fault as untested. Serving HTTP and forwarding requests both read the clock.
 				c.frontEnd = "matrix"
 				c.Protocol = behavior.Redis
+				c.Habits = append(c.Habits, behavior.Redirects)
 			}
 			o := c.run(w, "program")
 
