@@ -114,11 +114,21 @@ func variantOf(typeID string, values []string) variant {
 	return variant{Type: name, Behavior: behavior.Behavior{Protocol: behavior.Protocol(protocol), Habits: habitsAmong(values)}}
 }
 
+// preventingHabits has the habits with which a server is never given the value of an onset, or does not store it.
+var preventingHabits = map[behavior.Onset][]behavior.Habit{
+	behavior.EmptyValue:  {behavior.RefusesEmpty, behavior.EmptyMeansDelete},
+	behavior.BinaryValue: {behavior.SmallValues, behavior.RefusesBinary, behavior.SavesAsText},
+	behavior.LargeValue:  {behavior.SmallValues},
+}
+
 // conflict reports whether the value a of a dimension leaves the value b without a meaning.
 func conflict(a, b string) bool {
 	habit := behavior.Habit(b)
 	if a == string(behavior.OneNode) { // That node is a follower, and must execute requests in order to fail.
 		return slices.Contains(passiveFollowers.habits, habit)
+	}
+	if slices.Contains(preventingHabits[behavior.Onset(a)], habit) {
+		return true
 	}
 
 	typeID, op, _ := strings.Cut(a, ".")
