@@ -83,7 +83,8 @@ func whyNoDeletes(r *Result) string {
 	if r.Err != nil || r.Verdict(checkers.NoCrash) == checkers.Broken {
 		return ""
 	}
-	if lacksDeletes(r.Outcome.Run, of) {
+	guessed := of.OptionalDeletes && !of.ExplicitDeletes
+	if lacksDeletes(r.Outcome.Run, of) || (guessed && leavesEmptyValues(r)) {
 		return obstacle
 	}
 	return ""
@@ -101,6 +102,17 @@ func lacksDeletes(run *harness.Result, of *subject.Subject) bool {
 
 	// The author has stated that the clients can delete, but not that the store complies.
 	return !deletesWork(run.History) && !hangs(run)
+}
+
+// leavesEmptyValues reports whether a violation includes a compare-and-set that found a key where reads found none. A
+// server that stores the empty body of an unknown request shows that. Runs without deletes still test compare-and-set.
+func leavesEmptyValues(r *Result) bool {
+	result := r.Outcome.Result(checkers.Linearizable)
+	foundKey := func(i int) bool {
+		op := &r.Outcome.Run.History.Ops[i]
+		return op.F == history.CAS && op.Arg == history.Nil && op.Outcome == history.Fail
+	}
+	return result.Verdict == checkers.Broken && slices.ContainsFunc(result.Ops, foundKey)
 }
 
 // hangs reports whether at least half of the deletes timed out, or the last operation of every client did.

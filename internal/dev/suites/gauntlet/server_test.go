@@ -47,6 +47,10 @@ func TestServerPassesWithHabitsThatHaveFailed(t *testing.T) {
 	needFull(t)
 	testCorrect(t, "program", registers(behavior.UnknownIsWrite, behavior.InterruptOnly, behavior.BoundedPool))
 
+	swaps := registers(behavior.UnknownIsWrite)
+	swaps.Type = "cas-register"
+	testCorrect(t, "program", swaps)
+
 	for dataType, h := range map[string]behavior.Habit{"unique-ids": behavior.BoundedPool, "set": behavior.ClosesIdle} {
 		c := registers(h)
 		c.Protocol = behavior.Redis
