@@ -94,8 +94,8 @@ func whyNoDeletes(r *Result) string {
 // answer in any way, so only the outcomes and the effects count, and never the errors.
 func lacksDeletes(run *harness.Result, of *subject.Subject) bool {
 	switch {
-	case of.ExplicitDeletes: // The request has a standard meaning, so an acknowledgement is binding.
-		return !slices.ContainsFunc(run.History.Ops, isDeletion)
+	case of.ExplicitDeletes: // The request has a standard meaning, so an acknowledgement is binding, and some reply is due.
+		return !slices.ContainsFunc(run.History.Ops, isDeletion) && !hangs(run)
 	case of.OptionalDeletes:
 		return !deletesWork(run.History)
 	}

@@ -52,8 +52,8 @@ func TestOnlyTheDeclarationExcusesFailingDeletes(t *testing.T) {
 	}{
 		"refused":           {[]history.Op{value, refused, value}, []*subject.Subject{standard, guessed, inGo}},
 		"closed connection": {[]history.Op{value, cutOff, value}, []*subject.Subject{standard, guessed, inGo}},
-		"no answer":         {[]history.Op{value, unanswered, value}, []*subject.Subject{standard, guessed}},
-		"stuck afterwards":  {[]history.Op{value, cutOff, stuck}, []*subject.Subject{standard, guessed}},
+		"no answer":         {[]history.Op{value, unanswered, value}, []*subject.Subject{guessed}},
+		"stuck afterwards":  {[]history.Op{value, cutOff, stuck}, []*subject.Subject{guessed}},
 		"ignored":           {[]history.Op{value, done, value}, []*subject.Subject{guessed, inGo}},
 		"working":           {[]history.Op{value, done, absent, absent}, nil},
 		"working at first":  {[]history.Op{value, done, absent, absent, unanswered, unanswered, stuck}, nil},

@@ -129,7 +129,7 @@ func (v variant) promisedClaims() (claims []checkers.Claim) {
 
 func (v variant) driverOptions() mapping {
 	if v.Protocol == behavior.Redis {
-		return mapping{"commands": "no-scripts"}
+		return mapping{"commands": "all"} // This declares DEL. None of the data types of this protocol needs a script.
 	}
 
 	path := "/kv/{key}"
