@@ -83,12 +83,14 @@ func whyNoDeletes(r *Result) string {
 	if r.Err != nil || r.Verdict(checkers.NoCrash) == checkers.Broken {
 		return ""
 	}
-	guessed := of.OptionalDeletes && !of.ExplicitDeletes
-	if lacksDeletes(r.Outcome.Run, of) || (guessed && leavesEmptyValues(r)) {
+	if lacksDeletes(r.Outcome.Run, of) || (guessesDeletes(of) && leavesEmptyValues(r)) {
 		return obstacle
 	}
 	return ""
 }
+
+// guessesDeletes reports whether only a driver's guess names the request that deletes a key.
+func guessesDeletes(of *subject.Subject) bool { return of.OptionalDeletes && !of.ExplicitDeletes }
 
 // lacksDeletes reports whether a store has treated deletes like a request that it does not know. Such a store may
 // answer in any way, so only the outcomes and the effects count, and never the errors.

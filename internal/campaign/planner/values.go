@@ -106,8 +106,7 @@ func (a *fitter) intactForms() string {
 // mayTakeDeletesForWrites reports whether a run with the intact forms cannot have deletes. A server that stores the
 // empty body of any request seems to delete keys, except where an empty value differs from an absent one.
 func (a *fitter) mayTakeDeletesForWrites() bool {
-	guessed := a.Spec.Subject.OptionalDeletes && !a.Spec.Subject.ExplicitDeletes
-	return guessed && slices.Contains(a.learned(forms).values, string(valueform.Empty))
+	return guessesDeletes(a.Spec.Subject) && slices.Contains(a.learned(forms).values, string(valueform.Empty))
 }
 
 // largeBytes bounds the large values of an aimed run, because simulating a server's copies of them is slow.
