@@ -85,6 +85,9 @@ type Account struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// ValueForms means that the clients have stored values in the forms that the workload asked for, such as binary.
 	ValueForms bool `json:"value_forms,omitempty"`
+	// UnsupportedDeletes counts the deletes whose error wrapped [errors.ErrUnsupported], by which a client says that the
+	// store does not have that request.
+	UnsupportedDeletes int `json:"unsupported_deletes,omitempty"`
 	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
 	ClientWarning string `json:"client_warning,omitempty"`
 	// WholeContexts reports that each delete of siblings had the whole context of its client's last read, unless

@@ -29,6 +29,8 @@ type clients struct {
 	buf      []Completion
 
 	heedForms bool // see Account.ValueForms
+
+	unsupportedDeletes int // see Account.UnsupportedDeletes
 }
 
 // slot is the state of one worker.

@@ -87,6 +87,9 @@ func (cs *clients) complete(c *Completion) error {
 			s.op.Out = cs.rec.List(history.List{history.Garbage})
 		}
 	}
+	if s.op.F == history.Delete && errors.Is(c.Err, errors.ErrUnsupported) {
+		cs.unsupportedDeletes++
+	}
 	s.op.Outcome, s.err = outcome(s.op.F, c.Err), c.Err
 	if s.op.Outcome == history.Fail {
 		s.op.Out = refusal(s.op.F, c.Err)

@@ -57,6 +57,8 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Settle:        m.test.Settle,
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
 
+		UnsupportedDeletes: m.clients.unsupportedDeletes,
+
 		FinalReadsFrom: m.failFast.reader.from,
 		FinalReadsTo:   m.failFast.reader.to,
 	}

@@ -21,11 +21,33 @@ func ScopeOf(s *experiment.Spec) ledger.Scope {
 func Classify(
 	ctx context.Context, s *experiment.Spec, out *trial.Outcome, err error, counts func(checkers.Claim) bool,
 ) ledger.Run {
-	e := ledger.Ending{Err: err, Cancelled: ctx.Err() != nil, Counts: counts}
+	e := EndingOf(ctx, s, out, err)
+	e.Counts = counts
+	return ClassifyEnding(s, out, e)
+}
+
+// EndingOf describes what experiment.Execute returned for a spec. The caller may add what the run was meant to show.
+func EndingOf(ctx context.Context, s *experiment.Spec, out *trial.Outcome, err error) ledger.Ending {
+	e := ledger.Ending{Err: err, Cancelled: ctx.Err() != nil, MayStop: func() bool { return exceptsRecovery(*s) }}
 	e.Requested, _ = s.FaultList() // an invalid list is the cause of err
 	if out != nil {
-		e.Recorded, e.Results = out.Run, out.Results
+		e.Recorded = out.Run
+		e.Results = out.Results
 	}
+	return e
+}
+
+// exceptsRecovery reports whether a setting promises recovers, but not under the faults or the delays of a run.
+func exceptsRecovery(s experiment.Spec) bool {
+	underFaults, _ := s.Expect(checkers.Recovers) // The run has been executed, so its spec is valid.
+	s.Nemesis = ""
+	s.Schedule = nil
+	calm, _ := s.Expect(checkers.Recovers)
+	return s.TailDelay > 0 || (calm.Holds && !underFaults.Holds)
+}
+
+// ClassifyEnding is the second half of [Classify].
+func ClassifyEnding(s *experiment.Spec, out *trial.Outcome, e ledger.Ending) ledger.Run {
 	r := ledger.Classify(e)
 	r.Series.Scope, r.Name = ScopeOf(s), s.Name()
 	r.Seed = s.Seed

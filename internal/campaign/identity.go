@@ -6,11 +6,13 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
 )
 
 // An Identity is what a campaign knows about a failure. Go tests, hunts, nightly runs and the results browser all
-// compare failures by it. They differ only in how much they know: a hunt and the browser know no ingredients, and only
-// a nightly run examines them.
+// compare failures by it. Two are the same if they have the same setting and symptom, and if one kind of fault may
+// explain both. The code of a violation is no part of the symptom, because it depends on the load.
 //
 // A failure is new unless it is the same as a known one. It is fixed once [ledger.Recheck.Sufficient] says so, or after
 // [ledger.QuietNights].
@@ -24,8 +26,16 @@ type Identity struct {
 	Provisional bool
 }
 
+// IdentityOf returns the identity of a failure of which nothing is known but one run.
+func IdentityOf(key ledger.Key, run *results.Test) Identity {
+	schedule, _ := nemesis.Decode(run.Schedule) // Without a schedule, any fault may explain the failure.
+	return Identity{Key: key, Profile: ingredient.Profile{Maybe: ingredient.OfFaults(schedule)}, Final: true, Provisional: true}
+}
+
 // Same reports whether a later failure is this one, as far as both are known.
 func (id Identity) Same(later Identity) bool {
+	id.Kind = id.Symptom()
+	later.Kind = later.Symptom()
 	if !id.Key.Same(later.Key) {
 		return false
 	}

@@ -55,8 +55,8 @@ type failedRun struct {
 // judge applies the acceptances to a run. It may be called on any goroutine.
 func (k *test) judge(r planner.Result) failedRun {
 	a := &k.acceptances
-	if a.entries == nil {
-		return failedRun{r, accepted.Judgement{Open: r.Findings}}
+	if a.entries == nil || r.Excused() {
+		return failedRun{r, accepted.Judgement{Open: r.Failures()}}
 	}
 
 	// A violation that the test expects is its result, whatever the entries say.

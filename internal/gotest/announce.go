@@ -42,12 +42,12 @@ const longestDelay = 10 * time.Second
 // announceIfDelayed is called on a worker. Simulated runs are entered in the order of their starts, so that a test always
 // has the same first failure, but one slow run must not hide what a later one has found.
 func (k *test) announceIfDelayed(r *planner.Result) {
-	// A run in real time waits for no other, and its violation may be withdrawn if overload has disturbed it.
+	// A run in real time waits for no other.
 	if !experiment.Simulated(r.Spec.World) {
 		return
 	}
 
-	if len(r.Findings) == 0 || k.opts.breaks != "" || k.announced.Load() {
+	if len(r.Failures()) == 0 || k.opts.breaks != "" || k.announced.Load() {
 		return
 	}
 	judged := k.judge(*r)

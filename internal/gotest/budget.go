@@ -23,8 +23,9 @@ func (k *test) request() planner.Request {
 	r.Runs, r.Rounds = k.runs, planner.RoundsFor(k.base.World, k.runs)
 	r.Endless = k.flags.during != 0
 	r.Flexible = k.flags.runs == 0 // A test has so few ordinary runs that chance could leave too many undecided.
+	r.Unaimed = k.flags.runs == 1
 	switch {
-	case k.flags.runs == 1:
+	case r.Unaimed:
 		r.Limit = "of -assay.runs=1"
 	case k.short():
 		r.Limit = "of -short"

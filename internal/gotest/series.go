@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
-	"github.com/assay-chaos/assay/internal/campaign/ingredient"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/leadership"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
@@ -75,6 +75,9 @@ func (k *test) runAll() {
 		all.add(r)
 		coverage.ExpectLogs(l, coverage.ExpectedIn(r.Outcome))
 		k.noteFailure(&all, new(k.judge(r)))
+		if r.Status() == tally.Held || r.Excused() {
+			r.Discard()
+		}
 		return all.failing == nil || k.seeksOthers(&r, len(all.failing))
 	}
 	if k.flags.named != "" {
@@ -86,7 +89,9 @@ func (k *test) runAll() {
 	if !request.AnyFault && !nemesis.IsAll(k.defaultFaults) {
 		planner.ExpectUnchosen(l, k.base, "partition", "kill", "power", "pause", "link", "disk", "clock")
 	}
-	planner.ExpectUnchosen(l, k.base, "join", "leave", "replace")
+	if !request.AnyFault {
+		planner.ExpectUnchosen(l, k.base, "join", "leave", "replace")
+	}
 
 	runs := planner.Series{Ledger: l, Pool: k.pool(), Admits: k.budget()}
 	runs.Add(request)
@@ -139,7 +144,7 @@ func (k *test) runNamed(request *planner.Request, all *series) {
 // noteFailure records the failures of a run. It announces an unexpected violation, unless that is accepted or resembles
 // an earlier one.
 func (k *test) noteFailure(all *series, r *failedRun) {
-	if len(r.Findings) == 0 {
+	if len(r.Failures()) == 0 {
 		return
 	}
 	all.accepted.add(r)
@@ -166,13 +171,14 @@ func (k *test) seeksOthers(last *planner.Result, failures int) bool {
 		failures < mostFailures && !k.flags.replays()
 }
 
-// identities returns the failures of a run, beginning with the decisive one. The codes of violations depend on the load,
-// which differs between scenarios, so they are left out.
+// identities returns the failures of a run, beginning with the decisive one.
 func (k *test) identities(r *failedRun) (all []campaign.Identity) {
-	profile := ingredient.Profile{Maybe: ingredient.Of(&r.Spec)}
+	s := r.Spec
+	s.Schedule, _ = s.Faults() // An invalid list has ended the run.
+	record := hunt.Record(s)
+
 	for _, f := range slices.Concat([]ledger.Finding{k.decisive(r.Open)}, r.Open) {
-		key := ledger.Key{Kind: f.Symptom()}
-		all = append(all, campaign.Identity{Key: key, Profile: profile, Final: true, Provisional: true})
+		all = append(all, campaign.IdentityOf(ledger.KeyOf(s.Setting, f.Kind), &record))
 	}
 	return all
 }

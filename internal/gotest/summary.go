@@ -87,7 +87,7 @@ func (k *test) summarize(l *ledger.Ledger, all *series) {
 
 	var hidden []string // what -assay.details would add
 	if strings.Count(untested, "\n") > 2 && !k.flags.details {
-		untested = wrapEach([]string{"Not tested: " + ledger.Largest(names, 180) + "."})
+		untested = wrapEach(append(l.Excuses(), "Not tested: "+ledger.Largest(names, 180)+"."))
 		hidden = append(hidden, "the reasons")
 	}
 	if experiment.WorldNamed(k.base.World).Compiled && !k.flags.details {

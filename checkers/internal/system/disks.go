@@ -11,6 +11,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/domain/fileclass"
 )
 
 // The least that a node's files must receive for the writes that it acknowledges. A real record is
@@ -52,8 +54,18 @@ func (d *diskEvidence) unreached(f *history.Fault) string {
 	return first
 }
 
-// dataNodes returns the nodes of a fault that serve clients, or nil.
+// dataNodes returns the nodes of a fault that have to write, or nil. Those are the ones that serve clients, unless the
+// subject has said which roles have data.
 func (d *diskEvidence) dataNodes(f *history.Fault) []int {
+	var dataless []int
+	for _, use := range d.in.Account.Disks {
+		if use.Dir == fileclass.NoDataDir {
+			dataless = append(dataless, use.Node)
+		}
+	}
+	if dataless != nil {
+		return xslices.Without(f.Nodes, dataless...)
+	}
 	return append([]int(nil), harness.Serving(d.in.Account.Roles, f.Nodes)...)
 }
 
@@ -159,7 +171,7 @@ func dataOutside(a *harness.Account) string {
 	var nodes []int
 	var files []string
 	for _, use := range a.Disks {
-		if len(use.Outside) == 0 {
+		if len(use.Outside) == 0 || use.Dir == fileclass.NoDataDir {
 			continue
 		}
 		nodes = append(nodes, use.Node)

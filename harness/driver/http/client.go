@@ -82,7 +82,16 @@ type client struct {
 // Invoke implements [harness.Client]. The run follows a redirect with another client.
 func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 	op.ServedBy(c.node)
-	return c.store.Invoke(ctx, key, op)
+	return markUnsupported(op, c.store.Invoke(ctx, key, op))
+}
+
+// markUnsupported adds [errors.ErrUnsupported] to the error of a delete whose status says that there is no such request.
+func markUnsupported(op *history.Op, err error) error {
+	status, ok := errors.AsType[*httpkv.StatusError](err)
+	if ok && op.F == history.Delete && (status.Code == http.StatusMethodNotAllowed || status.Code == http.StatusNotImplemented) {
+		return kvdriver.Permanent(err)
+	}
+	return err
 }
 
 // Ready implements [driver.Driver]. A node that serves no clients only has to accept a connection.

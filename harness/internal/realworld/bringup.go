@@ -3,6 +3,7 @@
 package realworld
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/domain/fileclass"
 )
 
 // startup creates a cluster's resources, and starts its nodes and jobs for the first time.
@@ -105,20 +108,18 @@ func (su *startup) describeNodes() (err error) {
 		peers[i] = node.Peer{Node: i, Addr: addr, Spare: i >= su.cfg.Nodes}
 		su.nodes[i] = &member{number: i, name: fmt.Sprintf("%s-node%d", su.prefix, i), addr: addr}
 	}
-	containers := make([]node.Container, len(su.nodes))
 	for i, n := range su.nodes {
 		known := slices.Clone(peers[:su.cfg.Nodes])
 		if peers[i].Spare {
 			known = append(known, peers[i])
 		}
 		n.run = su.cfg.Override.Apply(su.cfg.System.Container(i, known))
-		if su.cfg.FaultyDisks && n.run.DataDir == "" {
-			return fmt.Errorf("%s: node %d has no data directory: "+
-				"set the key data to the directory that power and disk faults should act on",
-				su.cfg.System.Name(), n.number)
-		}
-		containers[i] = n.run
 	}
+	if err := su.giveDisks(); err != nil {
+		return err
+	}
+
+	containers := xslices.Map(su.nodes, func(n *member) node.Container { return n.run })
 	if system, ok := su.cfg.declared().(node.JobSystem); ok {
 		if su.jobs, err = system.Jobs(slices.Clone(peers[:su.cfg.Nodes])); err != nil {
 			return fmt.Errorf("%s: %w", su.cfg.System.Name(), err)
@@ -126,6 +127,23 @@ func (su *startup) describeNodes() (err error) {
 	}
 	if err := node.ValidateWithJobs(containers, su.cfg.Nodes, su.jobs); err != nil {
 		return fmt.Errorf("%s: %w", su.cfg.System.Name(), err)
+	}
+	return nil
+}
+
+// giveDisks gives each node a data directory if the run has faulty disks. A role without data, such as a gateway, gets
+// an empty one, so that a power loss of all nodes still includes it.
+func (su *startup) giveDisks() error {
+	if !su.cfg.FaultyDisks {
+		return nil
+	}
+	if !slices.ContainsFunc(su.nodes, func(n *member) bool { return n.run.DataDir != "" }) {
+		return fmt.Errorf("%s: node 0 has no data directory: "+
+			"set the key data to the directory that power and disk faults should act on", su.cfg.System.Name())
+	}
+
+	for _, n := range su.nodes {
+		n.run.DataDir = cmp.Or(n.run.DataDir, fileclass.NoDataDir)
 	}
 	return nil
 }

@@ -31,9 +31,9 @@
 //	             In files=*, its file does.
 //	during       The procedure with those sites. A probe finds them, under the load of the first such scenario.
 //	early        In real time an aimed scenario runs first, so that even a short test has a crash, a partition and
-//	             skew. Any other is among the first runs of a hunt, although it is optional.
+//	             skew. A hunt has any other during its first round, although it is optional.
 //	optional     In real time an aimed scenario runs after the others, and a default Go test makes it only if there is
-//	             time.
+//	             time. A hunt of servers has any other only in its later rounds.
 package catalogue
 
 import (

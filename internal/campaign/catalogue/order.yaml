@@ -87,6 +87,7 @@ later:
   - stalled-disk
   - stale-leader
   - action-on-faulty-node
+  - action-during-two-faults
   - isolated-leader
   - stopped-leader
   - crash-after-action

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -35,8 +36,8 @@ func TestBoundsAreRight(t *testing.T) {
 	c.Base.Claims, c.Unguided, c.KeepGoing = []checkers.Claim{claim}, true, true
 	h := hunterOf(t, c)
 	var runs []*observation
-	for number := range c.numbers {
-		runs = append(runs, h.try(t.Context(), number, h.plan.Slot(number), lead{}))
+	for number := range c.Seeds {
+		runs = append(runs, h.observe(t.Context(), h.planned(t, number)))
 	}
 	all := reportOf(c.Search, runs).Total().Claims[claim]
 	rate := float64(all.Broken) / float64(all.Broken+all.Held)
@@ -47,7 +48,7 @@ func TestBoundsAreRight(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	var verdicts []*observation // without behaviours, which take long to add up
 	for _, o := range runs {
-		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, run: ledger.Run{Answers: o.run.Answers}})
+		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, Result: planner.Result{Run: ledger.Run{Answers: o.Answers}}})
 	}
 	for _, size := range []int{10, 20, 40, 80} {
 		samples := testsize.Pick(200, 1000)

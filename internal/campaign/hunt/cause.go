@@ -37,7 +37,7 @@ func newContrast() *contrast {
 
 // add counts the new behaviours of a run, and records them if it has passed.
 func (c *contrast) add(o *observation) {
-	behaviours := slices.Concat(o.behaviours, c.blocks.executed(o.cover))
+	behaviours := slices.Concat(o.behaviours, c.blocks.executed(o.Cover))
 	o.fresh += xslices.Count(behaviours, func(name string) bool { return !c.passing[name] })
 	if o.failure != nil || o.idle != "" {
 		return
@@ -53,7 +53,7 @@ func (c *contrast) suspect(o *observation) {
 	key := o.failure.Key()
 	earlier, seen := c.suspects[key]
 	common := map[string]bool{}
-	for _, name := range slices.Concat(o.behaviours, c.blocks.executed(o.cover)) {
+	for _, name := range slices.Concat(o.behaviours, c.blocks.executed(o.Cover)) {
 		if !c.passing[name] && (!seen || earlier[name]) {
 			common[name] = true
 		}
@@ -92,13 +92,17 @@ type Group struct {
 	Signature []string `json:"signature,omitempty"`
 }
 
-// Groups returns the violations by their probable cause, in order. A violation joins a group if
-// they share at least half of the shorter signature. Different crashes are never grouped.
+// Groups returns the violations by their probable cause, in order. A violation joins a group if it is the same failure as
+// the first one, or if they share at least half of the shorter signature. Different crashes are never grouped.
 func (r *Report) Groups() (groups []Group) {
 	violations := r.Violations()
 	crashed := func(i int) bool { return violations[i].Claim == checkers.NoCrash }
 	for i, f := range violations {
 		at := slices.IndexFunc(groups, func(g Group) bool {
+			if first := violations[g.Failures[0]]; first.identity().Same(f.identity()) {
+				return true
+			}
+
 			common := len(xslices.Intersect(g.Signature, f.Signature))
 			return common > 0 && 2*common >= min(len(g.Signature), len(f.Signature)) &&
 				!(crashed(i) && slices.ContainsFunc(g.Failures, crashed))

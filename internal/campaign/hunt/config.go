@@ -56,7 +56,7 @@ type Search struct {
 	// Scenarios is a list of names, as on the command line. If it is not empty, every run has one of them.
 	Scenarios string `json:"scenarios,omitempty"`
 	// Partial means that the hunt is part of a campaign that merges its ledger, and may have little time. It then
-	// needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
+	// omits the first round, and needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
 	Partial bool `json:"partial,omitempty"`
 }
 
@@ -114,17 +114,6 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// numbers yields the numbers of the shard's runs.
-func (c *Config) numbers(yield func(int) bool) {
-	for block := c.Shard.Index; ; block += c.Shard.Of {
-		for i := block * c.Block; i < (block+1)*c.Block; i++ {
-			if c.Seeds > 0 && i >= c.Seeds || !yield(i) {
-				return
-			}
-		}
-	}
-}
-
 // drawn reports whether a run is independent of all others: the first ones of a block, and then
 // two in three.
 func (s *Search) drawn(number int) bool {
@@ -135,7 +124,7 @@ func (s *Search) drawn(number int) bool {
 // request describes the hunt to the planner, apart from its scenarios.
 func (c *Config) request() planner.Request {
 	s, usual := experiment.WithNumericQuorums(c.Base), Usual(c.Base.Subject, c.Base.World).Base
-	r := planner.Request{Pinned: slices.Clone(c.Pinned), AnyFault: s.Nemesis == ""}
+	r := planner.Request{Pinned: slices.Clone(c.Pinned), AnyFault: s.Nemesis == "", Continues: c.Partial}
 	r.Series = ledger.Series{Scope: campaign.ScopeOf(&s), Name: seriesName}
 
 	// A program may have chosen these without pinning them.

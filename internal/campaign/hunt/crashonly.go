@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -12,40 +13,51 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// crashOnly is a hunt of programs that tests only crash points. Its runs are those of the explorer.
+// crashOnly is a hunt of programs that tests only crash points. The runs of the explorer replace those of the plan.
 type crashOnly struct {
 	*hunter
+	needs   planner.Needs
+	steps   *crashSteps
 	queue   []*observation // executed and not yet counted
 	covered crashpoints.Coverage
 }
 
+// newCrashOnly also replaces the obligations of the plan, which has no scenario.
 func (h *hunter) newCrashOnly() *crashOnly {
-	p := &crashOnly{hunter: h}
-	h.crashes = h.newCrashSteps(h.Shard.Index * h.Block)
-	h.crashes.ran = func(o *observation) {
-		o.sourceOnly = o.run.Status() == tally.Unknown
-		if o.failure != nil { // the hunt may have no number left for the last run of a step
-			p.queue = slices.Insert(p.queue, 0, o)
-		} else {
-			p.queue = append(p.queue, o)
-		}
-	}
+	p := &crashOnly{hunter: h, needs: h.crashPointNeeds()}
+	h.plan.Ledger.Evidence = nil
+	h.plan.Require(p.needs)
 	return p
 }
 
-func (p *crashOnly) next(int) attempt {
+// attempt returns the explorer's next run. The first call begins the exploration.
+func (p *crashOnly) attempt(lacksDeletes bool) attempt {
+	if p.steps == nil {
+		p.steps = p.newCrashSteps(p.Shard.Index*p.Block, lacksDeletes)
+		p.steps.ran = p.enqueue
+	}
+
 	return func(ctx context.Context) *observation {
 		for len(p.queue) == 0 {
-			if p.crashes.explorer.Done() || ctx.Err() != nil || p.budget.expired() {
+			if p.steps.explorer.Done() || ctx.Err() != nil || p.budget.expired() {
 				return nil
 			}
-			covered, _ := p.crashes.step(ctx, 2*crashBudget)
+			covered, _ := p.steps.step(ctx, 2*crashBudget)
 			p.covered.Add(covered)
 		}
 
 		o := p.queue[0]
 		p.queue = p.queue[1:]
 		return o
+	}
+}
+
+func (p *crashOnly) enqueue(o *observation) {
+	o.sourceOnly = o.Status() == tally.Unknown && !o.Excused()
+	if o.failure != nil { // the hunt may have no number left for the last run of a step
+		p.queue = slices.Insert(p.queue, 0, o)
+	} else {
+		p.queue = append(p.queue, o)
 	}
 }
 
@@ -57,12 +69,13 @@ func (p *crashOnly) finish() {
 		return
 	}
 
-	r.Blocks[len(r.Blocks)-1].addCrashPoints(&p.covered)
+	last := r.Blocks[len(r.Blocks)-1]
+	last.addCrashPoints(&p.covered)
 	for o := range p.needs {
 		faults, _ := nemesis.Parse(o.Fault) // It names a valid fault, or none.
 		checked := o.Claim == checkers.Converges || crashPointsCheck(o.Claim)
 		if checked && slices.ContainsFunc(faults, leavesCrashStates) {
-			r.currentLedger().Credit(o, p.evidence(o.Claim))
+			cmp.Or(last.Ledger, r.evidence).Credit(o, p.evidence(o.Claim))
 		}
 	}
 }
@@ -75,7 +88,7 @@ func (p *crashOnly) evidence(claim checkers.Claim) ledger.Evidence {
 	}
 
 	read := c.Served
-	if claim == checkers.NoLostWrites || p.crashSpaces()[0].Workload().Tunable {
+	if claim == checkers.NoLostWrites || p.crashSpaces(false)[0].Workload().Tunable {
 		read += c.Upheld[checkers.NoLostWrites]
 	}
 	if !concernsData(claim) || read == c.Recovered {
@@ -89,7 +102,7 @@ func (p *crashOnly) evidence(claim checkers.Claim) ledger.Evidence {
 
 // crashPointNeeds returns the obligations of a hunt that tests only crash points.
 func (h *hunter) crashPointNeeds() planner.Needs {
-	w := h.crashSpaces()[0]
+	w := h.crashSpaces(false)[0]
 	faults := w.Faults()
 	if w.NamedFaults() == nil {
 		faults = slices.DeleteFunc(faults, func(f nemesis.Spec) bool { return f.Kind != "kill" && f.Kind != "power" })

@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/crashpoint"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -42,7 +41,7 @@ func (h *hunter) checkCrashPoints() error {
 	case !named:
 	case !h.plan.Main().StoresFiles:
 		return errors.New(prefix + "no node has a data directory")
-	case h.crashSources(0) == nil:
+	case h.crashSources(0, false) == nil:
 		return errors.New(prefix + "it needs the fault kill or power, and a claim that is promised under it")
 	}
 	return nil
@@ -58,23 +57,22 @@ type crashSteps struct {
 }
 
 // newCrashSteps returns nil if the hunt tests no crash points.
-func (h *hunter) newCrashSteps(block int) *crashSteps {
+func (h *hunter) newCrashSteps(block int, lacksDeletes bool) *crashSteps {
 	named, _ := h.namesCrashPoints()
 	if !h.world.Compiled || !h.plan.Main().StoresFiles || (h.Scenarios != "" && !named) {
 		return nil
 	}
 	s := &crashSteps{h: h}
-	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block), Thorough: named, Options: h.Run,
+	s.explorer = crashpoints.Explorer{Sources: h.crashSources(block, lacksDeletes), Thorough: named, Options: h.Run,
 		Run: func(ctx context.Context, spec experiment.Spec, r *crashpoint.Recording) (*trial.Outcome, bool) {
 			options := h.Run
 			options.CrashPoints = r
-			o, out := h.observeWith(ctx, planner.Run{Spec: h.economize(spec)}, options)
-			h.excuseSmallCluster(o)
+			o := h.observeWith(ctx, h.plan.RunOf(h.economize(spec)), options)
 			o.planned.Entry = &catalogue.Entry{Name: crashPointsName}
 			if r != nil || o.failure != nil { // the coverage counts the others, as states
 				s.ran(o)
 			}
-			return out, o.failure != nil
+			return o.Outcome, o.failure != nil
 		}}
 	s.explorer.Options.Cover = new(instrument.Cover) // the same compiled programs as the runs
 	if s.explorer.Sources == nil {
@@ -87,7 +85,7 @@ func (h *hunter) newCrashSteps(block int) *crashSteps {
 func (s *crashSteps) step(ctx context.Context, budget int) (*crashpoints.Coverage, int) {
 	covered, spent, err := s.explorer.Step(ctx, budget)
 	if err != nil {
-		s.ran(s.h.failedToPlan(ctx, s.explorer.Sources[0].Spec, err))
+		s.ran(failedToPlan(ctx, s.h.plan.RunOf(s.explorer.Sources[0].Spec), err))
 	}
 	return covered, spent
 }
@@ -105,7 +103,7 @@ func (s *crashSteps) before(number int, try attempt) attempt {
 			select {
 			case <-previous:
 			case <-ctx.Done():
-				return new(observation)
+				return nil
 			}
 		}
 		s.ran = func(run *observation) {

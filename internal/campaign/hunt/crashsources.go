@@ -38,9 +38,9 @@ var crashSources = []crashSource{
 const crashStream = 0x68756e74<<8 + 5
 
 // crashSources returns each source with small limits, and then again with other options and workloads.
-func (h *hunter) crashSources(block int) (all []crashpoints.Source) {
+func (h *hunter) crashSources(block int, lacksDeletes bool) (all []crashpoints.Source) {
 	rng := rand.New(rand.NewPCG(h.Base.Seed+uint64(block), crashStream))
-	spaces := h.crashSpaces()
+	spaces := h.crashSpaces(lacksDeletes)
 	for round := range 2 {
 		for i, from := range crashSources {
 			w := spaces[0]
@@ -63,8 +63,8 @@ type crashSpace struct {
 }
 
 // crashSpaces begins with the workloads of registers, whose data can be checked on every state.
-func (h *hunter) crashSpaces() []crashSpace {
-	all := xslices.Map(h.plan.Spaces, func(w *planner.Space) crashSpace { return crashSpace{w, h.plan.LacksDeletes()} })
+func (h *hunter) crashSpaces(lacksDeletes bool) []crashSpace {
+	all := xslices.Map(h.plan.Spaces, func(w *planner.Space) crashSpace { return crashSpace{w, lacksDeletes} })
 	return xslices.MatchingFirst(all, func(w crashSpace) bool { return w.Workload().Tunable })
 }
 

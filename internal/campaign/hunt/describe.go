@@ -46,6 +46,7 @@ func (r *Report) describe(p *Page) *view.Hunt {
 		v.Remedies = l.Remedies()
 	}
 	v.Remarks = append(v.Remarks, standingText(l)...)
+	v.Remarks = append(v.Remarks, l.Excuses()...)
 	if r.evidence != nil {
 		v.Ledger = l
 	}

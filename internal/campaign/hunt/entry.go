@@ -43,10 +43,10 @@ type Entry struct {
 }
 
 func (o *observation) entry() Entry {
-	e := Entry{Number: o.number, Origin: FromRandom, Ops: o.ops, Length: o.length, New: o.fresh,
+	e := Entry{Number: o.Number, Origin: FromRandom, Ops: o.ops, Length: o.length, New: o.fresh,
 		Broken: o.broken(), Report: o.failureReport, Test: o.test}
 	if o.idle != "" || o.ops == 0 {
-		e.Uncounted = o.uncounted(o.number).Reason
+		e.Uncounted = o.uncounted().Reason
 	}
 	for _, x := range o.expected {
 		if x.Runs > 0 {
@@ -59,7 +59,7 @@ func (o *observation) entry() Entry {
 	}
 	if o.from.exposure != nil {
 		e.Origin = FromTargeting
-		e.Parent = &o.from.parent.number
+		e.Parent = &o.from.parent.Number
 	}
 	return e
 }

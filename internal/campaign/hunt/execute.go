@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"time"
 
@@ -45,8 +44,8 @@ func (h *hunter) executePrograms(
 	ctx context.Context, run *experiment.Run, options experiment.Options, o *observation,
 ) (*trial.Outcome, error) {
 	logs := logReader{secrets: redact.New(h.Base.Subject.Secrets), seen: map[string]bool{}}
-	o.cover = new(instrument.Cover)
-	options.Cover = o.cover
+	o.Cover = new(instrument.Cover)
+	options.Cover = o.Cover
 	options.LogLines = logs.line
 
 	built := false
@@ -63,7 +62,7 @@ func (h *hunter) executePrograms(
 	}
 	if out != nil {
 		o.behaviours = logs.behaviours()
-		o.cover.Nodes = nil
+		o.Cover.Nodes = nil
 	}
 	return out, err
 }
@@ -77,7 +76,7 @@ func (h *hunter) executeInRealTime(
 			o.unbuilt = err
 			return nil, err
 		}
-		o.path = options.Dir.Path()
+		o.Dir = options.Dir
 	}
 
 	w, began := h.plan.SpaceOf(&o.test), budgetclock.Now()
@@ -91,7 +90,7 @@ func (h *hunter) executeInRealTime(
 	}
 
 	out, err = h.executeRun(run, ctx, options)
-	o.took = budgetclock.Since(began)
+	o.Elapsed = budgetclock.Since(began)
 	if errors.Is(err, node.ErrNoEngine) || errors.Is(err, node.ErrNoNamespaces) {
 		o.unbuilt = err
 	}
@@ -99,7 +98,9 @@ func (h *hunter) executeInRealTime(
 		return nil, err
 	}
 
-	o.misplaced = misplacedData(out.Run.Account.Disks)
+	if experiment.CheckDurable(w.Calm) == nil || w.NamedFaults() != nil { // Any other store may write nothing.
+		o.misplaced = misplacedData(out.Run.Account.Disks)
+	}
 	for _, f := range out.Run.History.Faults {
 		repair := func(p harness.PlannedFault) bool { return p.AfterOutage && *p.ID == f.ID }
 		if f.Effect.OK && f.InForce.OK && f.Recovery.OK && !slices.ContainsFunc(out.Run.Account.Planned, repair) {
@@ -110,7 +111,7 @@ func (h *hunter) executeInRealTime(
 }
 
 // logStart announces a run in real time, which takes long enough for the user to wonder.
-func (h *hunter) logStart(number int, run *planner.Run) {
+func (h *hunter) logStart(run *planner.Run) {
 	if h.world.Simulated || h.Run.Logf == nil {
 		return
 	}
@@ -119,7 +120,7 @@ func (h *hunter) logStart(number int, run *planner.Run) {
 	if run.Entry.Random {
 		name = "random faults"
 	}
-	h.Run.Logf("run %d: %s (%s)", number+1, name, cmp.Or(run.Spec.Nemesis, catalogue.NoFault))
+	h.Run.Logf("run %d: %s (%s)", run.Index+1, name, cmp.Or(run.Spec.Nemesis, catalogue.NoFault))
 }
 
 // Timings are what a hunt has measured of a real system. Each is 0 until it is measured.
@@ -140,18 +141,13 @@ const mostUndecided = 3
 
 // discardUnlessUndecided keeps only the directories of the first undecided runs.
 func (h *hunter) discardUnlessUndecided(o *observation) {
-	if o.path == "" || o.run.Status() != tally.Unknown || h.keptUndecided == mostUndecided {
-		o.discard()
+	if o.Dir == nil || o.Status() != tally.Unknown || o.Excused() || h.keptUndecided == mostUndecided {
+		o.Discard()
 		return
 	}
 
 	h.keptUndecided++
-	h.note("Run %d was undecided, and is saved in %s", o.number+1, o.path)
-}
-
-// discard removes the directory of a run, if it has one.
-func (o *observation) discard() {
-	_ = os.RemoveAll(o.path) // A directory that remains is harmless.
+	h.note("Run %d was undecided, and is saved in %s", o.Number+1, o.Dir.Path())
 }
 
 func seconds(d time.Duration) string { return textfmt.Span(d.Round(100 * time.Millisecond)) }

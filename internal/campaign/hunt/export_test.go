@@ -31,11 +31,15 @@ func ServerPlans(t *testing.T) []experiment.Spec {
 	return plans
 }
 
-// planned returns the run that has a number, unless earlier runs guide it.
+// planned returns the first run at a position of the sequence, with its schedule.
 func (h *hunter) planned(t *testing.T, number int) planner.Run {
-	run, err := h.plan.Run(t.Context(), h.plan.Slot(number), h.Base.Seed+uint64(number))
+	runs := h.plan.RunsAt(number, planner.Abilities{Deletes: h.Base.Subject.Deletes})
+	require.NotEmpty(t, runs)
+
+	s, err := h.plan.Main().Resolve(runs[0].Spec)
 	require.NoError(t, err)
-	return run
+	runs[0].Spec = s
+	return runs[0]
 }
 
 func (h *hunter) specs(t *testing.T, runs int) (all []experiment.Spec) {

@@ -67,7 +67,7 @@ func TestStoreWithoutFailoverCanHold(t *testing.T) {
 	r.Opening = []Scenario{{Name: "outage"}}
 	doubts := func(missedStep string) []string {
 		o := observation{ops: 1}
-		o.run.MissedStep = missedStep
+		o.MissedStep = missedStep
 		require.Zero(t, o.scenarioRuns().Counted)
 		return r.scenarioDoubts(&Tally{Scenarios: map[string]ScenarioRuns{"outage": o.scenarioRuns()}})
 	}

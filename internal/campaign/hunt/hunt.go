@@ -3,15 +3,10 @@ package hunt
 import (
 	"context"
 	"fmt"
-	"iter"
 	"slices"
-	"sync"
 
 	"github.com/assay-chaos/assay/internal/base/budgetclock"
-	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
-	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -41,43 +36,34 @@ type hunter struct {
 	Config
 	world  experiment.World
 	plan   *planner.Sequence
-	needs  planner.Needs
 	report *Report
+	budget budget
 
-	budget  budget
-	blocks  map[int]*block // those with runs under way, by index
-	crashes *crashSteps    // of the block whose runs are being planned
+	crashOnly *crashOnly // nil unless the hunt tests nothing but crash points
 
-	brokenProbes  sync.Map // *observation by scenario
-	announced     int      // failures of the report
-	keptUndecided int      // run directories
+	announced     int // failures of the report
+	keptUndecided int // run directories
 
 	// executeRun is replaced by tests, because it starts a cluster.
 	executeRun func(*experiment.Run, context.Context, experiment.Options) (*trial.Outcome, error)
 }
 
 func newHunter(cfg Config) (h *hunter, err error) {
-	h = &hunter{
-		Config: cfg, world: experiment.WorldNamed(cfg.Base.World),
-		blocks: map[int]*block{}, executeRun: (*experiment.Run).Execute,
-	}
+	h = &hunter{Config: cfg, world: experiment.WorldNamed(cfg.Base.World), executeRun: (*experiment.Run).Execute}
 
 	request := cfg.request()
-	request.Execute = h.probe
 	if request.Scenarios, err = cfg.scenarios(); err != nil {
 		return nil, err
 	}
 	if h.plan, err = planner.Explore(request); err != nil {
 		return nil, err
 	}
-
-	h.needs = h.plan.Needs()
 	if _, alone := h.namesCrashPoints(); alone {
-		h.needs = h.crashPointNeeds()
+		h.crashOnly = h.newCrashOnly()
 	}
-	h.report = newReport(h.describePlan(cfg.question()), cfg.Shard)
-	h.enterDemands(&h.report.demands)
 
+	h.report = newReport(h.describePlan(cfg.question()), cfg.Shard)
+	h.report.evidence.Merge(&h.plan.Ledger)
 	h.report.Notes = h.plan.Notes()
 	for _, w := range h.plan.Spaces {
 		if note := w.Calm.EmulationNote(); note != "" && !slices.Contains(h.report.Notes, note) {
@@ -98,28 +84,13 @@ func (h *hunter) describePlan(q Question) Question {
 			continue
 		}
 
-		entry := Scenario{Name: x.Name, Optional: !h.plan.Required(x)}
+		entry := Scenario{Name: x.Name, Optional: !x.Required()}
 		if x.Unfit != nil {
 			entry.Inapplicable = x.Unfit.Error()
 		}
 		q.Opening = append(q.Opening, entry)
 	}
 	return q
-}
-
-// enterDemands enters the obligations of the hunt, and what its defaults leave out.
-func (h *hunter) enterDemands(l *ledger.Ledger) {
-	for o, need := range h.needs {
-		if h.Partial {
-			need = ledger.Incidental
-		}
-		l.Require(o, need)
-	}
-
-	h.plan.ExpectFaults(l)
-	if !h.Partial {
-		planner.ExpectPromises(l, h.plan.Main().Calm)
-	}
 }
 
 func (h *hunter) hunt(ctx context.Context) (*Report, error) {
@@ -134,142 +105,20 @@ func (h *hunter) hunt(ctx context.Context) (*Report, error) {
 	if err := h.recheckKnown(bounded); err != nil {
 		return nil, err
 	}
-	if !h.report.over() {
-		if err := h.search(bounded); err != nil {
-			return nil, err
+
+	complete := true
+	for index := h.Shard.Index; complete && !h.report.over(); index += h.Shard.Of {
+		b := h.newBlock(index)
+		if complete = b.run(bounded); b.unbuilt != nil {
+			return nil, b.unbuilt
 		}
 	}
 
+	if h.crashOnly != nil {
+		h.crashOnly.finish()
+	}
 	h.report.Interrupted = ctx.Err() != nil
-	if !h.report.Interrupted && !h.report.over() {
-		h.report.demands.Merge(&h.plan.Ledger)
-	}
 	return h.report, nil
-}
-
-// pool returns the workers of the search, and the function that plans their runs.
-func (h *hunter) pool(ctx context.Context) (_ campaign.Pool, next func(number int) attempt, finish func()) {
-	if _, alone := h.namesCrashPoints(); alone {
-		only := h.newCrashOnly()
-		return campaign.Pool{Jobs: 1, Window: 1}, only.next, only.finish
-	}
-
-	h.plan.Prepare(ctx)
-	pool := campaign.Pool{Jobs: h.Jobs, Window: MostJobs}
-	if !h.world.Simulated {
-		pool.Window = h.Jobs
-	}
-	if !h.world.Simulated && h.Jobs == 0 {
-		pool = campaign.PoolFor(h.Base.World, 0)
-	}
-	return pool, h.next, func() {}
-}
-
-// search plans runs and counts them, both in order and exactly the pool's window apart. An error means that the
-// first run had no programs, or no world.
-func (h *hunter) search(ctx context.Context) (err error) {
-	pool, next, finish := h.pool(ctx)
-	defer finish()
-	defer h.signLastBlock()
-
-	numbers, release := iter.Pull(h.numbers)
-	defer release()
-
-	// Runs under way at the end are cancelled and still delivered, because they may have a violation or a directory.
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	deliver := func(number int, o *observation) bool {
-		if err == nil {
-			err = h.deliver(ctx, number, o)
-		} else {
-			o.discard()
-		}
-		if err != nil || h.report.over() {
-			cancel()
-		}
-		return true
-	}
-
-	pool.Run(ctx, func() campaign.Job {
-		number, ok := numbers()
-		if !ok || ctx.Err() != nil || !h.mayBegin() {
-			return nil
-		}
-
-		try := next(number)
-		return func(ctx context.Context) campaign.Delivery {
-			if o := try(ctx); o != nil {
-				return func() bool { return deliver(number, o) }
-			}
-			return nil
-		}
-	})
-
-	if err == nil && h.report.Blocks == nil {
-		h.countBrokenProbe()
-	}
-	return err
-}
-
-// countBrokenProbe reports a violation in the probes of a hunt that had no time left for a run.
-func (h *hunter) countBrokenProbe() {
-	for _, stored := range h.brokenProbes.Range {
-		h.count(h.Shard.Index*h.Block, stored.(*observation))
-		return
-	}
-}
-
-// deliver counts a run, unless the hunt has ended meanwhile.
-func (h *hunter) deliver(ctx context.Context, number int, o *observation) error {
-	// Dropping the simulated runs after a failure keeps the report independent of the jobs.
-	repeatable := o.failure == nil || o.failure.outcome == nil
-	if h.report.over() && repeatable {
-		o.discard()
-		return nil
-	}
-
-	o = h.orBrokenProbe(number, o)
-	if ctx.Err() != nil && o.run.Status() != tally.Broken {
-		if o.took > 0 {
-			h.note("Run %d was stopped after %s, and is not counted.", number+1, seconds(o.took))
-		}
-		o.discard()
-		return nil
-	}
-	if o.unbuilt != nil && h.report.Blocks == nil {
-		o.discard()
-		return o.unbuilt
-	}
-
-	h.count(number, o)
-	return nil
-}
-
-// count gives a run to its block and to the report.
-func (h *hunter) count(number int, o *observation) {
-	o.number = number
-	h.learn(o)
-	h.report.add(number, o)
-	for _, study := range o.planned.Studies {
-		h.report.currentLedger().Merge(&study.Ledger)
-	}
-
-	if h.Failed != nil && o.failure != nil {
-		h.Failed(*o.failure)
-	}
-	if isNew := h.announce(o); !isNew {
-		h.discardUnlessUndecided(o)
-	}
-	if h.Log != nil {
-		h.Log(o.entry())
-	}
-
-	// A lead may keep the run.
-	o.from.parent = nil
-	o.failureReport = ""
-	if h.Progress != nil {
-		h.Progress(h.report)
-	}
 }
 
 // announce calls Found if a run has added a failure to the report, and reports whether it has.

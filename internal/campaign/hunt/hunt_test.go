@@ -101,7 +101,7 @@ func TestDrawnRunsDoNotDependOnOthers(t *testing.T) {
 		return ops
 	}
 
-	c := small("majority-query-tag", 2*MostJobs, 100)
+	c := small("majority-query-tag", 3*MostJobs, 100)
 	c.Base.Claims, c.Base.Rate, c.KeepGoing = []checkers.Claim{checkers.Linearizable}, 1000, true
 	guided := sizes(c)
 	c.Unguided = true
@@ -201,7 +201,7 @@ func TestLittleIsNeverGreen(t *testing.T) {
 		"linearizable counted in no run": func(c *Config) {
 			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.Linearizable, checkers.Recovers}
 		},
-		"14 of 14 runs undecided": func(c *Config) { c.Base.Rate = 5 },
+		"runs undecided, and at most": func(c *Config) { c.Base.Rate, c.Seeds, c.Block = 5, 40, 40 },
 	} {
 		c := small("abd", 20, 20)
 		change(&c)
@@ -222,7 +222,7 @@ func TestInterruption(t *testing.T) {
 	r, err := Run(ctx, c)
 	require.NoError(t, err)
 	require.Equal(t, "unknown", r.Word())
-	require.Equal(t, 1, r.Total().Runs)
+	require.LessOrEqual(t, r.Total().Runs, MostJobs, "only the runs under way may end")
 	require.Contains(t, r.Doubts(), "the hunt was interrupted")
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -71,20 +70,20 @@ func (h *hunter) recheck(ctx context.Context, k *campaign.Known, s experiment.Sp
 		if !first && h.For > 0 && budgetclock.Since(began) > h.For/2 {
 			return ledger.Run{Stopped: true}, ""
 		}
-		o := h.observe(ctx, planner.Run{Spec: s})
-		if change := k.Change(o.hash); first && change != "" && !o.run.Stopped {
+		o := h.observe(ctx, h.plan.RunOf(s))
+		if change := k.Change(o.hash); first && change != "" && !o.Stopped {
 			h.note("Known failure %s: %s.", k.Name, change)
 		}
 		first = false
 		if o.failure == nil {
-			o.discard()
-			return o.run, o.hash
+			o.Discard()
+			return o.Run, o.hash
 		}
-		o.failure.Case, o.run.Number = k.Name, -1
+		o.failure.Case, o.Number = k.Name, -1
 		r.Regressions = append(r.Regressions, *o.failure)
-		r.evidence.Add(o.run)
+		r.evidence.Add(o.Run)
 		h.announce(o)
-		return o.run, o.hash
+		return o.Run, o.hash
 	})
 	for _, c := range k.Cases() {
 		r.evidence.Know(c, evidence)

@@ -9,9 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/xslices"
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -28,8 +26,8 @@ import (
 
 // observation is what a hunt keeps of a run.
 type observation struct {
-	run         ledger.Run // decides the verdict; the other fields guide the search and describe it
-	err         error      // that ended the run
+	planner.Result // decides the verdict; the other fields guide the search and describe it
+
 	test        results.Test
 	listed      []nemesis.Spec // its fault list
 	ops         int
@@ -42,27 +40,20 @@ type observation struct {
 	behaviours  []string
 	exposures   []exposure
 	expected    []Expected
-	injected    []string          // the faults that it had, as in Question.Pool
-	cover       *instrument.Cover // nil once the report has it
-	reached     bool              // it met the conditions of its scenario, and the essential faults took effect
-	unbuilt     error             // why its programs, its world or its client are unusable
-	unstarted   bool              // see ScenarioRuns
+	unbuilt     error // why its programs, its world or its client are unusable
 	leaders     Leaders
 	failure     *Failure
-	sourceOnly  bool        // it only provided crash points, and need not be decided
-	planned     planner.Run // its entry is nil in a targeted run, and in a known case
-	slot        planner.Slot
+	sourceOnly  bool                  // it only provided crash points, and need not be decided
+	planned     planner.Run           // its entry is nil in a targeted run, and in a known case
 	from        lead                  // of a targeted run
 	crashPoints *crashpoints.Coverage // of the step before it; nil: there was none
 
 	// For the log of the hunt; see Entry.
-	number, fresh int
+	fresh         int
 	length        time.Duration
 	failureReport string
 
 	// For real time.
-	path      string // of its run directory, or ""
-	took      time.Duration
 	timings   Timings
 	episodes  int    // of faults that took effect and healed
 	misplaced string // see misplacedData
@@ -76,78 +67,76 @@ type exposure struct {
 
 // observe executes a run and summarizes it.
 func (h *hunter) observe(ctx context.Context, planned planner.Run) *observation {
-	o, _ := h.observeWith(ctx, planned, h.Run)
-	return o
+	return h.observeWith(ctx, planned, h.Run)
 }
 
-// observeWith is observe with other options. It also returns the outcome, which may be nil.
-func (h *hunter) observeWith(
-	ctx context.Context, planned planner.Run, options experiment.Options,
-) (*observation, *trial.Outcome) {
-	s := planned.Spec
-	o := &observation{test: Record(s), planned: planned}
-	options.Reach, s.Sampled = true, true
+// observeWith is observe with other options.
+func (h *hunter) observeWith(ctx context.Context, planned planner.Run, options experiment.Options) *observation {
+	s := &planned.Spec
+	s.Sampled = true
 	run, err := s.Resolve()
 	if err != nil {
-		return h.failedToPlan(ctx, s, err), nil
+		return failedToPlan(ctx, planned, err)
 	}
+	s.Schedule = run.Schedule() // A failure is stored with its schedule.
+
+	o := &observation{test: Record(*s), planned: planned}
+	options.Reach = true
 	out, err := h.execute(ctx, run, options, o)
-	o.err = err
-	w := h.plan.SpaceOf(&o.test)
-	o.run = campaign.Classify(ctx, &s, out, err, func(c checkers.Claim) bool {
-		d, _ := checkers.Define(c)
-		needsFreeze := d.Stillness != nil && !s.Freeze && s.Claims == nil
-		unasked := needsFreeze && out.Result(c).Verdict == checkers.Unknown
-		return !unasked && w.Counts(run, c)
-	})
-	o.run.Series = h.report.series()
-	if planned.Entry != nil {
-		planned.Mark(&o.run, err)
-		o.reached = planned.Reached(&o.run)
+	o.classify(ctx, out, err)
+	if errors.Is(err, clientcheck.ErrClient) && out == nil && !o.Excused() {
+		o.unbuilt = err
 	}
-	if out != nil {
-		o.test.UntilExcepted = out.Record().UntilExcepted
-	}
-	o.failure = o.newFailure(err)
 	if out == nil {
-		o.idle = o.run.Untested
-		if errors.Is(err, clientcheck.ErrClient) {
-			o.unbuilt = err
-		}
-		return o, nil
+		return o
 	}
-	if o.failure != nil {
-		o.failure.logged = campaign.LoggedPatterns(out)
-	}
+
 	o.measure(run, out)
 	o.noteFaults(h.report.Faults)
-	o.notePromises(w, run)
-	broken := o.run.Status() == tally.Broken
-	repeatable := !h.report.inRealTime()
-	if broken && !repeatable {
-		o.failure.Test, o.failure.outcome = out.Record(), out
-	}
-	switch early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; {
-	case early && broken: // the violation has left other claims undecided
-		undecided := func(a ledger.Answer) bool { return a.Verdict == checkers.Unknown }
-		o.run.Answers = slices.DeleteFunc(o.run.Answers, undecided)
-		if repeatable {
-			o.idle, o.cause = "", ""
-		}
-	case early && repeatable:
-		o.cause = endedEarly
+	o.notePromises(h.plan.SpaceOf(&o.test), run)
+
+	broken := o.Status() == tally.Broken
+	if broken && !h.world.Simulated { // It cannot be repeated.
+		o.failure.Test = out.Record()
+		o.failure.outcome = out
 	}
 	if broken && h.Log != nil {
 		o.failureReport = out.Story()
 	}
-	return o, out
+
+	// A simulated run ends early to save time, which is no shortcoming once it has a violation.
+	if early := out.Run.Stopped || out.Run.Account.EndedEarly != ""; early && h.world.Simulated {
+		o.cause = endedEarly
+		if broken {
+			o.idle = ""
+			o.cause = ""
+		}
+	}
+	return o
+}
+
+// classify completes the result of a run, whose directory, coverage and time are already known.
+func (o *observation) classify(ctx context.Context, out *trial.Outcome, err error) {
+	r := o.planned.Classify(ctx, out, err)
+	r.Dir = o.Dir
+	r.Cover = o.Cover
+	r.Elapsed = o.Elapsed
+	o.Result = r
+
+	if out != nil {
+		o.test.UntilExcepted = out.Record().UntilExcepted
+	}
+	o.failure = o.newFailure()
+	o.idle = o.Untested
+	if o.Excused() {
+		o.idle = o.Reason()
+	}
 }
 
 // failedToPlan returns a run that could not be executed.
-func (h *hunter) failedToPlan(ctx context.Context, s experiment.Spec, err error) *observation {
-	o := &observation{test: Record(s), err: err, run: campaign.Classify(ctx, &s, nil, err, nil)}
-	o.run.Series = h.report.series()
-	o.failure = o.newFailure(err)
+func failedToPlan(ctx context.Context, planned planner.Run, err error) *observation {
+	o := &observation{test: Record(planned.Spec), planned: planned}
+	o.classify(ctx, nil, err)
 	return o
 }
 
@@ -165,19 +154,18 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
 	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out)
-	if o.run.Untested != "" {
-		o.idle, o.cause = o.run.Untested, cmp.Or(out.Result(checkers.Tested).Causes...)
+	if o.Untested != "" {
+		o.cause = cmp.Or(out.Result(checkers.Tested).Causes...)
 	}
 	d := run.Deployed()
 	o.quorums = quorum.Sizes{N: d.N, R: d.R, W: d.W}
 }
 
-// noteFaults records the faults of a run, and keeps its evidence only by kind and for the named variants.
+// noteFaults records the faults of a run by kind, apart from the named variants.
 func (o *observation) noteFaults(named []string) {
-	o.injected = xslices.Without(o.run.Verified, ledger.NoFault)
 	for _, f := range o.listed {
 		name := ledger.FaultName(f)
-		if o.idle == "" && !slices.Contains(o.run.Verified, name) {
+		if o.idle == "" && !slices.Contains(o.Verified, name) {
 			continue
 		}
 		if !slices.Contains(named, name) {
@@ -185,16 +173,11 @@ func (o *observation) noteFaults(named []string) {
 		}
 		o.faults = xslices.AppendNew(o.faults, name)
 	}
-	// This also drops a drawn fault that met nothing in a run that tested enough. It may not apply to the subject,
-	// and is then reported as not covered.
-	tracked := slices.Concat([]string{ledger.NoFault}, named, o.faults)
-	o.run.Verified = xslices.Intersect(o.run.Verified, tracked)
-	o.run.Unverified = xslices.Intersect(o.run.Unverified, tracked)
 }
 
 // broken returns the claims that the run broke, the most serious first.
 func (o *observation) broken() (claims []checkers.Claim) {
-	for _, f := range o.run.Findings {
+	for _, f := range o.Failures() {
 		if f.Claim != "" {
 			claims = append(claims, f.Claim)
 		}
@@ -204,7 +187,7 @@ func (o *observation) broken() (claims []checkers.Claim) {
 
 // moot reports whether claims were named, and the run decided none of them.
 func (o *observation) moot() bool {
-	decided := func(c checkers.Claim) bool { return o.run.Verdict(c) != checkers.Unknown }
+	decided := func(c checkers.Claim) bool { return o.Verdict(c) != checkers.Unknown }
 	return len(o.test.Claims) > 0 && !slices.ContainsFunc(o.test.Claims, decided)
 }
 
@@ -215,17 +198,21 @@ func Record(s experiment.Spec) results.Test {
 		Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
 }
 
-// newFailure returns the findings of a run that ended with an error or none. It returns nil if there are none.
-func (o *observation) newFailure(err error) *Failure {
-	if len(o.run.Findings) == 0 {
+// newFailure returns the failures of the run, or nil if it has none.
+func (o *observation) newFailure() *Failure {
+	if len(o.Failures()) == 0 {
 		return nil
 	}
-	f := Failure{Runs: 1, Test: o.test, Path: o.path, Findings: o.run.Findings}.about(0)
+
+	f := Failure{Runs: 1, Test: o.test, Findings: o.Findings, logged: o.Logged}.about(0)
+	if o.Dir != nil {
+		f.Path = o.Dir.Path()
+	}
 	switch {
 	case f.Claim != "":
-	case trial.UnsavedStart(err):
-		f.Cause, f.start = "failed-start", err
-	case errors.Is(err, harness.ErrStandstill):
+	case trial.UnsavedStart(o.Err):
+		f.Cause, f.start = "failed-start", o.Err
+	case errors.Is(o.Err, harness.ErrStandstill):
 		f.Cause = "standstill"
 	default:
 		f.Cause = "run-failed"

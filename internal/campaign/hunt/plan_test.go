@@ -11,7 +11,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -153,7 +152,7 @@ func TestLargerClustersHaveLongerToConverge(t *testing.T) {
 	for want, flags := range map[time.Duration][]string{5 * time.Second: nil, time.Second: {"settle", "1s"}} {
 		h := asked(t, flags...)
 		larger := 0
-		for number := range 60 {
+		for number := range 90 {
 			if run := h.planned(t, number); run.Entry.Random && run.Spec.Nodes > 3 {
 				larger++
 				require.Equal(t, want, run.Spec.WithWaits().Settle)
@@ -256,9 +255,9 @@ func TestWhatIsNotedOfARun(t *testing.T) {
 	h := asked(t, "duration", "1s", "rate", "250", "claims", "linearizable,recovers")
 	s := h.Base
 	s.Nemesis, s.TailDelay = "pause,clock", 50*time.Millisecond
-	o := h.observe(t.Context(), planner.Run{Spec: s})
+	o := h.observe(t.Context(), h.plan.RunOf(s))
 	require.Equal(t, []string{"pause", "clock"}, o.faults)
-	claims := o.tally(0, true).Claims
+	claims := o.tally(true).Claims
 	require.Contains(t, claims, checkers.Linearizable)
 	require.NotContains(t, claims, checkers.Recovers, "a run that cannot break a claim counts for its rate")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/hunt/internal/view"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 )
 
@@ -43,14 +44,15 @@ func (n ScenarioRuns) plus(later ScenarioRuns) ScenarioRuns {
 
 // scenarioRuns counts one run of a scenario.
 func (o *observation) scenarioRuns() ScenarioRuns {
+	reached := o.planned.Reached(&o.Run)
 	switch {
-	case o.unstarted:
+	case o.Excused() && o.Excuse.Kind == ledger.SmallCluster:
 		return ScenarioRuns{Runs: 1, Unstarted: 1, Why: o.idle}
-	case !o.reached && o.run.MissedStep != "":
-		return ScenarioRuns{Runs: 1, Stalled: 1, Why: o.run.MissedStep + " in time"}
+	case !reached && o.MissedStep != "":
+		return ScenarioRuns{Runs: 1, Stalled: 1, Why: o.MissedStep + " in time"}
 	case o.idle != "" || o.ops == 0:
 		return ScenarioRuns{Runs: 1, Why: o.idle}
-	case !o.reached:
+	case !reached:
 		return ScenarioRuns{Runs: 1, Ineffective: 1, Why: "its first fault did not take effect"}
 	}
 	return ScenarioRuns{Runs: 1, Counted: 1}
@@ -82,18 +84,6 @@ func (q *Question) required() (names []string) {
 		}
 	}
 	return names
-}
-
-// uncounted returns the required scenarios whose runs in the block of a run have not counted, although they may.
-func (r *Report) uncounted(number int) []string {
-	if len(r.Blocks) == 0 || r.Blocks[len(r.Blocks)-1].First != number-number%r.Block {
-		return nil
-	}
-
-	return slices.DeleteFunc(r.required(), func(name string) bool {
-		n := r.Blocks[len(r.Blocks)-1].Scenarios[name]
-		return n.Runs == 0 || n.Counted > 0 || n.inapplicable()
-	})
 }
 
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.

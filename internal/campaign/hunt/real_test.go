@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	_ "github.com/assay-chaos/assay/harness/local"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -64,31 +66,32 @@ func hunted(t *testing.T, h *hunter) (r *Report, saved []string) {
 	return r, saved
 }
 
-func TestRealHuntHoldsAfterItsRequiredScenarios(t *testing.T) {
+func TestRealHuntHoldsAfterItsHeadlineFaults(t *testing.T) {
 	r, saved := hunted(t, localHunter(t, "abd", nil))
 	require.Empty(t, r.Doubts())
 	require.Empty(t, saved)
-	require.Equal(t, []string{"total-outage", "isolated-leader", "stopped-leader"}, r.required(), "it has no leader")
+	require.Subset(t, slices.Collect(maps.Keys(r.Total().Faults)), planner.HeadlineFaults)
 	require.Contains(t, r.Text(1000), "Optional scenarios without a counted run: combined")
 	require.Contains(t, r.Text(1000), "8 leader changes; 4 faults were aimed at the leader.")
 	require.Equal(t, time.Second, r.Total().Timings.Failover)
 
 	r.Blocks[0].Leaders = Leaders{Runs: 2, Targeted: 4}
 	require.Contains(t, r.Text(1000), "the leader never changed under 4 faults")
-	delete(r.Blocks[0].Scenarios, "total-outage")
-	require.Equal(t, []string{"1 scenario had no run (total-outage): use at least 9 runs"}, r.Doubts())
 	r.Blocks[0].Episodes = fewestEpisodes - 1
 	require.Contains(t, r.Doubts()[0], "4 verified faults")
 }
 
 func TestRealHuntKeepsTheFailingRun(t *testing.T) {
+	runs := 0
 	h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
-		if s.Seed > 1 {
+		runs++
+		if runs > 1 {
 			s.Setting, s.Claims = "majority-lww", []checkers.Claim{checkers.Linearizable}
 			s.Nemesis, s.Schedule = "clock:jump", nil
 		}
 		return nil
 	})
+	h.Jobs = 1
 	r, saved := hunted(t, h)
 	require.Equal(t, 2, r.Total().Runs)
 	require.Equal(t, results.ExitBroken, r.ExitStatus())
@@ -101,13 +104,15 @@ func TestRealHuntKeepsTheFailingRun(t *testing.T) {
 func TestRunThatTheDeadlineStopsIsNotCounted(t *testing.T) {
 	for completed, want := range map[int]int{1: results.ExitUnknown, 4: results.ExitHeld} {
 		synctest.Test(t, func(t *testing.T) {
-			h := localHunter(t, "abd", func(ctx context.Context, s *experiment.Spec) error {
-				if int(s.Seed) > completed {
+			runs := 0
+			h := localHunter(t, "abd", func(ctx context.Context, _ *experiment.Spec) error {
+				runs++
+				if runs > completed {
 					<-ctx.Done()
 				}
 				return ctx.Err()
 			})
-			h.Seeds, h.report.Seeds, h.For = 0, 0, time.Hour
+			h.Seeds, h.report.Seeds, h.For, h.Jobs = 0, 0, time.Hour, 1
 			r, saved := hunted(t, h)
 			require.Equal(t, want, r.ExitStatus())
 			require.Equal(t, completed, r.Total().Runs)
@@ -136,7 +141,7 @@ func TestRealHuntContinuesWithoutUnavailableFaults(t *testing.T) {
 func TestRandomFaultsInRealTimeAreSurvivable(t *testing.T) {
 	h := localHunter(t, "abd", nil)
 	var names []string
-	for number := range 60 {
+	for number := range 120 {
 		run := h.planned(t, number)
 		names = append(names, run.Entry.Name)
 		if (run.Entry.Random || run.Entry.Composed) && run.Spec.Nemesis != "" {
@@ -150,7 +155,7 @@ func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
 	for faults, want := range map[string]bool{"kill:n1": false, "kill": true, "kill:all@1x": true} {
 		c := Usual(sut.Subject(), experiment.Local)
 		c.Base.Setting, c.Base.Nemesis = "abd", faults
-		require.Equal(t, want, slices.Contains(hunterOf(t, c).report.required(), "total-outage"), faults)
+		require.Equal(t, want, slices.Contains(hunterOf(t, c).report.opening(), "total-outage"), faults)
 	}
 }
 
@@ -177,21 +182,23 @@ func TestViolationInAStoppedRunCounts(t *testing.T) {
 }
 
 func TestUndecidedFaultIsTriedAgain(t *testing.T) {
-	for undecided, want := range map[int]string{1: "held", 2: "unknown"} {
+	for undecided, want := range map[int]string{1: "held", 100: "unknown"} {
+		c := Usual(sut.Subject(), experiment.Local)
+		c.Base.Setting, c.Base.Workload, c.Base.Nemesis = "abd", "register", "partition,pause:sigstop"
+		c.Seeds, c.Jobs, c.Out = 9, 1, t.TempDir()
+
 		tries := 0
-		h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
-			if strings.Contains(s.Nemesis, "power") {
+		r, _ := hunted(t, simulating(hunterOf(t, c), func(_ context.Context, s *experiment.Spec) error {
+			if strings.Contains(s.Nemesis, "pause") {
 				tries++
 				if tries <= undecided {
 					s.MaxOps = 3
 				}
 			}
 			return nil
-		})
-		h.Seeds, h.report.Seeds = 5, 5
-		r, _ := hunted(t, h)
-		require.Equal(t, 2, tries)
+		}))
+		require.Greater(t, tries, 1)
 		require.Equal(t, want, r.Word(), r.Text(120))
-		require.Equal(t, want == "unknown", strings.Contains(strings.Join(r.Doubts(), " "), "under power"))
+		require.Equal(t, want == "unknown", strings.Contains(strings.Join(r.Doubts(), " "), "under pause"))
 	}
 }

@@ -1,9 +1,7 @@
 package hunt
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -33,8 +31,6 @@ type Report struct {
 	// evidence has the known cases and the runs, except those in [Tally.Ledger]. It is nil if the report was
 	// stored without a ledger.
 	evidence *ledger.Ledger
-	// demands has the obligations and omissions of a running hunt.
-	demands  ledger.Ledger
 	coverage coverage.Code
 	corpus   savedCorpus
 }
@@ -75,7 +71,7 @@ func (f *Failure) Outcome() *trial.Outcome { return f.outcome }
 // Key identifies the failure in the hunt's ledger.
 func (f *Failure) Key() ledger.Key { return ledger.KeyOf(f.Test.Setting, f.findings()[0].Kind) }
 
-func (f *Failure) identity() campaign.Identity { return campaign.Identity{Key: f.Key()} }
+func (f *Failure) identity() campaign.Identity { return campaign.IdentityOf(f.Key(), &f.Test) }
 
 // about returns the failure with its i-th finding in front.
 func (f Failure) about(i int) Failure {
@@ -95,33 +91,37 @@ func newReport(q Question, shard Shard) *Report {
 		evidence: new(ledger.Ledger), corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
 }
 
-// add counts the next run.
-func (r *Report) add(number int, o *observation) {
-	if first := number - number%r.Block; len(r.Blocks) == 0 || r.Blocks[len(r.Blocks)-1].First != first {
-		r.Blocks = append(r.Blocks, newTally(first))
+// beginBlock adds a block, whose ledger is still growing.
+func (r *Report) beginBlock(first int, l *ledger.Ledger) *Tally {
+	block := newTally(first)
+	block.Ledger = l
+	r.Blocks = append(r.Blocks, block)
+	return block
+}
+
+// add counts a run of the last block, which its ledger has already entered.
+func (r *Report) add(o *observation) {
+	block := r.Blocks[len(r.Blocks)-1]
+	block.add(o.tally(r.drawn(o.Number)))
+	r.coverage.Add(o.Cover)
+	o.Cover = nil
+	if o.planned.IsProbe() {
+		return
 	}
-	block, l := r.Blocks[len(r.Blocks)-1], r.currentLedger()
-	o.run.Number, o.run.Ignored = number, o.sourceOnly
-	o.run.Cell = ledger.Cell{Group: "block", Name: strconv.Itoa(block.First), Extra: o.run.Series.Extra}
-	l.Add(o.run)
-	block.add(o.tally(number, r.drawn(number)))
+
 	if e := o.planned.Entry; e != nil && slices.Contains(r.opening(), e.Name) {
 		block.Scenarios[e.Name] = block.Scenarios[e.Name].plus(o.scenarioRuns())
 	}
-	block.project(l.SumOf(o.run.Cell.Group, o.run.Cell.Name))
-	r.Behaviours.Add(number, o.behaviours...)
-	r.coverage.Add(o.cover)
-	o.cover = nil
+	block.project(block.Ledger.SumOf(o.Cell.Group, o.Cell.Name))
+	r.Behaviours.Add(o.Number, o.behaviours...)
 }
 
-// currentLedger returns the ledger for the evidence of the last block.
-func (r *Report) currentLedger() *ledger.Ledger {
-	if r.Shard.Of == 1 {
-		return r.evidence
+// endBlock moves the evidence of the last block to the report's own ledger, unless the report is a shard.
+func (r *Report) endBlock() {
+	if block := r.Blocks[len(r.Blocks)-1]; r.Shard.Of == 1 {
+		r.evidence.Merge(block.Ledger)
+		block.Ledger = nil
 	}
-	last := r.Blocks[len(r.Blocks)-1]
-	last.Ledger = cmp.Or(last.Ledger, new(ledger.Ledger))
-	return last.Ledger
 }
 
 // baseLedger returns a copy of the entries that belong to no block, or nil if the report has no ledger.
@@ -131,7 +131,6 @@ func (r *Report) baseLedger() *ledger.Ledger {
 	}
 	l := new(ledger.Ledger)
 	l.Merge(r.evidence)
-	l.Merge(&r.demands)
 	return l
 }
 

@@ -13,8 +13,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// scenarios returns the user's scenarios, followed by the built-in ones that they do not replace. A Go test has made
-// those of the first round, so they come last.
+// scenarios returns the user's scenarios, followed by the built-in ones that they do not replace.
 func (c *Config) scenarios() (all []*catalogue.Entry, err error) {
 	if c.ScenarioFile != "" {
 		text, err := results.ReadFile(c.ScenarioFile)

@@ -20,9 +20,10 @@ var serverBlocks = []program.Block{{Function: "kv.put", Line: 1}, {Function: "kv
 
 // serverRun returns a run of servers that executed the first block and some others, and logged some lines.
 func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
-	o := &observation{test: Record(s), ops: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}}
+	o := &observation{test: Record(s), ops: 1}
+	o.Cover = &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}
 	for _, b := range blocks {
-		o.cover.Counts[b] = 1
+		o.Cover.Counts[b] = 1
 	}
 	for _, line := range lines {
 		o.behaviours = append(o.behaviours, ofLog+line)
@@ -30,12 +31,17 @@ func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
 	return o
 }
 
-// countAll makes the runs the block of a shard.
+// countAll makes the runs a block.
 func countAll(h *hunter, first int, runs ...*observation) {
+	b := &block{hunter: h, first: first, seen: newContrast()}
 	for i, o := range runs {
-		h.count(first+i, o)
+		o.Number = first + i
+		o.Cell = b.cell(false)
+		b.ledger.Add(o.Run)
+		b.count(o)
 	}
-	h.signLastBlock()
+	b.seen.sign(b.tally.Failures)
+	h.report.endBlock()
 }
 
 func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
@@ -133,23 +139,6 @@ func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
 	_, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Scenarios = 4, "repeated-kills" })
 	require.ElementsMatch(t, []string{"", "txn-append"}, []string{specs[0].Workload, specs[1].Workload})
 	require.Equal(t, specs[0].Workload, specs[2].Workload)
-}
-
-func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
-	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
-	name := h.report.required()[0]
-	h.report.add(0, &observation{})
-
-	for runs, retried := range map[ScenarioRuns]bool{
-		{}:                                    false,
-		{Runs: 1}:                             true,
-		{Runs: 2, Counted: 1}:                 false,
-		{Runs: 3, Ineffective: openingRounds}: false,
-	} {
-		h.report.Blocks[0].Scenarios[name] = runs
-		require.Equal(t, retried, slices.Contains(h.report.uncounted(MostJobs), name), "%+v", runs)
-		require.Empty(t, h.report.uncounted(h.Block), "blocks are independent")
-	}
 }
 
 func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {

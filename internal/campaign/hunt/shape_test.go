@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,8 +22,8 @@ func TestScenariosFollowTheShape(t *testing.T) {
 	abd, err := sut.Subject().Setting("abd")
 	require.NoError(t, err)
 	for _, c := range []struct {
-		nodes            int
-		except, required string
+		nodes         int
+		except, early string
 	}{
 		{1, "", "unsynced-commits interrupted-commits stopped-node"},
 		{1, "power", "stopped-node"},
@@ -35,15 +36,19 @@ func TestScenariosFollowTheShape(t *testing.T) {
 		}}}, experiment.Local)
 		cfg.Base.Setting, cfg.Base.Workload = "only", "register"
 		h := simulating(hunterOf(t, cfg), nil)
-		require.Equal(t, strings.Fields(c.required), h.report.required(), c)
-		require.False(t, h.plan.Main().Doubts(checkers.Linearizable), c)
-		hasPower := false
-		for _, s := range h.specs(t, 20) {
-			hasPower = hasPower || strings.Contains(s.Nemesis, "power")
+		var early []string
+		for number := range 12 {
+			if e := h.planned(t, number).Entry; !e.Aimed() && !e.Random {
+				early = append(early, e.Name)
+			}
 		}
-		require.Equal(t, c.except == "", hasPower, c)
-		omitted := strings.Join(h.report.Ledger().Omissions(), "\n")
-		require.Equal(t, !hasPower, strings.Contains(omitted, "does not promise that writes survive"), omitted)
+		require.Equal(t, strings.Fields(c.early), early, c)
+		require.False(t, h.plan.Main().Doubts(checkers.Linearizable), c)
+		for _, s := range h.specs(t, 20) {
+			if strings.Contains(s.Nemesis, "power") {
+				require.Equal(t, c.except == "", slices.Contains(s.Claimed(), checkers.Linearizable), c)
+			}
+		}
 	}
 }
 

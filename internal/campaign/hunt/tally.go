@@ -49,7 +49,7 @@ type Tally struct {
 	Quorums []quorum.Sizes `json:"quorums,omitempty"`
 	// CrashPoints is nil unless a hunt of programs has tested some.
 	CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
-	// Ledger has the runs of a block. Only shards have it, because a merge drops the blocks after a failure.
+	// Ledger has the runs of a block. Only shards keep it once the block has ended, because a merge drops the blocks after a failure.
 	Ledger *ledger.Ledger `json:"ledger,omitempty"`
 }
 
@@ -78,8 +78,13 @@ func newTally(first int) *Tally {
 }
 
 // tally returns what a run adds to its block, apart from the counts of [Tally.project].
-func (o *observation) tally(number int, drawn bool) *Tally {
-	t := newTally(number)
+func (o *observation) tally(drawn bool) *Tally {
+	t := newTally(o.Number)
+	t.Failures = o.failures()
+	if o.planned.IsProbe() {
+		return t
+	}
+
 	t.Idle, t.Expected = o.idle, o.expected
 	t.Timings, t.Leaders = o.timings, o.leaders
 	t.CrashPoints = o.crashPoints
@@ -89,9 +94,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	if o.idle == "" && o.ops > 0 {
 		t.Tested, t.Episodes = 1, o.episodes
 	} else {
-		t.Uncounted = []Uncounted{o.uncounted(number)}
+		t.Uncounted = []Uncounted{o.uncounted()}
 	}
-	for _, f := range o.injected {
+	for _, f := range xslices.Without(o.Verified, ledger.NoFault) {
 		t.Injected[f] = t.Tested
 	}
 	if o.from.exposure != nil {
@@ -106,7 +111,7 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 			t.Faults[kind] = 0
 		}
 	}
-	for _, r := range o.run.Answers {
+	for _, r := range o.Answers {
 		if r.Verdict == checkers.Unknown {
 			continue
 		}
@@ -119,15 +124,22 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		}
 		t.Claims[r.Claim] = a
 	}
-	if o.failure != nil {
-		t.Failures = []Failure{*o.failure}
-		t.Failures[0].Number = number
-		if x := o.from.exposure; x != nil {
-			at := textfmt.Span(o.test.Before + time.Duration(x.At))
-			t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1))
-		}
-	}
 	return t
+}
+
+// failures returns the failure of a run as its block lists it, or nil.
+func (o *observation) failures() []Failure {
+	if o.failure == nil {
+		return nil
+	}
+
+	f := *o.failure
+	f.Number = o.Number
+	if x := o.from.exposure; x != nil {
+		at := textfmt.Span(o.test.Before + time.Duration(x.At))
+		f.Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1))
+	}
+	return []Failure{f}
 }
 
 // project takes the counts of runs and verdicts from the ledger.
@@ -182,7 +194,7 @@ func (t *Tally) add(later *Tally) {
 // addFailure counts runs under their most serious failure. If the first of them also has a failure that no listed
 // run has, it is listed for that one instead, so that every failure in the ledger has a run to be saved.
 func (t *Tally) addFailure(f Failure) {
-	at := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.identity().Same(f.identity()) })
+	at := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Key().Same(f.Key()) })
 	if at < 0 {
 		t.Failures = append(t.Failures, f)
 		return

@@ -10,7 +10,6 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -40,7 +39,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 	}
 	struck, broken := 0, 0
 	for calm := h.plan.Main().Calm; calm.Seed <= 10 && (struck < 10 || testsize.Full()); calm.Seed++ {
-		parent := h.observe(t.Context(), planner.Run{Spec: calm})
+		parent := h.observe(t.Context(), h.plan.RunOf(calm))
 		for i, x := range parent.exposures {
 			if parent.failure != nil || x.At < 0 || x.Holders == nil {
 				continue
@@ -53,7 +52,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 			later := func(op history.Op) bool { return op.Return > x.At+int64(s.Before) }
 			require.Equal(t, slices.DeleteFunc(execute(calm), later), slices.DeleteFunc(execute(s), later), "the run is another one before the strike")
 			struck++
-			if f := h.observe(t.Context(), planner.Run{Spec: s}).failure; f != nil {
+			if f := h.observe(t.Context(), h.plan.RunOf(s)).failure; f != nil {
 				require.Equal(t, checkers.Linearizable, f.Claim)
 				broken++
 			}

@@ -74,14 +74,14 @@ func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 	}
 }
 
-func TestHuntOfServersBeginsWithItsRequiredScenarios(t *testing.T) {
+func TestHuntOfServersBeginsWithTheFirstRoundAndItsEarlyScenarios(t *testing.T) {
 	h, _ := serverHunt(t, func(c *Config) { c.Base.Subject.Settings[0].System, c.Seeds = operated{}, 1 })
 	var reached []string
 	for number := range Usual(h.Base.Subject, experiment.Program).Seeds {
 		reached = append(reached, h.planned(t, number).Entry.Name)
 	}
 
-	require.Subset(t, reached[:16], h.report.required())
-	require.Subset(t, reached, h.report.opening())
-	require.Subset(t, reached, []string{"power-outages", "deposed-leader", "random-walk"})
+	require.Equal(t, "power-outages", reached[0])
+	require.Subset(t, reached[:40], []string{"single-node", "combined", "combined-on-one-node", "random-walk"})
+	require.Subset(t, reached[:80], []string{"busy-node", "crash-after-action", "each-action"})
 }

@@ -29,11 +29,11 @@ const (
 )
 
 // uncounted returns why a run did not count.
-func (o *observation) uncounted(number int) Uncounted {
+func (o *observation) uncounted() Uncounted {
 	if f := o.failure; f != nil && f.Claim == "" {
-		return Uncounted{Cause: runFailed, Runs: 1, Number: number, Reason: f.Reason}
+		return Uncounted{Cause: runFailed, Runs: 1, Number: o.Number, Reason: f.Reason}
 	}
-	return Uncounted{Cause: cmp.Or(o.cause, unclassified), Runs: 1, Number: number, Reason: o.idle}
+	return Uncounted{Cause: cmp.Or(o.cause, unclassified), Runs: 1, Number: o.Number, Reason: o.idle}
 }
 
 // addUncounted adds later runs, and keeps the most frequent cause first.

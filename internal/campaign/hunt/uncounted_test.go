@@ -30,10 +30,8 @@ func TestRunsThatDidNotCountAreCountedByCause(t *testing.T) {
 	var shards []*Report
 	for index := range 2 {
 		shard := newReport(whole.Question, Shard{Index: index, Of: 2})
-		for i, o := range runs {
-			if i/2%2 == index {
-				shard.add(i, o)
-			}
+		for first := 2 * index; first < len(runs); first += 4 {
+			countAll(&hunter{report: shard}, first, runs[first:first+2]...)
 		}
 		var text strings.Builder
 		require.NoError(t, shard.JSON(&text))

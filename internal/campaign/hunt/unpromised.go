@@ -15,7 +15,7 @@ import (
 // notePromises records which of the checked claims were not promised under the run's faults.
 func (o *observation) notePromises(w *planner.Space, run *experiment.Run) {
 	o.unpromised = map[checkers.Claim]string{}
-	for _, r := range o.run.Answers {
+	for _, r := range o.Answers {
 		if x := run.Deployed().Expect(r.Claim); !x.Holds && w.Doubts(r.Claim) {
 			o.unpromised[r.Claim] = x.Reason
 		}

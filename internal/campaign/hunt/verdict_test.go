@@ -18,16 +18,19 @@ import (
 func answered(n int, fault string, v checkers.Verdict, idle string) []*observation {
 	run := ledger.Run{Verified: []string{fault}, Untested: idle,
 		Answers: []ledger.Answer{{Claim: checkers.Linearizable, Verdict: v, Reason: "no memory"}}}
-	return slices.Repeat([]*observation{{ops: 100, faults: []string{fault}, idle: idle, run: run}}, n)
+	return slices.Repeat([]*observation{{ops: 100, faults: []string{fault}, idle: idle, Result: planner.Result{Run: run}}}, n)
 }
 
 // reportOf counts runs as those of a whole hunt.
 func reportOf(s Search, runs ...[]*observation) *Report {
 	r := newReport(Question{Search: s}, Shard{Of: 1})
-	for i, o := range slices.Concat(runs...) {
-		r.add(i, o)
+	all := slices.Concat(runs...)
+	for first := 0; first < len(all); first += s.Block {
+		countAll(&hunter{report: r}, first, all[first:min(first+s.Block, len(all))]...)
+	}
+	for _, o := range all {
 		for _, fault := range o.faults {
-			r.demands.Require(ledger.Obligation{Claim: checkers.Linearizable, Fault: fault}, ledger.Default)
+			r.evidence.Require(ledger.Obligation{Claim: checkers.Linearizable, Fault: fault}, ledger.Default)
 		}
 	}
 	return r
@@ -135,11 +138,12 @@ func TestUnconfirmedCrashStateIsNeverGreen(t *testing.T) {
 
 func TestEveryFailureInTheLedgerHasARun(t *testing.T) {
 	breaking := func(claims ...checkers.Claim) []*observation {
-		o := &observation{run: ledger.Run{Name: "a run"}}
+		o := new(observation)
+		o.Name = "a run"
 		for _, c := range claims {
-			o.run.Findings = append(o.run.Findings, ledger.Finding{Kind: failure.Kind{Claim: c}})
+			o.Findings = append(o.Findings, ledger.Finding{Kind: failure.Kind{Claim: c}})
 		}
-		o.failure = o.newFailure(nil)
+		o.failure = o.newFailure()
 		return []*observation{o}
 	}
 	const stale, lost = checkers.Linearizable, checkers.NoLostWrites
@@ -158,27 +162,4 @@ func TestPartialHuntNeedsNoMinimumButNoSuspect(t *testing.T) {
 	require.Equal(t, "held", r.Word())
 	r.Blocks[0].CrashPoints = &crashpoints.Coverage{States: 1, Unconfirmed: 1}
 	require.Equal(t, "unknown", r.Word())
-}
-
-func TestUnmetObligationsGetRunsInWhichTheyCount(t *testing.T) {
-	h := asked(t, "setting", "majority-lww", "nemesis", "partition,clock", "claims", "no-stale-read,recovers")
-	h.Base.Promised = true
-	h = hunterOf(t, h.Config)
-	retries := h.plan.Retries(planner.Needs{
-		{Scope: h.report.series().Scope, Claim: checkers.FreshReads, Fault: "partition"}: ledger.Required,
-	})
-
-	for range planner.MostAttempts {
-		slot, ok := retries.Next(MostJobs, nil, false)
-		require.True(t, ok)
-		run, err := h.plan.Run(t.Context(), slot, 1)
-		require.NoError(t, err)
-		require.Equal(t, "partition", run.Spec.Nemesis, "the promise excepts clock")
-
-		_, ok = retries.Next(MostJobs, nil, false)
-		require.False(t, ok, "that run is under way")
-		retries.Add(slot, ledger.Run{})
-	}
-	_, ok := retries.Next(MostJobs, nil, false)
-	require.False(t, ok)
 }

@@ -33,9 +33,7 @@ var chain = []string{TornWrites, Power, Restart, Network}
 // Of returns the ingredients of a run. Each precedes those that it includes.
 func Of(s *experiment.Spec) (all []string) {
 	schedule, _ := s.Faults() // an invalid spec has none
-	for _, e := range schedule {
-		all = append(all, ofFault(e.Fault)...)
-	}
+	all = OfFaults(schedule)
 	options, _ := optionlist.Parse(s.With)
 	for _, o := range options {
 		all = append(all, o.Name)
@@ -48,6 +46,14 @@ func Of(s *experiment.Spec) (all []string) {
 	}
 	all = xslices.SortedSet(all)
 	slices.SortStableFunc(all, func(a, b string) int { return slices.Index(chain, a) - slices.Index(chain, b) })
+	return all
+}
+
+// OfFaults returns the ingredients of a schedule, in no particular order.
+func OfFaults(schedule []harness.Episode) (all []string) {
+	for _, e := range schedule {
+		all = xslices.AppendNew(all, ofFault(e.Fault)...)
+	}
 	return all
 }
 

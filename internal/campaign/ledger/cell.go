@@ -121,9 +121,10 @@ func (l *Ledger) addToCell(r *Run) {
 	if r.Cell.Name == "" {
 		return
 	}
-	s := Sum{
-		Tally: r.tally(), Ops: r.Ops, Elapsed: r.Elapsed, CrossCheck: r.CrossCheck,
-		Claims: r.verdicts(r.Answers), Uncounted: r.verdicts(r.Uncounted), Healed: map[string]Occurrences{},
+	s := Sum{Tally: r.tally(), Ops: r.Ops, Elapsed: r.Elapsed, CrossCheck: r.CrossCheck, Healed: map[string]Occurrences{}}
+	if !r.Excused() {
+		s.Claims = r.verdicts(r.Answers)
+		s.Uncounted = r.verdicts(r.Uncounted)
 	}
 	for _, kind := range r.Healed {
 		s.Healed[kind] = s.Healed[kind].merge(Occurrences{Count: 1})

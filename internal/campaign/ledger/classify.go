@@ -9,13 +9,11 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// Ending is what a run left behind.
+// Ending is what a run left behind, and what it was meant to show.
 type Ending struct {
 	Requested []nemesis.Spec // its fault list
 	// Recorded and Results are nil if the run ended before it recorded anything.
@@ -24,69 +22,128 @@ type Ending struct {
 	Err      error
 	// Cancelled means that the run's context had ended, which may explain any error.
 	Cancelled bool
+
 	// Counts selects the claims that the campaign is about. Nil selects all but the informational ones.
 	Counts func(checkers.Claim) bool
+	// Optional, if not nil, selects the claims that the run need not decide.
+	Optional func(checkers.Claim) bool
+	// Missed, if not nil, returns why the run has not reached the situation that it was aimed at, or "". It may use the
+	// run's faults, steps and sites.
+	Missed func(*Run) string
+	// Drawn means that the faults were drawn at random, so one without an effect may just not apply to the store.
+	Drawn bool
+	// MayStop, if not nil, reports whether the user has accepted that the store does not serve again after the faults.
+	MayStop func() bool
 }
 
 // Classify returns the failures and the evidence of a run, however it ended. A violation always counts:
 // the checkers have already withdrawn those that an early end explains. Only a run that ended without
 // an error and tested enough is evidence for a claim.
 func Classify(e Ending) Run {
-	r := Run{Stopped: e.Err != nil && (e.Cancelled || errors.Is(e.Err, context.Canceled))}
+	r := Run{
+		Stopped: e.Err != nil && (e.Cancelled || errors.Is(e.Err, context.Canceled)),
+		Hung:    errors.Is(e.Err, harness.ErrStandstill),
+	}
+	for _, f := range e.Requested {
+		r.requested = union(r.requested, f.Kind)
+	}
+
 	tested := checkers.ResultOf(e.Results, checkers.Tested)
 	if tested.Verdict != checkers.Held {
-		r.Untested, r.Cause = tested.Reason, cmp.Or(tested.Causes...)
+		r.Untested = tested.Reason
+		r.Cause = cmp.Or(tested.Causes...)
+	}
+	if e.Recorded != nil {
+		r.readRecord(&e, &tested)
+	}
+
+	complete := e.Err == nil && tested.Verdict == checkers.Held
+	if e.Missed != nil {
+		if why := e.Missed(&r); why != "" {
+			r.Untested = why
+			complete = false
+		}
 	}
 	for i := range e.Results {
-		result := &e.Results[i]
-		a := Answer{result.Claim, result.Verdict, result.Reason, result.Code, result.Remedy()}
-		if !e.counts(result) {
-			if e.Err == nil {
-				r.Uncounted = append(r.Uncounted, a)
-			}
-			continue
-		}
-		switch {
-		case a.Verdict == checkers.Broken:
-			r.Findings = append(r.Findings, Finding{Kind: failure.Of(result), Reason: result.Reason})
-		case a.Verdict == checkers.Held && (e.Err != nil || tested.Verdict != checkers.Held):
-			a.Verdict, a.Reason = checkers.Unknown, "the run was incomplete"
-		case result.Unexplained && e.Err == nil:
-			r.Unexplained = string(a.Claim) + ": " + a.Reason
-		case result.Code == checkers.Untested && e.Err == nil:
-			r.unviolated = append(r.unviolated, a.Claim)
-		}
-		r.Answers = append(r.Answers, a)
+		r.readResult(&e, &e.Results[i], complete)
 	}
+
 	slices.SortFunc(r.Findings, func(a, b Finding) int { return a.Compare(b.Kind) })
 	if e.Err != nil && !r.Stopped && len(r.Findings) == 0 {
 		reason, _, _ := strings.Cut(e.Err.Error(), "\n")
 		r.Findings = []Finding{{Kind: failure.OfError(e.Err), Reason: reason}}
 	}
-	if e.Recorded != nil && e.Recorded.History != nil {
-		r.measure(e.Recorded.History, e.Results)
+
+	r.Unexplained = cmp.Or(r.Unexplained, r.outage(&e))
+	return r
+}
+
+// outage describes a store that has stopped serving, so that a promise could not be checked. It returns "" if there is
+// none, or if recovers was checked, because that claim has then judged it.
+func (r *Run) outage(e *Ending) string {
+	judges := func(x checkers.Result) bool { return x.Claim == checkers.Recovers && e.counts(&x) }
+	isUnchecked := func(a Answer) bool {
+		d, _ := checkers.Define(a.Claim)
+		return d.Always == "" && a.Verdict == checkers.Unknown
 	}
-	if e.Recorded != nil {
-		r.Activity = failure.ActivityOf(e.Recorded.History, e.Recorded.Account, tested)
-	}
-	if e.Recorded != nil && e.Recorded.Account != nil {
-		r.ClientWarning = e.Recorded.Account.ClientWarning
-		r.MissedStep = e.Recorded.Account.MissedStep
-		r.SitesUnreached = sitesUnreached(e.Recorded.Account.Planned)
-		for _, c := range e.Recorded.Account.Crashes {
-			if c.Fenced != "" {
-				r.Fences = append(r.Fences, string(c.Fenced))
-			}
-		}
+	if e.Err != nil || slices.ContainsFunc(e.Results, judges) || !slices.ContainsFunc(r.Answers, isUnchecked) {
+		return ""
 	}
 
-	r.Verified, r.Unverified = e.faults(tested.Unverified)
-	r.basis = tested.Reason
-	if len(tested.Masked) > 0 {
-		unmasked, _ := e.faults(slices.Concat(tested.Unverified, tested.Masked))
-		r.Masked = xslices.Without(r.Verified, unmasked...)
+	description := stoppedServing(e.Recorded)
+	if description != "" && e.MayStop != nil && e.MayStop() {
+		return ""
 	}
-	return r
+	return description
+}
+
+// readRecord takes the facts and the faults from what a run has recorded.
+func (r *Run) readRecord(e *Ending, tested *checkers.Result) {
+	h, account := e.Recorded.History, e.Recorded.Account
+	r.Activity = failure.ActivityOf(h, account, *tested)
+	if h != nil {
+		r.measure(h, e.Results)
+	}
+	if account == nil {
+		return
+	}
+
+	r.Hung = r.Hung || hasSilentNode(e.Recorded)
+	r.ClientWarning = account.ClientWarning
+	r.MissedStep = account.MissedStep
+	for _, c := range account.Crashes {
+		if c.Fenced != "" {
+			r.Fences = append(r.Fences, string(c.Fenced))
+		}
+	}
+	r.readFaults(e, tested)
+}
+
+// readResult adds the verdict on one claim. Only a complete run can hold it.
+func (r *Run) readResult(e *Ending, result *checkers.Result, complete bool) {
+	a := Answer{result.Claim, result.Verdict, result.Reason, result.Code, result.Remedy()}
+	if !e.counts(result) {
+		if e.Err == nil {
+			r.Uncounted = append(r.Uncounted, a)
+		}
+		return
+	}
+
+	switch {
+	case a.Verdict == checkers.Broken:
+		r.Findings = append(r.Findings, Finding{Kind: failure.Of(result), Reason: result.Reason})
+	case a.Verdict == checkers.Held && !complete:
+		a.Verdict = checkers.Unknown
+		a.Reason = "the run was incomplete"
+	case result.Unexplained && e.Err == nil:
+		r.Unexplained = string(a.Claim) + ": " + a.Reason
+	case result.Code == checkers.Untested && e.Err == nil:
+		r.unviolated = append(r.unviolated, a.Claim)
+	}
+
+	if a.Verdict != checkers.Unknown || e.Optional == nil || !e.Optional(a.Claim) {
+		r.Answers = append(r.Answers, a)
+	}
 }
 
 func (e *Ending) counts(r *checkers.Result) bool {
@@ -99,63 +156,4 @@ func (e *Ending) counts(r *checkers.Result) bool {
 		return e.Counts(r.Claim)
 	}
 	return !r.Informational
-}
-
-// FaultName returns the name of a list's entry in obligations: its kind, and its variant if promises can
-// depend on that. A pattern of sites is part of the name, because it may match nothing.
-func FaultName(f nemesis.Spec) string {
-	if strings.Contains(f.Options, "site=") {
-		return entryName(f)
-	}
-	return f.Told().String()
-}
-
-// entryName returns an entry without its times and its limit, as in harness.PlannedFault.Entry.
-func entryName(f nemesis.Spec) string {
-	return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
-}
-
-// faults divides the faults of a run by whether they took effect. A variant is evidence for its kind too.
-// rejected is checkers.Result.Unverified.
-func (e *Ending) faults(rejected []string) (verified, unverified []string) {
-	if e.Recorded == nil || e.Recorded.Account == nil {
-		return nil, nil
-	}
-	planned := e.Recorded.Account.Planned
-	if len(planned) == 0 && len(e.Requested) == 0 {
-		return []string{NoFault}, nil
-	}
-	for _, p := range planned {
-		variant := FaultName(nemesis.Spec{Kind: p.Kind, Variant: p.Variant})
-		isRejected := func(name string) bool { return name == p.Kind || name == variant || name == p.Entry }
-		if !p.AfterOutage && tookEffect(&p, e.Recorded.History) && !slices.ContainsFunc(rejected, isRejected) {
-			verified = union(verified, p.Kind, variant)
-		}
-	}
-	for _, f := range e.Requested {
-		name := FaultName(f)
-		if slices.Contains(verified, f.Told().String()) && !slices.Contains(rejected, entryName(f)) {
-			verified = union(verified, name)
-		} else if name != harness.ActionKind || !actionsSkipped(planned) {
-			unverified = union(unverified, name, f.Kind)
-		}
-	}
-	return verified, xslices.Without(unverified, verified...)
-}
-
-// actionsSkipped reports whether a run has tried no action, because no node was ever in the state of a drawn one.
-func actionsSkipped(planned []harness.PlannedFault) bool {
-	actions := xslices.Filter(planned, func(p harness.PlannedFault) bool { return p.Kind == harness.ActionKind })
-	return actions != nil && !slices.ContainsFunc(actions, func(p harness.PlannedFault) bool { return p.ID != nil || !p.Idle })
-}
-
-func tookEffect(p *harness.PlannedFault, h *history.History) bool {
-	return p.ID != nil && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		return f.ID == *p.ID && f.Effect.OK && f.InForce.OK
-	})
-}
-
-func sitesUnreached(planned []harness.PlannedFault) bool {
-	atSites := xslices.Filter(planned, func(p harness.PlannedFault) bool { return p.Traits.Any(harness.AtSite) })
-	return atSites != nil && !slices.ContainsFunc(atSites, func(p harness.PlannedFault) bool { return !p.Unreached })
 }

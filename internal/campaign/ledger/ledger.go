@@ -10,6 +10,9 @@
 //
 // It also enters each run before it starts. What was not tested follows from the entries that got no run.
 //
+// Each finding of a run is either a failure or, if a row of the table in excuse.go explains it, an excused finding.
+// A ledger with a failure does not hold, and the reports of one that holds print every excused finding.
+//
 // Every entry is a sum, a union or a minimum, so [Ledger.Merge] is associative and commutative, and
 // nothing removes a failure. Jobs, shards and stages need no rules of their own.
 package ledger
@@ -106,6 +109,8 @@ type Ledger struct {
 	Counts   Table[Series, Count]        `json:"series,omitempty"`
 	Failures Table[Key, Failure]         `json:"failures,omitempty"`
 	Cases    Table[Case, Recheck]        `json:"cases,omitempty"`
+	// Excused has the findings that are not failures. The Remedy of an example is its directory or its command.
+	Excused Table[ExcusedKey, Failure] `json:"excused,omitempty"`
 	// Gaps are the parts of the campaign that should have happened and did not, as sentences.
 	Gaps []string `json:"gaps,omitempty"`
 	// Fences are the conditions under which nodes stopped themselves; see harness.Fence.
@@ -124,6 +129,11 @@ func (l *Ledger) Add(r Run) {
 		l.addToCell(&r)
 		return
 	}
+	if r.Excused() {
+		l.addExcused(&r)
+		return
+	}
+
 	for _, f := range r.Findings {
 		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason}
 		l.Failures.add(KeyOf(r.Series.Setting, f.Kind), Failure{Runs: 1, First: first})
@@ -144,6 +154,12 @@ func (l *Ledger) Add(r Run) {
 	}
 	l.Counts.add(r.Series, count)
 	l.addToCell(&r)
+	l.addEvidence(&r)
+}
+
+// addEvidence enters the verdicts of a run under each of its faults.
+func (l *Ledger) addEvidence(r *Run) {
+	l.addInapplicable(r.Series.Scope, r.idle)
 	for _, a := range r.Answers {
 		if r.Series.Extra && a.Verdict == checkers.Unknown {
 			continue
@@ -179,6 +195,7 @@ func (l *Ledger) Merge(other *Ledger) {
 	l.Evidence.addAll(other.Evidence)
 	l.Counts.addAll(other.Counts)
 	l.Failures.addAll(other.Failures)
+	l.Excused.addAll(other.Excused)
 	l.Cases.addAll(other.Cases)
 	l.Cells.addAll(other.Cells)
 	l.Gaps = union(l.Gaps, other.Gaps...)

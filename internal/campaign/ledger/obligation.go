@@ -47,13 +47,18 @@ type Evidence struct {
 	FirstUndecided Example `json:"first_undecided,omitzero"`
 	// Masked counts the runs in which the claim held, but other faults masked this one.
 	Masked int `json:"masked,omitempty"`
+	// Essential means that the campaign cannot hold without evidence, unless the fault is Inapplicable: a run has shown
+	// that the machine cannot inject it, or that it has nothing to act on.
+	Essential    bool `json:"essential,omitempty"`
+	Inapplicable bool `json:"inapplicable,omitempty"`
 }
 
 func (e Evidence) merge(other Evidence) Evidence {
 	return Evidence{
 		Need: max(e.Need, other.Need), Held: e.Held + other.Held, Broken: e.Broken + other.Broken,
 		Undecided: e.Undecided + other.Undecided, FirstUndecided: e.FirstUndecided.earlier(other.FirstUndecided),
-		Masked: e.Masked + other.Masked,
+		Masked:    e.Masked + other.Masked,
+		Essential: e.Essential || other.Essential, Inapplicable: e.Inapplicable || other.Inapplicable,
 	}
 }
 
@@ -63,11 +68,25 @@ func (e Evidence) Decided() bool { return e.Held+e.Broken > 0 }
 // Blocks reports whether the lack of evidence keeps the campaign from holding.
 func (e Evidence) Blocks() bool {
 	triedInVain := e.Need == Default && e.Undecided > 0
-	return !e.Decided() && (e.Need == Required || triedInVain)
+	return !e.Decided() && (e.Need == Required || triedInVain || (e.Essential && !e.Inapplicable))
 }
 
 // Require enters an obligation.
 func (l *Ledger) Require(o Obligation, need Need) { l.Evidence.add(o, Evidence{Need: need}) }
+
+// RequireFault enters that some run of a scope has to test a kind of fault, if that applies. Every such run decides
+// no-crash, whatever is promised.
+func (l *Ledger) RequireFault(scope Scope, kind string) {
+	l.Evidence.add(Obligation{scope, checkers.NoCrash, kind}, Evidence{Need: Default, Essential: true})
+}
+
+func (l *Ledger) addInapplicable(scope Scope, kinds []string) {
+	for _, kind := range kinds {
+		if o := (Obligation{scope, checkers.NoCrash, kind}); l.Evidence[o].Essential {
+			l.Evidence.add(o, Evidence{Inapplicable: true})
+		}
+	}
+}
 
 // Credit enters evidence that does not come from a whole run, such as the recovery from a crash point.
 func (l *Ledger) Credit(o Obligation, e Evidence) { l.Evidence.add(o, e) }
@@ -78,6 +97,7 @@ func (l *Ledger) WithoutNeeds() *Ledger {
 	all.Merge(l)
 	for o, e := range all.Evidence {
 		e.Need = 0
+		e.Essential = false
 		all.Evidence[o] = e
 	}
 	return &all

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/failure"
 )
 
-// Run is a classified run: all that a verdict may depend on.
+// Run is a classified run: all that a verdict may depend on. What [Classify] has filled in is never changed.
 type Run struct {
 	Series Series
 	Cell   Cell
@@ -20,12 +20,18 @@ type Run struct {
 	// Number orders the runs of a campaign, independently of when they finish. Name breaks ties.
 	Number int
 	Name   string
-	// Findings are the failures, the most serious first.
+	// Findings are what went wrong, the most serious first. See also [Run.Failures].
 	Findings []Finding
+	// Excuse is the planner's explanation of the run. It applies only as far as [Run.Excused] says.
+	Excuse Excuse
+	// Hung means that a node has stopped answering for good.
+	Hung bool
 	// Answers are the verdicts on the claims that count, without checkers.Tested.
 	Answers []Answer
 	// Verified are the faults that took effect, and Unverified the others that were requested.
 	Verified, Unverified []string
+	// requested are the kinds in its fault list, and idle are those that had nothing to act on.
+	requested, idle []string
 	// basis is what checkers.Tested says about the run, which includes why a fault was not verified.
 	basis string
 	// Masked are those of Verified that other faults left no chance to break a claim.
@@ -67,14 +73,19 @@ type Answer struct {
 	Remedy  string
 }
 
-// Verdict returns the verdict on a claim, which is unknown if the claim did not count.
+// Verdict returns the verdict on a claim, which is unknown if the claim or the run did not count.
 func (r *Run) Verdict(c checkers.Claim) checkers.Verdict {
+	if r.Excused() {
+		return checkers.Unknown
+	}
 	return xslices.Find(r.Answers, func(a Answer) bool { return a.Claim == c }).Verdict
 }
 
 // Status returns the exit status that the run has on its own.
 func (r *Run) Status() int {
 	switch {
+	case r.Excused():
+		return tally.Unknown
 	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Claim != "" }):
 		return tally.Broken
 	case len(r.Findings) > 0:
@@ -90,6 +101,8 @@ func (r *Run) Status() int {
 // Reason returns why the run did not hold, or "".
 func (r *Run) Reason() string {
 	switch {
+	case r.Excused():
+		return r.Excuse.Reason
 	case len(r.Findings) > 0:
 		return r.Findings[0].Reason
 	case r.Stopped:

@@ -99,7 +99,7 @@ func (l *Ledger) AlwaysBroken() (sentences []string, anyHeld bool) {
 	return l.describe(broken, "held"), len(held) > 0
 }
 
-// Remarks returns the doubts, remedies, accepted exits and omissions as the lines that are shown beside the verdict. There are
+// Remarks returns the doubts, remedies, excuses, accepted exits and omissions as the lines beside the verdict. There are
 // none after a failure or an interrupt, which explain why evidence is missing.
 func (l *Ledger) Remarks() (lines []string) {
 	if len(l.Failures) > 0 || l.Interrupted {
@@ -108,7 +108,7 @@ func (l *Ledger) Remarks() (lines []string) {
 	for _, doubt := range l.Doubts() {
 		lines = append(lines, "Undecided: "+doubt+".")
 	}
-	lines = append(lines, l.Remedies()...)
+	lines = slices.Concat(lines, l.Remedies(), l.Excuses())
 	if len(l.Fences) > 0 {
 		lines = append(lines, "Accepted: a node stopped itself under a fault ("+textfmt.List(l.Fences)+
 			"), and assay restarted it. Promise no-crash to forbid that.")

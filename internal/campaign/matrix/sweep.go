@@ -88,6 +88,9 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 // addRow requests the runs and the costs of a row.
 func (w *sweep) addRow(ctx context.Context, cells []*cell) *rowRuns {
 	w.expectFaults(w.m.Ledger, cells)
+	if w.Claims == nil && len(w.Workloads) < 2 {
+		planner.ExpectUncheckable(w.m.Ledger, cells[0].row.scope(), cells[0].row.spec)
+	}
 	r := &rowRuns{row: &cells[0].row, prices: w.priceRuns(&cells[0].row)}
 	r.cells = slices.DeleteFunc(cells, func(cl *cell) bool { return !slices.Contains(w.Mixes, cl.mix) })
 	w.rows = append(w.rows, r)
@@ -136,7 +139,7 @@ func (w *sweep) noteOrdinary(r *rowRuns, cl *cell, run *planner.Result) {
 // note handles any run of a row, and shows the row after its last one.
 func (w *sweep) note(ctx context.Context, r *rowRuns, run *planner.Result) (proceed bool) {
 	ordinary := run.Cell.Name != "" && !run.Cell.Extra
-	if w.Observe != nil && !run.Ignored && (ordinary || len(run.Findings) > 0) {
+	if w.Observe != nil && !run.Ignored && (ordinary || len(run.Failures()) > 0) {
 		w.Observe(run.Spec, run.Outcome, run.Err)
 	}
 

@@ -35,6 +35,9 @@ const brokenPromise = 3
 
 // noteFailures keeps a run that is the best example of something in its cell, and announces a broken promise.
 func (w *sweep) noteFailures(ctx context.Context, cl *cell, run *planner.Result) {
+	if run.Excused() {
+		return
+	}
 	if cl.failed == nil && run.Status() == tally.Failed {
 		cl.failed = run
 		if w.Out != "" {

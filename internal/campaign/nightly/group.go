@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/internal/campaign/confidence"
 	"github.com/assay-chaos/assay/internal/campaign/ingredient"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -98,8 +99,15 @@ func (n *night) explains(g *group, s *sighting) bool {
 
 // resembles reports whether a sighting has the symptoms and the ingredients of a failure, in whatever setting.
 func (n *night) resembles(g *group, s *sighting) bool {
-	known := campaign.Identity{Profile: g.profile, Provisional: !g.settled() && s.repeatable()}
-	return !g.surpassed && known.Same(s.identity()) && (g.hasSymptom(s.symptom) || n.accompanies(g, s))
+	symptoms := g.symptoms
+	if n.accompanies(g, s) {
+		symptoms = append(slices.Clip(symptoms), s.symptom)
+	}
+
+	known := xslices.Map(symptoms, func(k failure.Kind) campaign.Identity {
+		return campaign.Identity{Key: ledger.Key{Kind: k}, Profile: g.profile, Provisional: !g.settled() && s.repeatable()}
+	})
+	return !g.surpassed && !s.identity().IsNew(known)
 }
 
 func (g *group) hasSymptom(k failure.Kind) bool { return slices.Contains(g.symptoms, k) }

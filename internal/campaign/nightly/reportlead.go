@@ -53,10 +53,10 @@ func Brief(s *Summary, nights []*Summary) *report.Report {
 func (s *Summary) opening(nights []*Summary) *report.Report {
 	return &report.Report{
 		Title: s.title() + ": " + s.Word(),
-		Lead: append([]report.Block{
+		Lead: slices.Concat([]report.Block{
 			report.Paragraph{Label: strings.ToUpper(s.Word()), Text: s.Headline()},
 			s.changes(nights), s.trendLine(nights), s.testedLine(), s.omissionsLine(), s.nextLine(),
-		}, s.remedies()...),
+		}, s.remedies(), report.Paragraphs(s.evidence().Excuses()...)),
 	}
 }
 

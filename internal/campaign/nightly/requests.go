@@ -15,9 +15,6 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// headlineFaults must take effect in each world to which they apply.
-var headlineFaults = []string{"partition", "kill", "clock"}
-
 // plan returns the series of a world. It has a request for the headline faults, and then one for each row.
 func (n *night) plan(ctx context.Context, world string) *planner.Series {
 	series := &planner.Series{Ledger: &n.ledger, Pool: campaign.PoolFor(world, n.cfg.Workers), InTurns: true}
@@ -30,7 +27,7 @@ func (n *night) plan(ctx context.Context, world string) *planner.Series {
 		r.Spec.Seed = n.seed(firstSeed + offset)
 		r.Execute = n.executePlanned
 		r.Each = func(run planner.Result) bool { return n.notePlanned(ctx, &run) }
-		r.Dropped = func(run *planner.Result) { n.noteDropped(ctx, run) }
+		r.Stopped = func(run *planner.Result) { n.noteStopped(ctx, run) }
 		series.Add(r)
 	}
 
@@ -92,7 +89,7 @@ func (n *night) headlineRequests(rows []planner.Request) (all []planner.Request)
 		named := r.DefaultFaults == "" && !nemesis.IsAll(n.cfg.namedFaults(r.Spec.World))
 		faults, _ := r.Spec.FaultList() // an invalid list fails the first run
 		faults = slices.DeleteFunc(faults, func(f nemesis.Spec) bool {
-			wanted := named || slices.Contains(headlineFaults, f.Kind)
+			wanted := named || slices.Contains(planner.HeadlineFaults, f.Kind)
 			return !wanted || slices.Contains(covered, f.Kind)
 		})
 		if len(faults) == 0 {

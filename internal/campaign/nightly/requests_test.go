@@ -2,6 +2,7 @@ package nightly
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -27,7 +29,7 @@ func runNeeded(t *testing.T, n *night, most int) {
 }
 
 func TestASettingThatWasNotSimulatedIsUnknown(t *testing.T) {
-	for runs, want := range map[int]string{8: "unknown", 100: "held"} {
+	for runs, want := range map[int]string{1: "unknown", 100: "held"} {
 		n := newNight(config(t))
 		n.cfg.Settings = []string{"abd", "one-one"}
 		runNeeded(t, n, runs)
@@ -58,5 +60,29 @@ func TestHeadlineFaultsComeFirstAndAreRequired(t *testing.T) {
 			required = xslices.AppendNew(required, o.Fault)
 		}
 		require.ElementsMatch(t, strings.Split(want, ","), required)
+	}
+}
+
+func TestEachSettingHasARunWithFaultsBeforeAnyHasTwo(t *testing.T) {
+	settings := []string{"abd", "one-one", "caspaxos"}
+	for _, world := range []string{experiment.Sim, experiment.Docker} {
+		cfg := config(t)
+		cfg.Worlds, cfg.DockerNemesis, cfg.Settings = []string{world}, "all", settings
+		series := newNight(cfg).plan(t.Context(), world)
+
+		ctx, cancel := context.WithCancel(t.Context())
+		var first []string
+		series.Pool = campaign.Pool{Jobs: 1, Window: len(settings)}
+		series.Admits = func(run *planner.Run) bool {
+			require.NotEmpty(t, run.Spec.Nemesis)
+			first = append(first, run.Spec.Setting)
+			run.Spec.World = experiment.Sim // No container is needed.
+			if len(first) == len(settings) {
+				cancel()
+			}
+			return true
+		}
+		series.Run(ctx)
+		require.ElementsMatch(t, settings, first, world)
 	}
 }

@@ -27,10 +27,12 @@ import (
 func (n *night) classify(ctx context.Context, run planner.Run, out *trial.Outcome, err error) planner.Result {
 	run.Stated = slices.Concat(run.Stated, ordinaryClaims(checkers.Claims()))
 	r := run.Classify(ctx, out, err)
-	r.Cell = ledger.Cell{Group: r.Spec.World, Name: n.cfg.scopeOfRun(&r).label(), Extra: r.Series.Extra}
-	if r.Status() == tally.Failed && errors.Is(err, clientcheck.ErrClient) {
-		r.Findings, r.Stopped = nil, true
+	if r.Status() == tally.Failed && endsSearch(&run.Spec, err) {
+		r = run.Classify(ctx, out, errors.Join(err, context.Canceled))
+		r.Err = err
 	}
+
+	r.Cell = ledger.Cell{Group: r.Spec.World, Name: n.cfg.scopeOfRun(&r).label(), Extra: r.Series.Extra}
 	if r.Status() != tally.Held {
 		r.Command = results.JoinCommand(r.Spec.Command())
 	}
@@ -65,18 +67,19 @@ func (n *night) executePlanned(ctx context.Context, run planner.Run) planner.Res
 	showPhase := func(s harness.Snapshot) { n.progress("%s: %s, %s", run.Spec.World, row, s.Phase) }
 	r := n.execute(ctx, run, experiment.Options{Dir: dir, Logf: n.progress, Progress: showPhase})
 	r.Dir, r.Path = dir, filepath.ToSlash(dir.Path())
-	if r.Status() == tally.Failed && (lacksWorld(r.Err) || run.Spec.Validate() != nil) {
-		r.Findings, r.Stopped = nil, true // No other run could succeed either.
-	}
 	return r
 }
 
-func lacksWorld(err error) bool {
-	return errors.Is(err, node.ErrNoEngine) || errors.Is(err, node.ErrNoNamespaces) || errors.Is(err, node.ErrNoFaultyDisks)
+// endsSearch reports whether no other run could succeed after an error. It is no failure of the store, and stops the run
+// like an interrupt. [night.noteStopped] then reports it.
+func endsSearch(s *experiment.Spec, err error) bool {
+	lacksWorld := errors.Is(err, node.ErrNoEngine) || errors.Is(err, node.ErrNoNamespaces) || errors.Is(err, node.ErrNoFaultyDisks)
+	invalid := !experiment.Simulated(s.World) && s.Validate() != nil
+	return lacksWorld || invalid || errors.Is(err, clientcheck.ErrClient)
 }
 
-// noteDropped handles a run that has no verdict.
-func (n *night) noteDropped(ctx context.Context, r *planner.Result) {
+// noteStopped handles a run that has no verdict.
+func (n *night) noteStopped(ctx context.Context, r *planner.Result) {
 	switch {
 	case errors.Is(r.Err, clientcheck.ErrClient):
 		n.abort(r.Err)
@@ -113,7 +116,7 @@ func isOrdinary(r *planner.Result) bool {
 // enter adds a run of a known failure, which may be nil, or of the matrix.
 func (n *night) enter(ctx context.Context, r *planner.Result, known *entry) {
 	if r.Status() == tally.Interrupted {
-		n.noteDropped(ctx, r)
+		n.noteStopped(ctx, r)
 		return
 	}
 	r.Number = n.counted
@@ -149,7 +152,7 @@ func (n *night) noteRun(ctx context.Context, r *planner.Result, known *entry) {
 	}
 	n.measureRates(r)
 	isExample := func(s *sighting) bool { return s.example.Path == r.Path }
-	if n.summary.refersTo(r.Path) || slices.ContainsFunc(n.sightings, isExample) {
+	if r.Reported() || n.summary.refersTo(r.Path) || slices.ContainsFunc(n.sightings, isExample) {
 		n.saved = append(n.saved, r.Path)
 	} else {
 		r.Discard()

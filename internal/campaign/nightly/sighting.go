@@ -52,7 +52,7 @@ type sightingKey struct {
 // see records the findings of a run, which may repeat a known failure. It reports whether one begins a sighting.
 func (n *night) see(r *planner.Result, known *entry) (first bool) {
 	n.counted++
-	if len(r.Findings) == 0 {
+	if len(r.Failures()) == 0 {
 		return false
 	}
 	symptoms := xslices.Map(r.Findings, ledger.Finding.Symptom)
@@ -97,9 +97,9 @@ func (s *sighting) examinationTime() time.Duration {
 	return s.took * time.Duration(mostVariations(s.spec.World))
 }
 
-// identity has no key, because [night.explains] compares the symptoms and the settings of a whole group.
+// identity has no setting, because a failure has all settings in which the triage has repeated it.
 func (s *sighting) identity() campaign.Identity {
-	return campaign.Identity{Profile: s.profile, Final: !s.repeatable()}
+	return campaign.Identity{Key: ledger.Key{Kind: s.symptom}, Profile: s.profile, Final: !s.repeatable()}
 }
 
 // repeatable reports whether the sighting is a violation in a simulator.

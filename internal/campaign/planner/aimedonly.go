@@ -29,58 +29,30 @@ func (r *Run) decides(c checkers.Claim) bool {
 	return r.Entry != nil && needsSteadyFaults(c) && r.Entry.Exposes(c) && slices.Contains(r.Spec.Claims, c)
 }
 
-// An aimedPromise is a promise with the runs that can decide it.
-type aimedPromise struct {
-	series ledger.Series
-	runs   []Run
+// decidesPromise also requires that the claim is promised under the run's faults.
+func (r *Run) decidesPromise(c checkers.Claim) bool {
+	if !r.decides(c) {
+		return false
+	}
+	d, _ := r.Spec.Deployed() // the run is valid
+	return d.Expect(c).Holds && survivesAFault(d)
 }
 
-// requireAimed enters the promises that only some of the given runs can decide.
-func (p *Plan) requireAimed(aimed []Run) {
-	for _, c := range p.aimedOnly() {
-		series := ledger.Part(p.scope(), ledger.Promise, string(c))
-		runs := slices.DeleteFunc(slices.Clone(aimed), func(run Run) bool {
-			return !run.decides(c) || !Promises(&run.Spec)(c) || !toleratesAFault(&run)
-		})
-		if len(runs) == 0 {
-			p.ledger.Plan(series, ledger.Plan{Obstacle: "it needs a long fault that the setting survives"})
+// requireAimedPromises enters such promises. aimed are the runs of the first round. A hunt may be too short for those.
+func (q *Sequence) requireAimedPromises(aimed []Run) {
+	w := q.Main()
+	if w.Series.Extra || w.explores {
+		return
+	}
+
+	for _, c := range w.aimedOnly() {
+		series := ledger.Part(w.scope(), ledger.Promise, string(c))
+		if !slices.ContainsFunc(aimed, func(run Run) bool { return run.decidesPromise(c) }) {
+			q.Ledger.Plan(series, ledger.Plan{Obstacle: "it needs a long fault that the setting survives"})
 			continue
 		}
 
-		p.ledger.Plan(series, ledger.Plan{Needed: !p.Optional})
-		p.aimedPromises = append(p.aimedPromises, aimedPromise{series, runs})
-	}
-}
-
-func toleratesAFault(run *Run) bool {
-	d, _ := run.Spec.Deployed() // the run is valid
-	return survivesAFault(d)
-}
-
-// retryAimedPromise returns a run for a promise that has no evidence, or nil. Its scenarios take turns.
-func (p *Plan) retryAimedPromise() *retryRun {
-	for _, promise := range p.aimedPromises {
-		id := retryID{claim: promise.series.Name}
-		attempt := p.retries[id]
-		if attempt == MostAttempts || p.ledger.Covers(promise.series) {
-			continue
-		}
-
-		run := promise.runs[attempt%len(promise.runs)]
-		run.Spec.Seed += uint64(attempt + 1)
-		if p.ledger.Counts[promise.series].Needed {
-			run.Priority = Needed
-		}
-		return &retryRun{run, id}
-	}
-	return nil
-}
-
-// noteAttempt makes the verdict depend on a promise once a run has tried to decide it, even in an optional request.
-func (p *Plan) noteAttempt(run *Run, r *Result) {
-	for _, promise := range p.aimedPromises {
-		if run.decides(checkers.Claim(promise.series.Name)) {
-			p.ledger.Plan(promise.series, ledger.Plan{Needed: true, Obstacle: r.Reason()})
-		}
+		q.Ledger.Plan(series, ledger.Plan{Needed: !w.Optional})
+		q.aimedPromises = append(q.aimedPromises, c)
 	}
 }

@@ -34,7 +34,7 @@ func (q *Sequence) checkPatterns(x *Scenario) error {
 			insisting := *x.Entry
 			insisting.Tracks = append(slices.Clone(x.Tracks[:i]), catalogue.Track{Patterns: []catalogue.Pattern{p}, Essential: true})
 
-			_, err := q.sample(Slot{scenario: &Scenario{Entry: &insisting}}, x.spaces[0])
+			_, err := q.sample(slot{scenario: &Scenario{Entry: &insisting}}, x.spaces[0])
 			if err != nil && p != nil && x.spaces[0].offersAll(p) {
 				return fmt.Errorf("%s fits into no run: check its nodes and times, "+
 					"and that its faults do not clash with each other or with all earlier patterns", nemesis.List(p))
@@ -66,7 +66,7 @@ func (q *Sequence) Notes() (notes []string) {
 
 func (q *Sequence) notesOn(x *Scenario) (notes []string) {
 	for i, w := range q.Spaces {
-		if _, err := q.sample(Slot{scenario: x}, w); err != nil && slices.Index(q.Spaces, w) == i {
+		if _, err := q.sample(slot{scenario: x}, w); err != nil && slices.Index(q.Spaces, w) == i {
 			notes = append(notes, fmt.Sprintf("The scenario %s leaves out the workload %s, because %v.",
 				x.Name, w.Workload().Name, err))
 		}
@@ -90,7 +90,7 @@ func (q *Sequence) droppedFaults(where string, x *Scenario, stride int) (notes [
 
 	requested, scheduled := map[string]int{}, map[string]int{}
 	for i := range sampledRuns {
-		run, err := q.sample(Slot{scenario: x, turn: i * stride}, x.spaces[0])
+		run, err := q.sample(slot{scenario: x, turn: i * stride}, x.spaces[0])
 		if err != nil || run.Spec.Freeze {
 			continue
 		}

@@ -114,11 +114,3 @@ func shrinkQuorums(s *experiment.Spec, leastN int, usual subject.Deployed, claim
 	}
 	return false
 }
-
-// whyNotStarted excuses a store that refuses to start with quorums that nobody but the plan has chosen.
-func whyNotStarted(r *Result) string {
-	if _, failed := errors.AsType[*harness.StartError](r.Err); failed {
-		return "the store did not start with these quorums"
-	}
-	return ""
-}

@@ -63,7 +63,7 @@ func ExpectUnchosen(l *ledger.Ledger, s experiment.Spec, kinds ...string) {
 }
 
 // ExpectPromises enters the promises of a spec's setting, unless the user chose the claims. Those that get no
-// obligation, because each of the campaign's faults suspends them, are omissions.
+// obligation, because each of the campaign's faults suspends them or the workload cannot check them, are omissions.
 func ExpectPromises(l *ledger.Ledger, s experiment.Spec) {
 	calm := withFaults(s, nil)
 	calm.Promised = true
@@ -93,11 +93,59 @@ func ExpectDefaults(l *ledger.Ledger, s experiment.Spec, defaultFaults string) {
 	expectClaims(l, s, xslices.Without(claims, counted...))
 }
 
+// expectClaims enters some claims, and the promises that the workload cannot check.
 func expectClaims(l *ledger.Ledger, s experiment.Spec, claims []checkers.Claim) {
+	if s.Claims != nil {
+		return
+	}
 	for _, c := range claims {
-		if s.Claims == nil && s.CanJudge(c) {
+		if s.CanJudge(c) {
 			l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Claim, string(c)),
 				ledger.Plan{Obstacle: "the setting does not promise that under these faults"})
+		}
+	}
+	ExpectUncheckable(l, campaign.ScopeOf(&s), s)
+}
+
+// ExpectUncheckable enters the promises that a setting lists, and that a spec's workload cannot check.
+func ExpectUncheckable(l *ledger.Ledger, scope ledger.Scope, s experiment.Spec) {
+	setting, err := s.Subject.Setting(s.Setting)
+	if err != nil { // It fails the first run.
+		return
+	}
+
+	load, _ := s.Subject.Workload(s.Workload, setting)
+	for _, promise := range setting.Promises {
+		if !s.CanJudge(promise.Claim) {
+			l.Plan(ledger.Part(scope, ledger.Claim, string(promise.Claim)),
+				ledger.Plan{Obstacle: "the workload " + load.Name + " cannot check that"})
+		}
+	}
+}
+
+// expectFaults enters the faults that an exploration leaves out.
+func (q *Sequence) expectFaults() {
+	w := q.Main()
+	if !w.AnyFault && w.DefaultFaults != "" && !w.repeatable() {
+		ExpectFaults(&q.Ledger, w.Spec, w.DefaultFaults)
+	}
+	if !w.Continues {
+		ExpectPromises(&q.Ledger, w.Calm)
+	}
+	if q.namesScenarios() {
+		return
+	}
+
+	omit := func(fault, obstacle string) {
+		q.Ledger.Plan(ledger.Part(w.scope(), ledger.Fault, fault), ledger.Plan{Obstacle: obstacle})
+	}
+	if why := w.pool.notDurable; why != nil {
+		omit("power", why.Error())
+		omit("disk", why.Error())
+	}
+	for _, fault := range namesOf(w.pool.rare) {
+		if !slices.Contains(w.RandomFaults(), fault) {
+			omit(fault, "random runs have such faults only if they are named")
 		}
 	}
 }

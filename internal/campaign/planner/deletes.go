@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
@@ -44,13 +44,14 @@ func (p *prober) probeDeletes(s experiment.Spec) {
 	case setting.Deploy != nil || experiment.WorldNamed(s.World).StateMachines: // no driver has assumed them
 		p.can.Deletes = true
 	default:
-		p.add(Run{Spec: s, Entry: deleteProbe, unsupported: whyNoDeletes, Learn: p.learnDeletes})
+		lacking := func(r *Result) ledger.Excuse { return excuseIf(ledger.NoDeletes, whyNoDeletes(r)) }
+		p.add(Run{Spec: s, Entry: deleteProbe, lacking: lacking, Learn: p.learnDeletes})
 	}
 }
 
 func (p *prober) learnDeletes(r *Result) {
 	p.can.Deletes = p.has("deletes", r)
-	p.can.deletesRefused = r.unsupported != ""
+	p.can.deletesRefused = r.Excuse.Kind != ""
 	if !p.can.Deletes || len(r.Findings) > 0 {
 		return
 	}
@@ -62,28 +63,24 @@ func (p *prober) learnDeletes(r *Result) {
 	}
 }
 
-// LacksDeletes reports whether [Sequence.Prepare] has found that the store has no deletes.
-func (q *Sequence) LacksDeletes() bool {
-	s, prepared := q.studies.Load(basics)
-	return prepared && s.(*Study).can.deletesRefused
-}
-
 // whyNoDeletes returns "" unless the probe shows a store that has no deletes, as opposed to one whose deletes fail.
 func whyNoDeletes(r *Result) string {
-	const obstacle = "none removed a value in a run without faults (if they should, declare the driver's delete)"
+	const obstacle = "no delete removed a value in a run without faults (if they should, declare the driver's delete)"
 	of := r.Spec.Subject
 	declared := of.ExplicitDeletes && !of.OptionalDeletes
-	if declared {
+	if !declared && errors.Is(r.Err, clientcheck.ErrClient) {
+		return obstacle
+	}
+	if r.Err != nil || !refusesOnly(r, isDelete) {
 		return ""
 	}
 
-	if errors.Is(r.Err, clientcheck.ErrClient) {
-		return obstacle
+	// Only the driver knows which replies mean that a request does not exist.
+	run := r.Outcome.Run
+	if run.Account.UnsupportedDeletes > 0 && !slices.ContainsFunc(run.History.Ops, isDeletion) {
+		return "the store has no such request for deletes (correct the driver's delete, or set it to none)"
 	}
-	if r.Err != nil || r.Verdict(checkers.NoCrash) == checkers.Broken {
-		return ""
-	}
-	if lacksDeletes(r.Outcome.Run, of) || (guessesDeletes(of) && leavesEmptyValues(r)) {
+	if !declared && (lacksDeletes(run, of) || (guessesDeletes(of) && leavesEmptyValues(r))) {
 		return obstacle
 	}
 	return ""
@@ -97,13 +94,13 @@ func guessesDeletes(of *subject.Subject) bool { return of.OptionalDeletes && !of
 func lacksDeletes(run *harness.Result, of *subject.Subject) bool {
 	switch {
 	case of.ExplicitDeletes: // The request has a standard meaning, so an acknowledgement is binding, and some reply is due.
-		return !slices.ContainsFunc(run.History.Ops, isDeletion) && !hangs(run)
+		return !slices.ContainsFunc(run.History.Ops, isDeletion) && !hangsOn(run, isDelete)
 	case of.OptionalDeletes:
 		return !deletesWork(run.History)
 	}
 
 	// The author has stated that the clients can delete, but not that the store complies.
-	return !deletesWork(run.History) && !hangs(run)
+	return !deletesWork(run.History) && !hangsOn(run, isDelete)
 }
 
 // leavesEmptyValues reports whether a violation includes a compare-and-set that found a key where reads found none. A
@@ -117,19 +114,7 @@ func leavesEmptyValues(r *Result) bool {
 	return result.Verdict == checkers.Broken && slices.ContainsFunc(result.Ops, foundKey)
 }
 
-// hangs reports whether at least half of the deletes timed out, or the last operation of every client did.
-func hangs(run *harness.Result) bool {
-	ops := run.History.Ops
-	answered := func(op history.Op) bool { return op.Served() || op.Return-op.Call < int64(run.Account.OpTimeout) }
-
-	deletes := xslices.Filter(ops, func(op history.Op) bool { return op.F == history.Delete })
-	if len(deletes) == 0 {
-		return false
-	}
-
-	last := ops[max(0, len(ops)-run.Account.Clients):]
-	return 2*len(xslices.Filter(deletes, answered)) <= len(deletes) || !slices.ContainsFunc(last, answered)
-}
+func isDelete(op history.Op) bool { return op.F == history.Delete }
 
 func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcome == history.OK }
 

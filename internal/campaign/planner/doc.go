@@ -1,28 +1,31 @@
-// Package planner decides which run comes next, for every kind of campaign.
+// Package planner decides which run comes next, for every kind of campaign. See package campaign for the whole design.
 //
-// # The plan
+// # The sequence
 //
-// A [Request] has one endless plan. It is a function of the subject, the user's options and the seed. The clock only
-// decides how much of it is executed. The plan consists of rounds, in which the scenarios of package catalogue take
-// turns.
+// A [Request] has one endless [Sequence] of slots, each of which is a turn of a scenario of package catalogue.
 //
-// The first round is a default Go test (plan.go). It has these runs:
+// Its opening is the first round (firstround.go), in which each scenario has the values that the catalogue gives it.
+// State machines are cheap, so their Go tests have it four times. Some scenarios have a run for each of the things that the
+// subject declares (declared.go), or that the probes have found.
 //
-//  1. One ordinary run with the request's load and faults, and one without each fault that suspends a promise.
-//  2. The probes, which show what the subject can do (probe.go).
-//  3. The aimed runs: one for each scenario of [catalogue.FirstRound]. State machines are cheap, so they have four.
-//     Some are derived from what the subject declares (declared.go), or from the values that it keeps (values.go).
-//  4. Ordinary runs with further seeds.
+// Each run of the later rounds draws the server's options and the size of the cluster (space.go). A scenario has several
+// turns in a round if its weight says so, or if its runs have few operations (round.go).
 //
-// The later rounds are a [Sequence]. Each of their runs draws the server's options and the size of the cluster
-// (space.go). A scenario has several turns in a round if its weight says so, or if its runs have few operations
-// (round.go).
+// A Go test or a matrix has only the aimed scenarios, because its subject has promised nothing about other faults and
+// loads. A hunt explores: it adds the other workloads, and the scenarios that draw their whole load and combine faults.
 //
-// A longer Go test or matrix continues with the aimed scenarios alone, because its subject has promised nothing about
-// other faults and loads. A hunt, which is also how a nightly run continues, explores further. Its rounds add the other
-// workloads, and the scenarios of [catalogue.Later], which draw their whole load and combine faults. It begins with the
-// user's scenarios and the most productive of those. Run n is the same wherever it is planned, so a shard only needs
-// the numbers of its runs. Package hunt adds what is not a run of its own: crash points, and targeted repetitions.
+// # Which run comes next
+//
+// A [Plan] is a position in the sequence. It starts the first of these that the budget admits:
+//
+//  1. A retry that cannot wait (retry.go).
+//  2. The first ordinary run with each fault list (ordinary.go). An ordinary run has the request's own load.
+//  3. The next run of the sequence, or a probe that this run depends on (probe.go).
+//  4. An ordinary run with a further seed.
+//  5. Any other retry, once no run is under way.
+//
+// In a simulator, a run that waits for a probe holds up the later ones, so that the order is the same with any number of
+// jobs. In real time they overtake it.
 //
 // # From a scenario to a run
 //
@@ -36,15 +39,7 @@
 //
 // # Evidence
 //
-// Every run checks the promises that apply to it, and a violation in any run counts. The verdict can rest on the runs
-// that are not aimed, except for the promises of aimedonly.go. So an aimed run that does not suit a subject is named,
-// and does not make the verdict unknown.
-//
-// Results change the plan in one way: an obligation or a scenario that lacks evidence gets a few further runs. A
-// [Series] makes them at its end (retry.go). A hunt has no end, so they take the place of other runs (evidence.go).
-// After three runs without effect, it reports a scenario as not applicable. A series in real time gives up on a setting
-// that has served no operation by the end of its first aimed run, and then cannot hold.
-//
-// In real time the stages of the first round overlap (order.go), and a run that others have disturbed is repeated alone
-// (overlap.go).
+// Every run checks the promises that apply to it, and a violation in any run counts. An aimed run that does not suit a
+// subject is named, and does not make the verdict unknown unless an obligation depends on it (obligations.go). A series
+// in real time gives up on a setting that has served no operation by the end of its first aimed run, and then cannot hold.
 package planner

@@ -21,7 +21,7 @@ import (
 
 func TestProbesCheckThePromises(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "kill,partition")}
-	probes := r.Probes(new(ledger.Ledger), new(Abilities))
+	probes := probesOf(r, new(ledger.Ledger), new(Abilities))
 
 	require.NotEmpty(t, probes)
 	for _, run := range probes {
@@ -40,7 +40,7 @@ func TestOnlyTheDeclarationExcusesFailingDeletes(t *testing.T) {
 	)
 	value := history.Op{F: history.Read, Outcome: history.OK, Out: 1}
 	absent := history.Op{F: history.Read, Outcome: history.OK, Out: history.Nil}
-	stuck := history.Op{F: history.Read, Outcome: history.Fail, Return: timeout}
+	stuck := history.Op{F: history.Write, Outcome: history.Info, Return: timeout}
 	done := history.Op{F: history.Delete, Outcome: history.OK}
 	refused := history.Op{F: history.Delete, Outcome: history.Fail}
 	cutOff := history.Op{F: history.Delete, Outcome: history.Info}
@@ -53,7 +53,8 @@ func TestOnlyTheDeclarationExcusesFailingDeletes(t *testing.T) {
 		"refused":           {[]history.Op{value, refused, value}, []*subject.Subject{standard, guessed, inGo}},
 		"closed connection": {[]history.Op{value, cutOff, value}, []*subject.Subject{standard, guessed, inGo}},
 		"no answer":         {[]history.Op{value, unanswered, value}, []*subject.Subject{guessed}},
-		"stuck afterwards":  {[]history.Op{value, cutOff, stuck}, []*subject.Subject{guessed}},
+		"stuck afterwards":  {[]history.Op{value, cutOff, stuck, stuck, stuck}, nil},
+		"unsupported":       {[]history.Op{value, refused, value}, []*subject.Subject{declared, standard, guessed, inGo}},
 		"ignored":           {[]history.Op{value, done, value}, []*subject.Subject{guessed, inGo}},
 		"working":           {[]history.Op{value, done, absent, absent}, nil},
 		"working at first":  {[]history.Op{value, done, absent, absent, unanswered, unanswered, stuck}, nil},
@@ -62,7 +63,10 @@ func TestOnlyTheDeclarationExcusesFailingDeletes(t *testing.T) {
 			r := &Result{Spec: experiment.Spec{Subject: of}, Outcome: new(trial.Outcome)}
 			r.Outcome.Run = &harness.Result{
 				Account: &harness.Account{Clients: 1, OpTimeout: timeout},
-				History: &history.History{Ops: c.ops},
+				History: &history.History{Ops: c.ops, Phases: []history.Phase{{Name: history.PhaseRecovery}}},
+			}
+			if name == "unsupported" {
+				r.Outcome.Run.Account.UnsupportedDeletes = 1
 			}
 
 			require.Equal(t, slices.Contains(c.excused, of), whyNoDeletes(r) != "",

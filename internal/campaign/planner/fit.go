@@ -17,32 +17,36 @@ import (
 // A fitter fits the scenarios of the catalogue to a request.
 type fitter struct {
 	*Request
-	can    Abilities
+	space  *Space
+	know   knowledge
+	can    Abilities        // the basics
 	turn   int              // the earlier runs of the scenario
 	listed []nemesis.Spec   // the faults of the request
 	wanted []checkers.Claim // those that it names, or else all promises
+	// unlisted are the power faults that only aimed runs have; see [Space.unlistedPower].
+	unlisted []nemesis.Spec
 	// lenient fits a scenario even without the load that it needs.
 	lenient bool
 	flags   string // in which Spec differs from that of the user's request
-
-	// Only later rounds have the following.
-	space   *Space
-	rng     *rand.Rand
-	consult func(topic) Abilities
-	general bool // the scenario is not aimed
-	// asConfigured draws nothing that the scenario leaves open. The first run of a real system tests it like that.
+	// asConfigured draws nothing that the scenario leaves open.
 	asConfigured bool
-	due          []nemesis.Spec // replaces the faults of a random run
+
+	// Only drawn runs have the following.
+	rng     *rand.Rand
+	general bool           // the scenario is not aimed
+	due     []nemesis.Spec // replaces the faults of a random run
 }
 
-func (r *Request) fitter(turn int, can Abilities) fitter {
+func (w *Space) fitter(turn int, know knowledge) fitter {
+	r := &w.Request
 	aimedOnly := r.aimedOnly()
 	if r.AimAtPromises {
 		r = new(*r)
 		r.Spec = r.promises(r.Spec)
 	}
 
-	a := fitter{Request: r, can: can, turn: turn, wanted: r.Spec.Claims}
+	a := fitter{Request: r, space: w, know: know, can: know(Basics), turn: turn, wanted: r.Spec.Claims}
+	a.unlisted = w.unlistedPower()
 	a.listed, _ = r.Spec.FaultList() // an invalid list fails the first run
 	if a.wanted == nil {
 		calm := withFaults(r.Spec, nil)
@@ -72,6 +76,7 @@ func (a *fitter) fit(e *catalogue.Entry, seed uint64, step string) (runs []Run, 
 		return nil, err
 	}
 	loaded.step = step
+	loaded.space = a.space
 	loaded.series = a.seriesOf(e, step)
 	loaded.series.OneSided = loaded.series.Extra && e.Aimed() && loaded.Spec.MaxOps > 0 // Such a load ends before the recovery.
 
@@ -147,9 +152,6 @@ func (a *fitter) attack(loaded *Run, promise checkers.Claim) (run Run, promised 
 		return run, nil, a.freeze(e, &run.Spec)
 	}
 
-	if e.Bare {
-		run.unsupported = whyNotStarted
-	}
 	// A run with large values waits for nothing under a fault. What it can miss is a large write.
 	run.mayStall = needsEveryNode(loaded.Spec) && run.Spec.LargeValues == 0
 	run.Spec.Claims = a.claims(e, &m)
@@ -171,7 +173,7 @@ func (a *fitter) attack(loaded *Run, promise checkers.Claim) (run Run, promised 
 func (a *fitter) claims(e *catalogue.Entry, m *mix) []checkers.Claim {
 	named := a.Spec.Claims != nil && !a.Spec.Promised
 	return slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool {
-		asked := named || (a.space != nil && a.space.Doubts(c))
+		asked := named || a.space.Doubts(c)
 		open := !slices.Contains(m.disputed, c) && !slices.Contains(a.can.refuted, c)
 		counts := (asked && open) || slices.Contains(m.promised, c)
 		return !counts || !e.Checks(c)

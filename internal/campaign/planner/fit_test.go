@@ -30,8 +30,8 @@ func aimed(t *testing.T, r Request) []Run {
 		catalogue.Recovery:   {{Name: "after-truncate/data/log"}},
 		catalogue.Failover:   {{Name: "after-create/data/vote"}},
 	}
-	var l ledger.Ledger
-	runs := append(r.Aim(&l, 0, all), r.Aim(&l, 1, all)...)
+	q := NewSequence(r)
+	runs := append(q.Round(0, all), q.Round(1, all)...)
 	require.NotEmpty(t, runs)
 	return runs
 }
@@ -127,7 +127,7 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 			}
 			return execute(ctx, run)
 		}, untilFailure)
-		require.Equal(t, want, p.Ledger.Status())
+		require.Equal(t, want, p.Ledger.Status(), p.Ledger.Remarks())
 		if want == tally.Held {
 			require.Regexp(t, "repeated power losses of all nodes[^.]*, because the attempts gave no evidence", strings.Join(p.Ledger.Remarks(), " "))
 		}
@@ -135,18 +135,24 @@ func TestUndecidedAimedRunsAreOnlyNamed(t *testing.T) {
 }
 
 func TestScenariosThatAFlagRulesOutAreNamed(t *testing.T) {
-	var l ledger.Ledger
-	r := Request{Spec: reference(experiment.Program, "partition")}
-	all := r.Aim(&l, 0, Abilities{})
-	require.Empty(t, l.Omissions())
+	r := Request{Spec: reference(experiment.Program, "partition"), Budget: Budget{Rounds: 1}}
+	all := NewSequence(r)
+	require.NotRegexp(t, "cannot be changed", all.Ledger.Omissions())
 
 	r.Pinned = []string{"duration"}
-	require.Less(t, len(r.Aim(&l, 0, Abilities{})), len(all))
-	require.Regexp(t, "a long outage of one node and dense reads and writes of one key, because the duration", l.Omissions())
+	some := NewSequence(r)
+	require.Less(t, len(some.Round(0, Abilities{})), len(all.Round(0, Abilities{})))
+	require.Regexp(t, "a long outage of one node and dense reads and writes of one key, because the duration", some.Ledger.Omissions())
+}
+
+// probesOf returns the probes of a request's first round.
+func probesOf(r Request, l *ledger.Ledger, can *Abilities) []Run {
+	w := NewSequence(r).Main()
+	return append(w.Probes(Basics, l, can), w.Probes(Details, l, can)...)
 }
 
 func probe(t *testing.T, r Request, l *ledger.Ledger) (can Abilities) {
-	for _, run := range r.Probes(l, &can) {
+	for _, run := range probesOf(r, l, &can) {
 		run.Learn(new(execute(t.Context(), run)))
 	}
 	return can
@@ -166,8 +172,9 @@ func TestClusterGrowsOnlyIfKeysStayOnNNodes(t *testing.T) {
 			setting.Nodes, setting.MinNodes = size, size
 			var l ledger.Ledger
 			r := Request{Spec: s}
-			require.Equal(t, want, probe(t, r, &l).ExtraNodes, l.Omissions())
-			require.Equal(t, !want, strings.Contains(strings.Join(l.Omissions(), " "), "more nodes than N"))
+			grows := want && size > 0 // Nothing is tried on a size that nobody has declared.
+			require.Equal(t, grows, probe(t, r, &l).ExtraNodes, l.Omissions())
+			require.Equal(t, !grows, strings.Contains(strings.Join(l.Omissions(), " "), "more nodes than N"))
 		}
 	}
 }
@@ -190,8 +197,6 @@ func TestEveryEssentialFaultMustTakeEffect(t *testing.T) {
 	run := runs[slices.IndexFunc(runs, func(r Run) bool { return r.Entry.Name == "failed-compaction" })]
 	require.Contains(t, run.Spec.Nemesis, "disk:full:all:files=*.snap@")
 	for _, fault := range []string{"disk:full", "kill"} {
-		result := ledger.Run{Unverified: []string{fault}}
-		run.Mark(&result, nil)
-		require.Equal(t, fault+" did not take effect", result.Untested)
+		require.Equal(t, fault+" did not take effect", run.missed(&ledger.Run{Unverified: []string{fault}}))
 	}
 }

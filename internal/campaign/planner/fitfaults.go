@@ -15,7 +15,25 @@ import (
 // resembles. A setting that rules out those, or excepts them from a promise, does so for the added kind too:
 // its author had no reason to mention a fault that ordinary runs lack.
 var related = map[string][]string{
-	"link": {"partition"}, "disk": {"power", "kill"}, "clock": nil, "join": nil, "leave": nil, "replace": {"kill"},
+	"link": {"partition"}, "power": {"kill"}, "disk": {"power", "kill"}, "clock": nil,
+	"join": nil, "leave": nil, "replace": {"kill"},
+}
+
+// unlistedPower returns the power faults that apply although the default list lacks them. Ordinary runs in real time have
+// them only if the setting promises durability, because other stores may write nothing, and would be undecided.
+func (w *Space) unlistedPower() []nemesis.Spec {
+	power := nemesis.Spec{Kind: "power"}
+	if !w.AnyFault || experiment.CheckDefault(w.Spec, power) == nil || experiment.CheckFiles(w.Spec, power) != nil {
+		return nil
+	}
+
+	s := w.Calm
+	s.Nemesis = s.Felt(power.Kind)
+	if s.Unfit() {
+		return nil
+	}
+	faults, _ := s.FaultList() // It is valid.
+	return faults
 }
 
 // anyClaim asks for faults whichever promises they suspend.
@@ -101,9 +119,7 @@ func (c *chooser) resolve(m *mix) error {
 	m.spec = c.run.Spec
 	m.spec.Nemesis = nemesis.List(m.faults)
 	m.spec.Claims = c.wanted
-	if c.space != nil {
-		c.space.grow(&m.spec)
-	}
+	c.space.grow(&m.spec)
 
 	deployed, err := m.spec.Deployed()
 	if err = errors.Join(err, deployed.Unfit); err != nil || c.general {
@@ -111,7 +127,7 @@ func (c *chooser) resolve(m *mix) error {
 	}
 
 	unused := func(f nemesis.Spec) bool { return !slices.Contains(m.origins, f) }
-	ordinary := withFaults(c.Spec, slices.DeleteFunc(slices.Clone(c.listed), unused))
+	ordinary := withFaults(c.Spec, slices.DeleteFunc(slices.Concat(c.listed, c.unlisted), unused))
 	underOrigins, err := ordinary.Deployed()
 	if err != nil {
 		return err
@@ -131,7 +147,7 @@ func (c *chooser) resolve(m *mix) error {
 // variants and targets within the kinds that the request lists. Any other takes its faults from the pool.
 func (c *chooser) permit(wanted ...nemesis.Spec) (faults catalogue.Pattern, origins []nemesis.Spec, ok bool) {
 	e := c.run.Entry
-	nearlyRandom := e.Composed && !e.Own && c.AnyFault && c.inRealTime()
+	nearlyRandom := e.Composed && !e.Own && c.AnyFault && !c.repeatable()
 
 	for _, f := range wanted {
 		var own []nemesis.Spec
@@ -174,9 +190,16 @@ func (a *fitter) originsOf(f nemesis.Spec) (origins []nemesis.Spec, permitted bo
 	if origins := a.wholeKind(f.Kind); origins != nil {
 		return origins, true
 	}
+
 	kinds, added := related[f.Kind]
+	if f.Kind == "power" {
+		added = a.unlisted != nil
+	}
 	for _, kind := range kinds {
 		whole := a.wholeKind(kind)
+		if kind == "power" && whole == nil {
+			whole = a.unlisted
+		}
 		if whole == nil {
 			return nil, false
 		}
@@ -184,7 +207,7 @@ func (a *fitter) originsOf(f nemesis.Spec) (origins []nemesis.Spec, permitted bo
 	}
 
 	losesDisk := f.Reconfigures() && f.Variant == "lost" // No promise covers that unless it says so.
-	return origins, added && !losesDisk && a.AnyFault && experiment.CheckDefault(a.Spec, f) == nil
+	return origins, added && !losesDisk && a.AnyFault && experiment.CheckFiles(a.Spec, f) == nil
 }
 
 // wholeKind returns the faults of the request that stand for a whole kind: the kind itself, or all its variants that

@@ -27,7 +27,7 @@ func TestLeavingOutAVariantKeepsTheOtherScenarios(t *testing.T) {
 func TestLeavingOutAVariantKeepsTheProbes(t *testing.T) {
 	s := exceptClock(t, "abd", "")
 	s.Subject.Settings[0].Unfelt = "partition:ring,kill:all"
-	p := prober{Request: &Request{Spec: s}, ledger: new(ledger.Ledger)}
+	p := prober{Space: newSpace(Request{Spec: s}, false), ledger: new(ledger.Ledger)}
 	p.probeProcedure(catalogue.Failover, s)
 	p.probeProcedure(catalogue.Recovery, s)
 	require.Len(t, p.runs, 2, p.ledger.Omissions())

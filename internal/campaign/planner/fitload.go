@@ -87,7 +87,7 @@ func (a *fitter) resetLoad(run *Run) {
 func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 	values := map[string][]string{}
 	// The probes have seen the sites of the default configuration, and the bounds of progresses assume it.
-	if a.space != nil && !a.asConfigured && e.Sites == "" && !e.Exposes(checkers.Progresses) {
+	if !a.asConfigured && e.Sites == "" && !e.Exposes(checkers.Progresses) {
 		values = a.space.variable(e, a.rng)
 	}
 
@@ -121,7 +121,7 @@ func (a *fitter) setAny(s *experiment.Spec, flag string, values []string) bool {
 // setSizeOfN gives a run the smallest cluster that has room for N replicas, if the user has chosen a scenario whose own
 // sizes lack that room. N stays, because the store's promises may rest on it.
 func (a *fitter) setSizeOfN(run *Run) bool {
-	if a.space == nil || !run.Entry.Chosen() {
+	if !run.Entry.Chosen() {
 		return false
 	}
 
@@ -207,7 +207,7 @@ func (a *fitter) moderate(s *experiment.Spec, flag string) {
 		s.TailDelay = min(s.TailDelay, s.OpTimeout/4)
 	case flag == "large-values":
 		s.LargeValues = affordableLargeValues(s)
-	case flag == "clients" && a.inRealTime():
+	case flag == "clients" && !a.repeatable():
 		s.Clients = max(min(s.Clients, mostRealClients), s.Nodes)
 	case flag == "clients":
 		s.Clients = max(s.Clients, s.Nodes)

@@ -110,7 +110,7 @@ func (c *chooser) addStep(wanted nemesis.Spec) catalogue.Pattern {
 
 // newFile returns a site at which a compaction creates a file, or "*" if none is known. The steps of a run take turns.
 func (c *chooser) newFile() string {
-	sites := c.learned(topic(catalogue.Compaction)).Steps[catalogue.Compaction]
+	sites := c.know(Details).Steps[catalogue.Compaction]
 	sites = slices.DeleteFunc(slices.Clone(sites), func(s harness.Site) bool { return !isAt(s, harness.AfterCreate) })
 	if len(sites) == 0 {
 		return "*"
@@ -151,7 +151,7 @@ func (c *chooser) compile(steps []catalogue.Step) error {
 	}
 
 	rounds := e.Repeat
-	if c.inRealTime() {
+	if !c.repeatable() {
 		rounds = (rounds + 1) / 2
 	}
 	if !c.pins("duration") {
@@ -184,7 +184,7 @@ func (c *chooser) compile(steps []catalogue.Step) error {
 // possible reports whether a run can have a fault as a step.
 func (c *chooser) possible(f nemesis.Spec) bool {
 	// Unlike a plain kill, one at a site needs faulty disks in real time.
-	if f.Traits().Any(harness.AtSite) && experiment.CheckDefault(c.Spec, f) != nil {
+	if f.Traits().Any(harness.AtSite) && !c.reachesFiles(f) {
 		return false
 	}
 
@@ -193,6 +193,11 @@ func (c *chooser) possible(f nemesis.Spec) bool {
 	s.Nemesis = nemesis.List([]nemesis.Spec{f})
 	s.Claims = c.wanted
 	return resolves(&s)
+}
+
+// reachesFiles reports whether a fault that needs faulty disks in real time can have them.
+func (a *fitter) reachesFiles(f nemesis.Spec) bool {
+	return a.unlisted != nil || experiment.CheckDefault(a.Spec, f) == nil
 }
 
 func reportsLeader(s experiment.Spec) bool {

@@ -102,7 +102,7 @@ func (c *chooser) stretch() (slowdown time.Duration, repetitions int) {
 
 	slowdown = 1
 	if e.Failover > 0 && s.Nodes > 1 && !c.world().StateMachines {
-		measured := c.consult(elections).failover
+		measured := c.know(elections).failover
 		slowdown = min(max(1, (measured+e.Failover-1)/e.Failover), mostSlowdown)
 	}
 	s.SetDuration(s.Duration() * slowdown * time.Duration(e.Repeat))
@@ -147,7 +147,7 @@ func (c *chooser) complete(faults []nemesis.Spec) (completed []nemesis.Spec) {
 }
 
 func (c *chooser) fileClass() string {
-	classes := c.consult(files).fileClasses
+	classes := c.know(files).fileClasses
 	if len(classes) == 0 {
 		return "*"
 	}

@@ -128,7 +128,7 @@ func (a *fitter) boundStalls(s *experiment.Spec) {
 	if a.pins("duration") || s.RecoverWithin != 0 || a.space.deployed.RecoverWithin != 0 || !a.world().Compiled {
 		return
 	}
-	failover, full := a.consult(elections).failover, s.WithWaits()
+	failover, full := a.know(elections).failover, s.WithWaits()
 	bound := max(leastStall, stallFailovers*failover).Round(time.Second)
 	if failover == 0 || bound >= full.RecoverWithin {
 		return

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
@@ -38,34 +39,39 @@ func SeedIn(name string) (seed uint64, ok bool) {
 // run may depend.
 func (r *Request) Named(ctx context.Context, name string) (_ Run, found bool) {
 	seed, _ := SeedIn(name)
-	p := new(Series{Ledger: new(ledger.Ledger)}).Add(*r)
-	if run, ok := p.among(slices.Concat(p.ordinaryForms(seed), p.queue), name); ok {
+	unplanned := *r
+	unplanned.Rounds = 0 // Only the slots of one scenario need to be fitted.
+
+	p := new(Series{Ledger: new(ledger.Ledger)}).Add(unplanned)
+	p.planProbes(Basics)
+	p.planProbes(Details)
+	if run, ok := p.among(slices.Concat(p.ordinaryForms(seed), p.probes[Basics], p.probes[Details]), name); ok {
 		return run, true
 	}
 
-	// The rounds are planned after the blocking probes, and are completed after each of the others.
-	round := int((seed - r.Spec.Seed) / seedsPerRound)
-	var optional []Run
-	for _, probe := range p.queue {
-		if p.blocksRounds(&probe) {
-			p.learnFrom(ctx, probe)
-		} else {
-			optional = append(optional, probe)
+	// A run that depends on the details has another name, or does not exist, until those are known.
+	for _, topic := range []Topic{Basics, Details} {
+		for _, probe := range p.probes[topic] {
+			result := p.Execute(ctx, probe)
+			probe.Learn(&result)
+			result.Discard()
+		}
+		if run, ok := p.among(p.runsNamedLike(name, seed), name); ok {
+			return run, true
 		}
 	}
-	for ; ; optional = optional[1:] {
-		run, ok := p.among(p.Aim(p.ledger, round, p.shared.can), name)
-		if ok || len(optional) == 0 {
-			return run, ok
-		}
-		p.learnFrom(ctx, optional[0])
-	}
+	return Run{}, false
 }
 
-func (p *Plan) learnFrom(ctx context.Context, probe Run) {
-	r := p.Execute(ctx, probe)
-	probe.Learn(&r)
-	r.Discard()
+// runsNamedLike returns the runs that have the scenario of a name, and the round of its seed.
+func (p *Plan) runsNamedLike(name string, seed uint64) (runs []Run) {
+	q, round := p.sequence, int((seed-p.Spec.Seed)/seedsPerRound)
+	for position, end := q.positionOf(round), q.positionOf(round+1); position < end; position++ {
+		if strings.HasPrefix(name, q.at(position).scenario.Name+"-") {
+			runs = append(runs, q.RunsAt(position, p.shared.can)...)
+		}
+	}
+	return runs
 }
 
 // ordinaryForms returns an ordinary run with each fault list that the plan or its retries may use.
@@ -78,6 +84,9 @@ func (p *Plan) ordinaryForms(seed uint64) (runs []Run) {
 				runs = append(runs, x.withFaultsOf(s), x.withFaultsOf(onlyFault(s, o.Fault)))
 			}
 		}
+		for _, kind := range HeadlineFaults {
+			runs = append(runs, x.withOnly(kind))
+		}
 	}
 	return runs
 }
@@ -85,7 +94,7 @@ func (p *Plan) ordinaryForms(seed uint64) (runs []Run) {
 // among looks for a name among some runs and the forms in which the plan may retry them.
 func (p *Plan) among(runs []Run, name string) (_ Run, found bool) {
 	for ; len(runs) > 0; runs = runs[1:] {
-		for attempt := range uint64(MostAttempts + 1) { // see retryAimedPromise
+		for attempt := range uint64(MostAttempts + 1) { // see aimedRunsFor
 			run := runs[0]
 			run.Spec.Seed += attempt
 			if run.Name() == name {

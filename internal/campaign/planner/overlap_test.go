@@ -46,7 +46,8 @@ func TestOnlyDisturbedRunsAreRepeatedAlone(t *testing.T) {
 		"undecided without overload": {Result{Outcome: servedWith(harness.Account{})}, 0},
 		"an anomaly":                 {Result{Outcome: overloaded, Run: ledger.Run{Unexplained: "seen"}}, 0},
 		"a violation":                {Result{Outcome: overloaded, Run: broken}, 0},
-		"a slow start":               {Result{Run: failed, Err: context.DeadlineExceeded}, 2},
+		"an error under overload":    {Result{Outcome: overloaded, Run: failed, Err: context.DeadlineExceeded}, 2},
+		"an error without overload":  {Result{Run: failed, Err: context.DeadlineExceeded}, 0},
 		"a crash at the start":       {Result{Run: failed, Err: fmt.Errorf("node 1: %w", harness.ErrExited)}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -67,6 +68,7 @@ func TestOnlyDisturbedRunsAreRepeatedAlone(t *testing.T) {
 
 			require.Equal(t, c.repetitions, repetitions, name)
 			require.Equal(t, 2, p.Ledger.Total().Runs, name)
+			require.Equal(t, c.repetitions > 0, p.Ledger.Excuses() != nil, name)
 		})
 	}
 }
@@ -142,9 +144,7 @@ func TestOverloadExcusesAMissedBoundOnlyOnce(t *testing.T) {
 		series.Run(t.Context())
 
 		require.Equal(t, 2, attempts)
-		aimed := ledger.Part(campaign.ScopeOf(&spec), ledger.Runs, "lagging-replica")
-		aimed.Situation = "a replica that misses many writes"
-		count := series.Ledger.Counts[aimed]
-		require.Equal(t, misses == 2, count.FirstUnexplained.Reason != "")
+		require.Len(t, series.Ledger.Excuses(), 1)
+		require.Equal(t, misses == 2, len(series.Ledger.Gaps) > 0)
 	}
 }

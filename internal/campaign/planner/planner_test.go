@@ -35,7 +35,7 @@ func execute(ctx context.Context, run Run) Result {
 	return run.Classify(ctx, out, err)
 }
 
-func untilFailure(r Result) bool { return len(r.Findings) == 0 }
+func untilFailure(r Result) bool { return len(r.Failures()) == 0 }
 
 // single is a series with one request.
 type single struct {
@@ -172,10 +172,9 @@ func TestFlexibleBudgetOutweighsFewUndecidedRuns(t *testing.T) {
 func TestScenariosBeyondTheLimitOnFaultyNodesAreNamed(t *testing.T) {
 	s, _ := campaign.Defaults(sut.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis = "abd", "kill,survivable"
-	var l ledger.Ledger
-	r := Request{Spec: s}
-	require.NotEmpty(t, r.Aim(&l, 0, Abilities{}))
-	require.Regexp(t, "situations such as .*limits how many nodes may be faulty", ledger.Sentences(l.Missing()))
+	q := NewSequence(Request{Spec: s, Budget: Budget{Rounds: 1}})
+	require.NotEmpty(t, q.Round(0, Abilities{}))
+	require.Regexp(t, "situations such as .*limits how many nodes may be faulty", ledger.Sentences(q.Ledger.Missing()))
 }
 
 func TestDeletesOfSiblingsMustRemoveOnlyWhatWasRead(t *testing.T) {

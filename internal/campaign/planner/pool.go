@@ -110,6 +110,11 @@ func namesOf(faults []nemesis.Spec) (names []string) {
 // Faults returns the faults of random runs.
 func (w *Space) Faults() []nemesis.Spec { return w.pool.faults() }
 
+// faultsNamed returns those that have a kind, or a [ledger.FaultName].
+func (w *Space) faultsNamed(name string) []nemesis.Spec {
+	return xslices.Filter(w.pool.faults(), func(f nemesis.Spec) bool { return isNamed(f, name) })
+}
+
 // RandomFaults returns the kinds and variants that random runs draw from.
 func (w *Space) RandomFaults() []string { return namesOf(w.pool.faults()) }
 
@@ -147,7 +152,7 @@ func (w *Space) Offer(wanted nemesis.Spec, chosen bool) (_ nemesis.Spec, ok bool
 
 		// In real time the verdict rests on a few scenarios, so a fault on other nodes cannot stand in.
 		sameNodes := (f.NeedsLeader() && wanted.NeedsLeader()) || (f.Variant == wanted.Variant && f.Options == wanted.Options)
-		if asNamed && f.Told().Overlaps(wanted.Told()) && (sameNodes || !w.inRealTime()) {
+		if asNamed && f.Told().Overlaps(wanted.Told()) && (sameNodes || w.repeatable()) {
 			return f, true
 		}
 	}

@@ -28,8 +28,71 @@ type Abilities struct {
 
 	values []string // the forms that the store returns intact
 
-	refuted    []checkers.Claim // unpromised claims that need no further counterexample
-	onlyProbed bool             // selects the entries that await a probe
+	refuted []checkers.Claim // unpromised claims that need no further counterexample
+}
+
+// A Topic is what some probes find out. They are made when a run first depends on them, because on a large server they
+// cost as much as the runs that find most bugs.
+type Topic string
+
+// The topics. Every run of a scenario depends on the basics.
+const (
+	Basics    Topic = "basics"  // deletes, and the size of the cluster
+	Details   Topic = "details" // the steps of procedures, and the forms of values
+	elections Topic = "elections"
+	files     Topic = "files"
+)
+
+// knowledge returns the abilities for a run that depends on a topic.
+type knowledge func(Topic) Abilities
+
+// known is the knowledge of a subject whose abilities are given.
+func (can Abilities) known(Topic) Abilities { return can }
+
+// abilities returns what the runs of the plan have shown so far.
+func (p *Plan) abilities() Abilities {
+	can := p.shared.can
+	can.refuted = p.refuted
+	return can
+}
+
+// LacksDeletes reports whether a probe has found that the store has no deletes.
+func (p *Plan) LacksDeletes() bool { return p.shared.can.deletesRefused }
+
+// planProbes enters the probes of a topic, unless it has done so before.
+func (p *Plan) planProbes(of Topic) {
+	if _, planned := p.probes[of]; planned {
+		return
+	}
+
+	p.probes[of] = nil
+	for _, run := range p.sequence.Main().Probes(of, p.ledger, &p.shared.can) {
+		if p.enter(&run, true) {
+			p.probes[of] = append(p.probes[of], run)
+			p.shared.probing[of]++
+		}
+	}
+}
+
+// unknown returns a topic unless all runs on which it depends have ended, and otherwise "". It plans its probes.
+func (p *Plan) unknown(of Topic) Topic {
+	p.planProbes(of)
+	awaitsOrdinary := of == Basics && p.compares() && p.ended < len(p.shares)
+	if p.shared.probing[of] > 0 || awaitsOrdinary {
+		return of
+	}
+	return ""
+}
+
+// nextProbe returns a probe of a topic that has not started.
+func (p *Plan) nextProbe(of Topic, admits func(*Run) bool) (Run, bool) {
+	for i, run := range p.probes[of] {
+		if admits(&run) {
+			p.probes[of] = slices.Delete(p.probes[of], i, i+1)
+			return run, true
+		}
+	}
+	return Run{}, false
 }
 
 // The size of a probe.
@@ -38,7 +101,6 @@ const probeRate, probeOps = 60, 120
 var (
 	deleteProbe = probeEntry("delete-probe", "deletes", "Clients write, delete and read one key, without faults.")
 	// A store that was written for one size may copy each key to all nodes, and its quorums would then not overlap.
-	// It may even crash, so a failure on a size that nobody declared is no violation.
 	sizeProbe = probeEntry("size-probe", "a cluster with more nodes than N", "The cluster has more nodes than N, and no faults.")
 )
 
@@ -46,9 +108,9 @@ func probeEntry(name, situation, doc string) *catalogue.Entry {
 	return &catalogue.Entry{Name: name, Situation: situation, Doc: doc}
 }
 
-// A prober plans the probes of a request.
+// A prober plans the probes of a topic.
 type prober struct {
-	*Request
+	*Space
 	ledger *ledger.Ledger
 	can    *Abilities
 	runs   []Run
@@ -56,27 +118,31 @@ type prober struct {
 
 // Probes returns short runs that try the abilities which a subject may only appear to have. For example, the HTTP
 // driver assumes a DELETE route. Their results complete can, and enter what the subject lacks; see [Run.Learn].
-func (r *Request) Probes(l *ledger.Ledger, can *Abilities) []Run {
-	p := &prober{Request: r, ledger: l, can: can}
-	p.probeBasics()
-
-	general := len(p.runs)
-	p.probeSteps("")
-	p.probeValues()
-	for _, run := range p.runs[general:] {
-		run.Entry.Optional = true // as are the entries that need them
+func (w *Space) Probes(of Topic, l *ledger.Ledger, can *Abilities) []Run {
+	p := &prober{Space: w, ledger: l, can: can}
+	switch of {
+	case Basics:
+		p.probeDeletes(p.calm())
+		p.probeSize(p.calm())
+	case Details:
+		p.probeSteps()
+		p.probeValues()
+	case elections:
+		p.probeElection()
+	case files:
+		p.probeFiles()
 	}
 
-	if r.inRealTime() {
+	if of == Details && !w.repeatable() {
 		p.lacks("crashes and delays at single messages", "only a simulator controls each message")
 	}
+	for i := range p.runs {
+		p.runs[i].topic = of
+		if of == Details {
+			p.runs[i].Entry.Optional = true // as are the entries that need them
+		}
+	}
 	return p.runs
-}
-
-// probeBasics plans the probes on which all other runs depend.
-func (p *prober) probeBasics() {
-	p.probeDeletes(p.calm())
-	p.probeSize(p.calm())
 }
 
 // calm returns a short run on one key, without faults.
@@ -92,11 +158,12 @@ func (p *prober) calm() experiment.Spec {
 
 // add plans a probe, which checks the same claims as an aimed run with its faults.
 func (p *prober) add(run Run) {
-	a := p.fitter(0, Abilities{})
+	a := p.fitter(0, Abilities{}.known)
 	promises := Promises(&run.Spec)
 	promised := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool { return !promises(c) })
 	run.Spec.Claims = checkers.SortClaims(append(a.claims(run.Entry, &mix{promised: promised}), checkers.NoCrash))
 	run.Spec.Sampled = true
+	run.space = p.Space
 	run.Flags = "the load of " + run.Entry.Name
 	run.series = ledger.Series{
 		Scope: p.scope(), Name: run.Entry.Name, Situation: run.Entry.Situation, Extra: true, OneSided: true,
@@ -111,10 +178,10 @@ func (p *prober) add(run Run) {
 
 // has reports whether a probe has shown a feature, working or not. Otherwise it enters the feature as missing.
 func (p *prober) has(feature string, r *Result) bool {
-	if r.unsupported == "" && r.Err == nil {
+	if r.Excuse.Kind == "" && r.Err == nil {
 		return true
 	}
-	p.lacks(feature, cmp.Or(r.unsupported, "the run that prepares them failed or was stopped"))
+	p.lacks(feature, cmp.Or(r.Excuse.Reason, "the run that prepares them failed or was stopped"))
 	return false
 }
 
@@ -142,21 +209,36 @@ func (p *prober) probeSize(calm experiment.Spec) {
 		p.can.ExtraNodes = true
 		return
 	}
+
+	// A store that was written for one size may crash on another, and nothing excuses a crash.
+	if setting.MinNodes == 0 {
+		p.lacks(feature, "the subject does not declare that its cluster can grow (set scales or MinNodes)")
+		return
+	}
+
 	// A subject file rejects another N if no template passes N to the store.
 	otherN := s
 	otherN.N = s.Nodes
-	declared := setting.MinNodes > 0 && otherN.Validate() == nil
+	passesN := otherN.Validate() == nil
 	p.add(Run{
-		Spec:        s,
-		Entry:       sizeProbe,
-		unsupported: func(r *Result) string { return whyNoExtraNodes(r, setting.MinNodes > 0, declared) },
-		Learn:       func(r *Result) { p.can.ExtraNodes = p.has(feature, r) },
+		Spec:    s,
+		Entry:   sizeProbe,
+		lacking: func(r *Result) ledger.Excuse { return excuseIf(ledger.FullCopies, whyNoExtraNodes(r, passesN)) },
+		Learn:   func(r *Result) { p.can.ExtraNodes = p.has(feature, r) },
 	})
 }
 
-// whyNoExtraNodes returns "" if the store's promises cover the cluster of the size probe. scales means that the subject
-// permits other sizes, and declared that it also passes N to the store.
-func whyNoExtraNodes(r *Result, scales, declared bool) string {
+// excuseIf returns an excuse, unless its reason is "".
+func excuseIf(kind ledger.ExcuseKind, reason string) ledger.Excuse {
+	if reason == "" {
+		return ledger.Excuse{}
+	}
+	return ledger.Excuse{Kind: kind, Reason: reason}
+}
+
+// whyNoExtraNodes returns "" if the store's promises cover the cluster of the size probe. passesN means that the subject
+// passes N to the store.
+func whyNoExtraNodes(r *Result, passesN bool) string {
 	var rows [][]harness.Replica
 	if r.Err == nil {
 		rows = r.Outcome.Run.Replicas
@@ -167,14 +249,10 @@ func whyNoExtraNodes(r *Result, scales, declared bool) string {
 	switch {
 	case !partial && mostCopies(rows) >= r.Spec.Nodes:
 		return run + " left a key on every node"
-	case declared, partial && scales:
+	case passesN, partial:
 		return ""
-	case len(r.Findings) > 0:
-		return run + " failed without faults (" + r.Reason() + ")"
-	case !partial:
-		return run + " did not show that only N nodes hold a key (if they do, use {{n}} or set MinNodes)"
 	}
-	return ""
+	return run + " did not show that only N nodes hold a key (if they do, use {{n}})"
 }
 
 // mostCopies returns the largest number of nodes that hold one key.

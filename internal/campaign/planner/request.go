@@ -36,6 +36,8 @@ type Request struct {
 	DefaultFaults string
 	// AnyFault means that neither the user nor the setting chose faults. Aimed runs may then add those of [related].
 	AnyFault bool
+	// Continues means that the campaign has already had the first round, and has its own obligations.
+	Continues bool
 	Budget
 
 	// Execute makes and classifies a run, on any goroutine; see [Run.Classify].
@@ -43,8 +45,23 @@ type Request struct {
 	// Each receives the entered runs on the caller's goroutine, simulated ones in the order of their starts. It returns
 	// false to end the series.
 	Each func(Result) (proceed bool)
-	// Dropped receives the runs that do not count, because the series had ended. The default is [Result.Discard].
-	Dropped func(*Result)
+	// Guide, if not nil, replaces Execute and Each. It is called on the caller's goroutine as each run starts, so it may
+	// use earlier results to renumber the run, or to make another in its place.
+	Guide func(*Run) (execute func(context.Context) Result, each func(Result) (proceed bool))
+	// Stopped receives the runs that a deadline or an interrupt has ended without a finding. No further run starts
+	// then. The default is [Result.Discard].
+	Stopped func(*Result)
+
+	sequence *Sequence // see [Sequence.From]
+	from     int
+}
+
+func (r *Request) noteStopped(run *Result) {
+	if r.Stopped == nil {
+		run.Discard()
+		return
+	}
+	r.Stopped(run)
 }
 
 // Budget sizes the plan of a request.
@@ -59,6 +76,8 @@ type Budget struct {
 	Optional bool
 	// Flexible adds ordinary runs while chance may explain why too many are undecided.
 	Flexible bool
+	// Unaimed means that the user has ruled out all aimed runs, and with them the faults that only those have.
+	Unaimed bool
 	// Limit says why [Series.Admits] refuses aimed runs, unless it does so for lack of time; see [ledger.Plan].
 	Limit string
 }
@@ -77,6 +96,9 @@ func RoundsFor(world string, runs int) int { return (runs-1)/runsPerRound(world)
 func (r *Request) scope() ledger.Scope { return cmp.Or(r.Series.Scope, campaign.ScopeOf(&r.Spec)) }
 
 func (r *Request) world() experiment.World { return experiment.WorldNamed(r.Spec.World) }
+
+// repeatable reports whether a seed determines a run.
+func (r *Request) repeatable() bool { return r.world().Simulated }
 
 func (r *Request) includes(e *catalogue.Entry) bool {
 	return r.Scenarios == nil || slices.Contains(r.Scenarios, e)

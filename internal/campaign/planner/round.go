@@ -13,8 +13,14 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
-// arrange finds the scenarios that apply, and gives them their places.
+// arrange finds the scenarios that apply, and gives them their slots in the later rounds. That takes about as long as
+// planning a round, so a default test never does it.
 func (q *Sequence) arrange() {
+	if q.arranged {
+		return
+	}
+	q.arranged = true
+
 	var applicable []*Scenario
 	for _, x := range q.Scenarios {
 		q.fitToSpaces(x)
@@ -27,15 +33,15 @@ func (q *Sequence) arrange() {
 		if x.Unfit == nil {
 			applicable = append(applicable, x)
 		}
-		if x.Aimed() {
-			q.expect(x)
-		}
 		if x.sample.nodesBelowN > 0 {
 			q.omitSize(x)
 		}
 	}
 
-	q.open(applicable)
+	if applicable == nil && q.Main().explores {
+		applicable = []*Scenario{q.random}
+		q.random.sample, _ = q.sample(slot{scenario: q.random}, q.Main()) // Explore has checked it.
+	}
 	q.assignTurns(applicable)
 	q.round = rotation(applicable)
 }
@@ -47,7 +53,7 @@ func (q *Sequence) fitToSpaces(x *Scenario) {
 			continue
 		}
 
-		run, err := q.sample(Slot{scenario: x}, w)
+		run, err := q.sample(slot{scenario: x}, w)
 		if err == nil {
 			x.spaces = append(x.spaces, w)
 		}
@@ -61,15 +67,6 @@ func (q *Sequence) fitToSpaces(x *Scenario) {
 	}
 }
 
-// expect enters an aimed scenario.
-func (q *Sequence) expect(x *Scenario) {
-	if x.Unfit == nil {
-		q.Ledger.Plan(x.sample.series, ledger.Plan{})
-		return
-	}
-	q.Main().fitter(0, q.assumed).enterUnfit(&q.Ledger, x.Entry)
-}
-
 // omitSize enters that a scenario runs on more nodes than it asks for.
 func (q *Sequence) omitSize(x *Scenario) {
 	s := &x.sample.Spec
@@ -81,31 +78,7 @@ func (q *Sequence) omitSize(x *Scenario) {
 }
 
 // Required reports whether a hunt needs a run of the scenario that counts.
-func (q *Sequence) Required(x *Scenario) bool {
-	builtin := !x.Aimed() && !q.Main().world().StateMachines
-	return x.Named || (!x.Optional && (x.Own || builtin))
-}
-
-// OpeningTurns is how many runs a scenario gets before its first fault is taken to have no effect.
-const OpeningTurns = 3
-
-// open gives the first places to the scenarios that the user or the verdict needs, and to the most productive ones.
-func (q *Sequence) open(scenarios []*Scenario) {
-	turns := 1
-	if q.Main().world().StateMachines { // Their runs are cheap.
-		turns = OpeningTurns
-	}
-
-	for turn := range turns {
-		for _, x := range scenarios {
-			hasNamedFaults := x.Random && turn == 0 && q.Main().NamedFaults() != nil // Its first run has them all.
-			if x.Chosen() || q.Required(x) || (x.Early && !x.Aimed()) || hasNamedFaults {
-				q.opening = append(q.opening, Slot{scenario: x, turn: turn})
-				x.opens++
-			}
-		}
-	}
-}
+func (x *Scenario) Required() bool { return x.Named || (x.Own && !x.Optional) }
 
 // mostTurns bounds the turns of a cheap scenario in a round.
 const mostTurns = 3
@@ -157,21 +130,22 @@ func (r *Run) work() float64 {
 	return float64(s.Nodes) * (operations + waiting)
 }
 
-// rotation returns the slots of a round. The turns of each scenario are evenly spaced. Earlier scenarios begin earlier,
-// except that those of the opening have just had a run.
-func rotation(scenarios []*Scenario) (round []Slot) {
+// rotation returns the slots of a round. The turns of each scenario are evenly spaced, and earlier scenarios begin earlier.
+// The aimed ones are spread over the whole round, like the others, so that any part of it has both.
+func rotation(scenarios []*Scenario) (round []slot) {
 	position := map[*Scenario]float64{}
-	for i, x := range scenarios {
-		position[x] = float64(i) / float64(len(scenarios))
-		if x.opens > 0 {
-			position[x] = 1
+	for _, similar := range xslices.GroupBy(scenarios, func(x *Scenario) bool { return x.Aimed() }) {
+		for i, x := range similar {
+			position[x] = float64(i) / float64(len(similar))
 		}
+	}
+	for _, x := range scenarios {
 		for turn := range x.turns {
-			round = append(round, Slot{scenario: x, turn: turn})
+			round = append(round, slot{scenario: x, turn: turn})
 		}
 	}
 
-	at := func(s Slot) float64 { return (float64(s.turn) + position[s.scenario]) / float64(s.scenario.turns) }
-	slices.SortStableFunc(round, func(a, b Slot) int { return cmp.Compare(at(a), at(b)) })
+	at := func(s slot) float64 { return (float64(s.turn) + position[s.scenario]) / float64(s.scenario.turns) }
+	slices.SortStableFunc(round, func(a, b slot) int { return cmp.Compare(at(a), at(b)) })
 	return round
 }

@@ -1,12 +1,8 @@
 package planner
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
-	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/xslices"
@@ -16,65 +12,94 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// A Sequence is the later rounds of a plan. Its methods may be called on any goroutine.
+// A Sequence is the endless list of a request's scenarios. No result of a run changes it.
 type Sequence struct {
 	// Spaces has the workloads, beginning with the request's. One that is listed twice gets twice as many runs.
 	Spaces []*Space
 	// Scenarios are in the order of their priority.
 	Scenarios []*Scenario
-	// Ledger has what the sequence leaves out, and the aimed scenarios, which are omissions until they get a run.
+	// Ledger has the obligations and what the sequence leaves out. It also has the series of the first round, which are
+	// omissions until they get a run.
 	Ledger ledger.Ledger
 
-	assumed        Abilities // before any probe
-	random         *Scenario
-	opening, round []Slot
-	studies        sync.Map // *Study by topic
+	assumed       Abilities // before any probe
+	random        *Scenario
+	aimedPromises []checkers.Claim // see [Sequence.requireAimedPromises]
+
+	opening []slot
+	round   []slot // each later round; see [Sequence.arrange]
+	// openingRounds is the number of rounds in the opening, and arranged means that round is valid.
+	openingRounds int
+	arranged      bool
 }
 
 // A Scenario is an entry of the catalogue, or of the user's file, with its part in a sequence.
 type Scenario struct {
 	*catalogue.Entry
-	// Unfit is why the scenario does not apply, or nil.
+	// Unfit is why the scenario does not apply, or nil. It is known only once the later rounds have been arranged.
 	Unfit error
 
-	spaces []*Space // to which it applies
-	sample Run      // shows how much work a run is
-	opens  int      // its turns before the first round
-	turns  int      // in each round
+	spaces   []*Space        // to which it applies
+	sample   Run             // shows how much work a run is
+	expected []ledger.Series // in the first round
+	opens    int             // its turns in the opening
+	turns    int             // in each later round
 }
 
-// A Slot is a place in a sequence.
-type Slot struct {
+// A slot is a turn of a scenario.
+type slot struct {
 	scenario *Scenario
-	turn     int  // the earlier runs of the scenario
-	sample   bool // the run only shows whether the scenario applies, so it needs no site and no random load
+	round    int
+	turn     int // the earlier slots of the scenario
+	seed     uint64
 
-	// A run for a lack of evidence has the following; see evidence.go.
-	purpose string
-	due     []nemesis.Spec
-	claims  []checkers.Claim
+	// fixed means that the slot belongs to the first round. It draws nothing, and may have several runs.
+	fixed bool
+	// sample means that the run only shows whether the scenario applies, so it needs no site and no random load.
+	sample bool
+	// due, if not nil, are the faults of which a random run has one, and no other.
+	due []nemesis.Spec
+}
+
+// The seeds of aimed runs are far from those of ordinary runs, and differ between requests with neighbouring seeds.
+const seedsPerRound, seedsPerEntry, seedsPerWalk = 100_003, 1000, 41
+
+// NewSequence returns the sequence of a Go test or a matrix, which stays within what the subject declares.
+func NewSequence(r Request) *Sequence {
+	all := slices.Concat(catalogue.FirstRound(r.Spec.World), catalogue.Later(r.Spec.World))
+	q := newSequence(newSpace(r, false), xslices.Filter(all, (*catalogue.Entry).Aimed))
+	q.require()
+	q.opening = q.firstRounds(RoundsFor(r.Spec.World, r.world().Campaign.Runs))
+	if r.Rounds > 0 {
+		q.expectFirstRound()
+	}
+	return q
 }
 
 // Explore returns the sequence of a hunt. Its runs go beyond what the subject declares: they have any fault that the
 // world can inject unless the user has listed some, other loads and workloads, and other cluster sizes. The request's
-// Scenarios must not be nil, and its Execute makes the probes.
+// Scenarios must not be nil.
 func Explore(r Request) (*Sequence, error) {
 	main, err := exploredSpace(r)
 	if err != nil {
 		return nil, err
 	}
 
-	q := newSequence(main, r.Scenarios, Abilities{Deletes: r.Spec.Subject.Deletes, values: []string{string(valueform.Control)}})
-	if _, err := q.sample(Slot{scenario: q.random}, main); err != nil {
+	q := newSequence(main, r.Scenarios)
+	if _, err := q.sample(slot{scenario: q.random}, main); err != nil {
 		return nil, fmt.Errorf("no valid run can be generated: %w", err)
 	}
 	q.addWorkloads()
 	q.arrange()
+	q.require()
+	q.expectFaults()
+	q.openExploration()
 	return q, q.checkChosen()
 }
 
-func newSequence(main *Space, entries []*catalogue.Entry, assumed Abilities) *Sequence {
-	q := &Sequence{Spaces: []*Space{main}, assumed: assumed}
+func newSequence(main *Space, entries []*catalogue.Entry) *Sequence {
+	q := &Sequence{Spaces: []*Space{main}}
+	q.assumed = Abilities{Deletes: main.Spec.Subject.Deletes, values: []string{string(valueform.Control)}}
 	q.random = &Scenario{Entry: main.random, spaces: []*Space{main}}
 	for _, e := range entries {
 		if main.includes(e) {
@@ -87,122 +112,74 @@ func newSequence(main *Space, entries []*catalogue.Entry, assumed Abilities) *Se
 // Main returns the space of the request's workload.
 func (q *Sequence) Main() *Space { return q.Spaces[0] }
 
-// Slot returns the n-th place of the sequence, counted from 0.
-func (q *Sequence) Slot(n int) Slot {
-	if n < len(q.opening) {
-		return q.opening[n]
-	}
-
-	n -= len(q.opening)
-	slot := q.round[n%len(q.round)]
-	slot.turn += slot.scenario.opens + n/len(q.round)*slot.scenario.turns
-	return slot
+func (q *Sequence) hasFirstRound() bool {
+	return slices.ContainsFunc(q.opening, func(s slot) bool { return s.fixed })
 }
 
-// Prepare makes the probes that every run needs.
-func (q *Sequence) Prepare(ctx context.Context) { q.study(ctx, basics) }
-
-// Run returns the run of a slot, and first makes the probes that it needs. If those show that the slot's scenario does
-// not apply, the run is a random one.
-func (q *Sequence) Run(ctx context.Context, slot Slot, seed uint64) (Run, error) {
-	var studies []*Study
-	consult := func(of topic) Abilities {
-		s := q.study(ctx, of)
-		studies = xslices.AppendNew(studies, s)
-		return s.can
-	}
-
-	run, err := q.draw(slot, seed, consult)
-	if err != nil {
-		run, err = q.draw(Slot{scenario: q.random, turn: int(seed % seedsPerRound)}, seed, consult)
-	}
-	run.Studies = studies
-	return run, err
+// From returns a request for the part of the sequence that begins at a position. The caller adds the functions that
+// execute its runs. Such parts are independent of each other, so each makes its own probes.
+func (q *Sequence) From(position int) Request {
+	r := q.Main().Request
+	r.sequence = q
+	r.from = position
+	return r
 }
 
-// draw returns the run of a slot. Successive runs of a scenario have the next workload.
-func (q *Sequence) draw(slot Slot, seed uint64, consult func(topic) Abilities) (Run, error) {
-	x := slot.scenario
-	place := uint64(slot.turn)
-	if !q.Main().inRealTime() && slot.due == nil { // Neighbouring scenarios begin with different workloads.
-		place += q.Main().Spec.Seed + uint64(slices.Index(q.Scenarios, x)+1)
+// at returns the slot at a position, counted from 0.
+func (q *Sequence) at(position int) slot {
+	if position < len(q.opening) {
+		return q.opening[position]
 	}
-	return x.spaces[place%uint64(len(x.spaces))].draw(slot, seed, consult)
+
+	q.arrange()
+	later := position - len(q.opening)
+	rounds, i := later/len(q.round), later%len(q.round)
+
+	s := q.round[i]
+	s.round = q.openingRounds + rounds
+	s.turn += s.scenario.opens + rounds*s.scenario.turns
+	s.seed = q.Main().Spec.Seed + uint64(position)
+	if !q.Main().explores { // [Request.Named] derives the round from the seed.
+		s.seed = q.Main().Spec.Seed + uint64(s.round*seedsPerRound+seedsPerEntry+i*seedsPerWalk)
+	}
+	return s
 }
 
-// sample returns a run of a slot in a space, without making a probe.
-func (q *Sequence) sample(slot Slot, w *Space) (Run, error) {
-	slot.sample = true
-	return w.draw(slot, uint64(slot.turn), func(topic) Abilities { return q.assumed })
+// positionOf returns the position at which a round begins.
+func (q *Sequence) positionOf(round int) int {
+	if round <= q.openingRounds {
+		return xslices.Count(q.opening, func(s slot) bool { return s.round < round })
+	}
+	q.arrange()
+	return len(q.opening) + (round-q.openingRounds)*len(q.round)
 }
 
-// runStream separates the random numbers that choose a run from those of the run itself.
-const runStream = 0x68756e74 << 8
-
-// draw fits the scenario of a slot, with other random choices until they give a valid run.
-func (w *Space) draw(slot Slot, seed uint64, consult func(topic) Abilities) (_ Run, obstacle error) {
-	e := slot.scenario.Entry
-	a := w.fitterFor(slot, consult)
-	a.rng = rand.New(rand.NewPCG(seed, runStream))
-
-	var step string
-	if e.Sites != "" && !slot.sample {
-		can := consult(topic(e.During))
-		steps := can.stepsFor(e)
-		if len(steps) == 0 {
-			return Run{}, errors.New("the server has no such step")
-		}
-		site := steps[slot.turn%len(steps)]
-		step = site.Name
-		seed = nemesis.SeedWithLead(seed, site.Node, w.Spec.Nodes)
+// runsAt returns the runs of a slot. If its scenario does not apply, an exploration makes a random run instead.
+func (q *Sequence) runsAt(s slot, know knowledge) (runs []Run) {
+	if s.fixed {
+		runs, _ = q.Main().fixedRuns(s, know) // expectFirstRound has entered the obstacle.
+	} else if run, err := q.draw(s, know); err == nil {
+		runs = []Run{run}
 	}
 
-	// The most frequent error is the obstacle. The others come from single unlucky draws.
-	counts := map[string]int{}
-	for range attemptsFor(e) {
-		runs, err := a.fit(e, seed, step)
-		if err == nil {
-			run := pick(a.rng, runs)
-			if run.Spec, err = w.Resolve(run.Spec, slot.claims...); err == nil {
-				return run, nil
-			}
-		}
-
-		counts[err.Error()]++
-		if obstacle == nil || counts[err.Error()] > counts[obstacle.Error()] {
-			obstacle = err
-		}
-		a.turn++ // The choices of this turn may be the obstacle.
+	if runs == nil && q.Main().explores && s.scenario != q.random {
+		return q.runsAt(slot{scenario: q.random, round: s.round, turn: int(s.seed % seedsPerRound), seed: s.seed}, know)
 	}
-	return Run{}, obstacle
+	for i := range runs {
+		runs[i].slot = s
+	}
+	return runs
 }
 
-// attemptsFor bounds the draws for one run. A random run has to succeed, because it stands in for all others, and so does
-// a scenario of the user.
-func attemptsFor(e *catalogue.Entry) int {
-	switch {
-	case e.Random, e.Own:
-		return 200
-	case e.Aimed():
-		return 2
+// Round returns the runs of a round, counted from 0, for a subject with some abilities.
+func (q *Sequence) Round(round int, can Abilities) (runs []Run) {
+	for position, end := q.positionOf(round), q.positionOf(round+1); position < end; position++ {
+		runs = append(runs, q.RunsAt(position, can)...)
 	}
-	return 12
+	return runs
 }
 
-func (w *Space) fitterFor(slot Slot, consult func(topic) Abilities) fitter {
-	a := w.fitter(slot.turn, consult(basics))
-	a.space = w
-	a.consult = consult
-	a.due = slot.due
-	a.asConfigured = slot.sample || (slot.turn == 0 && w.inRealTime())
-	a.general = !slot.scenario.Aimed()
-
-	if a.general {
-		a.Request = new(w.Request)
-		a.Pinned = w.fixed
-		a.wanted = w.Spec.Claims
-	} else {
-		a.wanted = checkers.SortClaims(slices.Concat(a.wanted, w.doubted))
-	}
-	return a
+// RunsAt is like [Sequence.Round] for one slot.
+func (q *Sequence) RunsAt(position int, can Abilities) []Run {
+	return q.runsAt(q.at(position), can.known)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
@@ -64,7 +63,7 @@ func own(t *testing.T, text string) *catalogue.Entry {
 
 // drawn returns the n-th run of a sequence whose probes have shown some abilities.
 func drawn(t *testing.T, q *Sequence, n int, can Abilities) experiment.Spec {
-	run, err := q.draw(q.Slot(n), uint64(n), func(topic) Abilities { return can })
+	run, err := q.draw(q.at(n), can.known)
 	require.NoError(t, err)
 	return run.Spec
 }
@@ -73,7 +72,7 @@ func TestEveryScenarioHasEachTurnOnce(t *testing.T) {
 	q := explored(t)
 	turns := map[string]int{}
 	for n := range len(q.opening) + 3*len(q.round) {
-		slot := q.Slot(n)
+		slot := q.at(n)
 		require.Equal(t, turns[slot.scenario.Name], slot.turn)
 		turns[slot.scenario.Name]++
 	}
@@ -86,13 +85,13 @@ func TestEveryScenarioHasEachTurnOnce(t *testing.T) {
 
 func TestLaterRoundsOfATestDrawOnlyWhatIsDeclared(t *testing.T) {
 	r := server(t)
-	for _, run := range r.Aim(new(ledger.Ledger), 0, Abilities{}) {
+	for _, run := range NewSequence(r).Round(0, Abilities{}) {
 		require.Equal(t, 3, run.Spec.Nodes)
 		require.Equal(t, run.Entry.Options, run.Spec.With != "")
 	}
 
 	options, sizes := map[string]bool{}, map[int]bool{}
-	for _, run := range r.Aim(new(ledger.Ledger), 1, Abilities{}) {
+	for _, run := range NewSequence(r).Round(1, Abilities{}) {
 		require.True(t, run.Entry.Aimed())
 		require.Equal(t, run.Spec.With != "", strings.Contains(run.Flags, "--with "))
 		options[run.Spec.With] = true
@@ -104,7 +103,7 @@ func TestLaterRoundsOfATestDrawOnlyWhatIsDeclared(t *testing.T) {
 
 	r.Spec.Subject.Settings[0].MinNodes = 0
 	r.Spec.With = "n=50"
-	for _, run := range r.Aim(new(ledger.Ledger), 1, Abilities{}) {
+	for _, run := range NewSequence(r).Round(1, Abilities{}) {
 		require.Equal(t, []any{"n=50", 3}, []any{run.Spec.With, run.Spec.Nodes})
 	}
 }

@@ -2,18 +2,15 @@ package planner
 
 import (
 	"slices"
-
-	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // abandonIfSilent ends a scope in real time if even an aimed run, which waits for the store, was served nothing, and
 // no earlier run was either. Each further run would only wait for all of its timeouts. The campaign then cannot hold.
 func (s *Series) abandonIfSilent(p *Plan, run *Run, r *Result) {
-	if experiment.Simulated(p.Spec.World) || r.Outcome == nil || p.shared.served {
+	if p.repeatable() || r.Outcome == nil || p.shared.served {
 		return
 	}
-	p.shared.served = slices.ContainsFunc(r.Outcome.Run.History.Ops, func(op history.Op) bool { return op.Served() })
+	p.shared.served = slices.ContainsFunc(r.Outcome.Run.History.Ops, isServed)
 	waited := r.Err == nil && run.Entry != nil && run.Entry.HasSteps()
 	if p.shared.served || !waited {
 		return

@@ -7,10 +7,10 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/node"
-	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
@@ -68,10 +68,10 @@ func exploredSpace(r Request) (w *Space, err error) {
 
 	// In a cluster of one node, no other node could take over.
 	leaderErr := nemesis.ClusterOf(w.deployed.System, w.Calm.Nodes).Check(nemesis.Spec{Kind: "kill", Options: "leader"})
-	w.led = leaderErr == nil && (w.Calm.Nodes > 1 || !r.inRealTime())
+	w.led = leaderErr == nil && (w.Calm.Nodes > 1 || r.repeatable())
 
 	// Beyond what they declare that they survive, many real systems need an operator.
-	w.staysSurvivable = r.inRealTime() && r.AnyFault && survivesAFault(w.deployed)
+	w.staysSurvivable = !r.repeatable() && r.AnyFault && survivesAFault(w.deployed)
 
 	if w.pool, err = w.newPool(); err != nil {
 		return nil, err
@@ -88,7 +88,7 @@ func (w *Space) ruledOut() (flags []string) {
 	s := &w.Calm
 	setting, _ := s.Subject.Setting(s.Setting) // It exists.
 
-	declaresSizes := setting.MinNodes > 0 && !w.inRealTime()
+	declaresSizes := setting.MinNodes > 0 && w.repeatable()
 	sizeVaries := declaresSizes && w.deployed.N == 0
 	if w.explores {
 		sizeVaries = declaresSizes || setting.Nodes == 0
@@ -117,7 +117,7 @@ func (w *Space) hasParameter(flag string) bool {
 	if flag == catalogue.OptionsFlag {
 		return w.options.variations != nil || w.options.values != nil
 	}
-	return w.random.Load[flag] != nil || w.inRealTime()
+	return w.random.Load[flag] != nil || !w.repeatable()
 }
 
 // steady are the parameters that only random runs draw, because they would change the timing of a scenario.
@@ -149,20 +149,14 @@ func (w *Space) grow(s *experiment.Spec) {
 	}
 }
 
-// Resolve returns a spec with its schedule and its time bounds. It fails unless one of the run's claims counts, or one
-// of the given ones if there are any.
-func (w *Space) Resolve(s experiment.Spec, among ...checkers.Claim) (experiment.Spec, error) {
+// Resolve returns a spec with its schedule and its time bounds. In an exploration, one of its claims has to count.
+func (w *Space) Resolve(s experiment.Spec) (experiment.Spec, error) {
 	w.grow(&s)
 	run, err := s.Resolve()
 	if err != nil {
 		return s, err
 	}
-
-	claims := run.Claims()
-	if len(among) > 0 {
-		claims = xslices.Intersect(claims, among)
-	}
-	if w.explores && !slices.ContainsFunc(claims, func(c checkers.Claim) bool { return w.Counts(run, c) }) {
+	if w.explores && !slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool { return w.Counts(run, c) }) {
 		return s, fmt.Errorf("nothing promises %s", checkers.ListClaims(run.Claims()))
 	}
 
@@ -181,6 +175,22 @@ func (w *Space) Counts(run *experiment.Run, c checkers.Claim) bool {
 	return run.Deployed().Expect(c).Holds || w.Doubts(c) || (c == checkers.Progresses && w.impliesProgress())
 }
 
+// countsIn is [ledger.Ending.Counts] for a run of an exploration.
+func (w *Space) countsIn(s *experiment.Spec, out *trial.Outcome) func(checkers.Claim) bool {
+	run, err := s.Resolve()
+	isViolation := func(r checkers.Result) bool {
+		return r.Verdict == checkers.Broken && err == nil && w.Counts(run, r.Claim)
+	}
+	endedEarly := out.Run.Stopped || out.Run.Account.EndedEarly != ""
+	cutShort := endedEarly && slices.ContainsFunc(out.Results, isViolation)
+
+	return func(c checkers.Claim) bool {
+		unasked := needsSteadyFaults(c) && !s.Freeze && s.Claims == nil
+		mayBeUnknown := unasked || cutShort
+		return err == nil && w.Counts(run, c) && (!mayBeUnknown || out.Result(c).Verdict != checkers.Unknown)
+	}
+}
+
 // Doubts reports whether a claim was requested or is commonly made, although the setting does not promise it under the
 // default faults. Such a claim counts in every run, and any other only where it is promised.
 func (w *Space) Doubts(c checkers.Claim) bool { return slices.Contains(w.doubted, c) }
@@ -190,7 +200,7 @@ func (w *Space) doubtedClaims() []checkers.Claim {
 	if s.Promised {
 		return nil
 	}
-	if w.DefaultFaults != "" && w.inRealTime() {
+	if w.DefaultFaults != "" && !w.repeatable() {
 		// A promise that excepts power must not count under a power fault that nobody has named.
 		faults, _ := s.FaultList() // The pool has parsed it.
 		s = withFaults(s, slices.DeleteFunc(faults, func(f nemesis.Spec) bool { return f.Kind == "power" }))

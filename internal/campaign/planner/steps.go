@@ -23,22 +23,22 @@ const compactOften = "make it compact about every 200 writes"
 const compactions = "snapshots or compactions (set their threshold to about 200 writes)"
 
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
-// only selects one procedure, unless it is "".
-func (p *prober) probeSteps(only catalogue.Procedure) {
-	a := p.fitter(0, Abilities{})
-	if why := experiment.CheckDefault(p.Spec, nemesis.Spec{Kind: "kill", Variant: "rare"}); why != nil {
+func (p *prober) probeSteps() {
+	a := p.fitter(0, Abilities{}.known)
+	a.asConfigured = true
+	if rare := (nemesis.Spec{Kind: "kill", Variant: "rare"}); !a.reachesFiles(rare) {
 		if a.wholeKind("kill") != nil || a.wholeKind("power") != nil {
-			p.lacks("crashes at file operations", why.Error())
+			p.lacks("crashes at file operations", experiment.CheckDefault(p.Spec, rare).Error())
 		}
 		return
 	}
 
 	probed := map[catalogue.Procedure]bool{}
 	for i, e := range catalogue.FirstRound(p.Spec.World) {
-		if e.Sites == "" || probed[e.During] || (only != "" && e.During != only) {
+		if e.Sites == "" || probed[e.During] {
 			continue
 		}
-		if runs, err := a.fit(e, a.seed(i), ""); err == nil {
+		if runs, err := a.fit(e, p.seedOf(0, i), ""); err == nil {
 			probed[e.During] = true
 			p.probeProcedure(e.During, runs[0].Spec)
 		}
@@ -50,7 +50,7 @@ func (p *prober) probeProcedure(of catalogue.Procedure, run experiment.Spec) {
 	s := withFaults(run, nil)
 	switch of {
 	case catalogue.Compaction:
-		a := p.fitter(0, Abilities{})
+		a := p.fitter(0, Abilities{}.known)
 		s.Burst = 0
 		a.set(&s, "duration", "8s")
 		a.set(&s, "rate", "200")
@@ -127,7 +127,7 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 }
 
 // stepsFor returns the sites at which a scenario has runs.
-func (can *Abilities) stepsFor(e *catalogue.Entry) []harness.Site {
+func (can Abilities) stepsFor(e *catalogue.Entry) []harness.Site {
 	return slices.DeleteFunc(slices.Clone(can.Steps[e.During]), func(s harness.Site) bool { return !e.Sites.Match(s.Name) })
 }
 

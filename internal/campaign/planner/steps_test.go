@@ -20,7 +20,7 @@ func TestEachStepGetsARun(t *testing.T) {
 		catalogue.Recovery:   {{Name: "after-truncate/data/log", Node: 2}},
 	}}
 	var names []string
-	for _, run := range r.Aim(new(ledger.Ledger), 0, can) {
+	for _, run := range NewSequence(r).Round(0, can) {
 		if run.Entry.Sites == "" {
 			continue
 		}
@@ -28,9 +28,7 @@ func TestEachStepGetsARun(t *testing.T) {
 		schedule, err := run.Spec.Faults()
 		require.NoError(t, err)
 		require.Equal(t, []int{2}, schedule[1].Fault.Nodes(), "the node that performs the step")
-		var result ledger.Run
-		run.Mark(&result, nil)
-		names = append(names, result.Series.Name)
+		names = append(names, run.series.Name)
 	}
 	require.Equal(t, []string{
 		"unsynced-replacement at after-rename/data/MANIFEST",
@@ -43,7 +41,7 @@ func TestEachStepGetsARun(t *testing.T) {
 func TestStepsAreProbedOnlyIfNodesMayCrash(t *testing.T) {
 	r := Request{Spec: reference(experiment.Program, "partition")}
 	var names []string
-	for _, probe := range r.Probes(new(ledger.Ledger), new(Abilities)) {
+	for _, probe := range probesOf(r, new(ledger.Ledger), new(Abilities)) {
 		names = append(names, probe.Entry.Name)
 	}
 	require.Equal(t, []string{"empty-probe", "control-probe"}, names)
@@ -64,7 +62,7 @@ func TestRealWorldsHaveOnlyFileSites(t *testing.T) {
 func TestRealProbesCountSites(t *testing.T) {
 	r := Request{Spec: reference(experiment.Local, "kill,power,partition")}
 	var counting []string
-	for _, run := range r.Probes(new(ledger.Ledger), new(Abilities)) {
+	for _, run := range probesOf(r, new(ledger.Ledger), new(Abilities)) {
 		if run.Spec.CountSites {
 			counting = append(counting, run.Entry.Name)
 		}
@@ -99,7 +97,7 @@ func TestCompactionSteps(t *testing.T) {
 	} {
 		var l ledger.Ledger
 		r := Request{Spec: reference(experiment.Program, "kill")}
-		p := prober{Request: &r, ledger: &l, can: new(Abilities)}
+		p := prober{Space: newSpace(r, false), ledger: &l, can: new(Abilities)}
 		p.learnSteps(catalogue.Compaction, c.sites)
 		require.Len(t, p.can.Steps[catalogue.Compaction], c.steps, name)
 		require.Regexp(t, c.omitted, strings.Join(l.Omissions(), "\n"), name)
@@ -109,7 +107,7 @@ func TestCompactionSteps(t *testing.T) {
 func TestFailedProbesOfStepsAreReported(t *testing.T) {
 	var l ledger.Ledger
 	r := Request{Spec: reference(experiment.Program, "kill")}
-	for _, run := range r.Probes(&l, new(Abilities)) {
+	for _, run := range probesOf(r, &l, new(Abilities)) {
 		run.Learn(&Result{Err: harness.ErrStandstill})
 	}
 	require.Regexp(t, "each step of a compaction.*each step of a recovery", l.Omissions())

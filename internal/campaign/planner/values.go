@@ -1,12 +1,16 @@
 package planner
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -44,15 +48,16 @@ func (p *prober) probeValues() {
 	}
 }
 
-func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string, unsupported func(*Result) string) {
+func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string, why func(*Result) string) {
 	s.Values = string(form)
 	entry := probeEntry(s.Values+"-probe", feature, "Clients write and read "+feature+", without faults.")
+	lacking := func(r *Result) ledger.Excuse { return excuseIf(ledger.UnusualValues, why(r)) }
 	learn := func(r *Result) {
 		if p.has(feature, r) {
 			p.can.values = append(p.can.values, s.Values)
 		}
 	}
-	p.add(Run{Spec: s, Entry: entry, unsupported: unsupported, Learn: learn})
+	p.add(Run{Spec: s, Entry: entry, lacking: lacking, Learn: learn})
 }
 
 // whyPromiseIsUntested is whyNotIntact for a form that the subject promises to keep, so a violation counts.
@@ -63,50 +68,86 @@ func whyPromiseIsUntested(r *Result) string {
 	return whyNotIntact(r)
 }
 
-// whyNotIntact returns "" if a store has accepted the values of a probe, and returned them unchanged.
+// whyNotIntact returns "" unless a store has refused or changed the values of a probe, and has done nothing else wrong.
 func whyNotIntact(r *Result) string {
-	obstacle := "the store or its client changes them even without faults " +
-		"(see run --nemesis none --values " + r.Spec.Values + ")"
-	if r.Err != nil || len(r.Findings) > 0 {
-		return obstacle
+	changed := "the store or its client changes " + r.Spec.Values + " values even without faults"
+	if _, failedStart := errors.AsType[*harness.StartError](r.Err); r.Err != nil && !failedStart {
+		return "the client failed on " + r.Spec.Values + " values"
+	}
+	if r.Err != nil {
+		return ""
 	}
 
 	run := r.Outcome.Run
-	if !run.Account.ValueForms {
+	unusual := func(op history.Op) bool {
+		return op.F == history.Write && (op.Arg == 0 || r.Spec.Values != string(valueform.Empty))
+	}
+	writes := xslices.Filter(run.History.Ops, unusual)
+	accepted := xslices.Count(writes, isServed)
+	if hangsOn(run, unusual) || !refusesOnly(r, unusual) {
+		return ""
+	}
+
+	switch {
+	case accepted == 0, len(r.Findings) == 0 && 2*accepted <= len(writes):
+		return "the store did not accept " + r.Spec.Values + " values in a run without faults"
+	case r.Verdict(checkers.Recovers) == checkers.Broken: // It has accepted such values, and then stopped doing so.
+		return ""
+	case !run.Account.ValueForms && len(r.Findings) == 0:
 		return "the client stores only numbers (one from package kv does not)"
-	}
-
-	balance := 0 // of the acknowledged writes over the others
-	for _, op := range run.History.Ops {
-		unusual := op.F == history.Write && (op.Arg == 0 || r.Spec.Values != string(valueform.Empty))
-		switch {
-		case op.F == history.Read && op.Outcome == history.OK && (op.Out == history.Garbage || op.Out == 0):
-			return obstacle
-		case unusual && op.Outcome == history.OK:
-			balance++
-		case unusual:
-			balance--
-		}
-	}
-
-	if balance <= 0 {
-		return "the store did not accept them in a run without faults"
-	}
-	if slices.ContainsFunc(slices.Concat(run.Replicas...), func(x harness.Replica) bool { return x.Garbled() }) {
-		return obstacle
+	case garbles(run), drops(r, writes):
+		return changed
 	}
 	return ""
 }
 
+// garbles reports whether a probe has seen a value that nobody wrote. The load reads no key that has the empty value,
+// so 0 is an absent key that looks empty.
+func garbles(run *harness.Result) bool {
+	misread := func(op history.Op) bool {
+		return op.F == history.Read && op.Outcome == history.OK && (op.Out == history.Garbage || op.Out == 0)
+	}
+	return slices.ContainsFunc(run.History.Ops, misread) ||
+		slices.ContainsFunc(finalStates(run), func(x harness.Replica) bool { return x.Garbled() })
+}
+
+// drops reports whether the findings of a probe are about values that the store never keeps, as if it took the empty
+// value for a delete. writes are those of the unusual values.
+func drops(r *Result, writes []history.Op) bool {
+	run := r.Outcome.Run
+	written := func(v history.Value) bool {
+		return slices.ContainsFunc(writes, func(op history.Op) bool { return op.Arg == v })
+	}
+	wasRead := func(op history.Op) bool { return op.F == history.Read && op.Outcome == history.OK && written(op.Out) }
+	isKept := func(x harness.Replica) bool {
+		return x.Present && ((x.Values == nil && written(x.Value)) || slices.ContainsFunc(x.Values, written))
+	}
+	if len(r.Findings) == 0 || slices.ContainsFunc(run.History.Ops, wasRead) || slices.ContainsFunc(finalStates(run), isKept) {
+		return false
+	}
+
+	onOtherKey := func(i int) bool {
+		return !slices.ContainsFunc(writes, func(op history.Op) bool { return op.Key == run.History.Ops[i].Key })
+	}
+	return !slices.ContainsFunc(r.Findings, func(f ledger.Finding) bool {
+		return slices.ContainsFunc(r.Outcome.Result(f.Claim).Ops, onOtherKey)
+	})
+}
+
+// finalStates returns what the replicas had at the end of a run, and what clients then read.
+func finalStates(run *harness.Result) []harness.Replica {
+	return slices.Concat(slices.Concat(run.Replicas...), slices.Concat(run.FinalReads...))
+}
+
 // intactForms returns a value of --values with the forms that the probes have found, in a fixed order.
 func (a *fitter) intactForms() string {
-	return strings.Join(slices.Sorted(slices.Values(a.learned(forms).values)), ",")
+	return strings.Join(slices.Sorted(slices.Values(a.know(Details).values)), ",")
 }
 
 // mayTakeDeletesForWrites reports whether a run with the intact forms cannot have deletes. A server that stores the
 // empty body of any request seems to delete keys, except where an empty value differs from an absent one.
 func (a *fitter) mayTakeDeletesForWrites() bool {
-	return guessesDeletes(a.Spec.Subject) && slices.Contains(a.learned(forms).values, string(valueform.Empty))
+	return guessesDeletes(a.Spec.Subject) && slices.Contains(a.know(Details).values, string(valueform.Empty))
 }
 
 // largeBytes bounds the large values of an aimed run, because simulating a server's copies of them is slow.

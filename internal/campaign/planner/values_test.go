@@ -11,6 +11,8 @@ import (
 )
 
 func TestOnlyIntactFormsAreUsed(t *testing.T) {
+	const timeout = 100
+	unanswered := history.Op{F: history.Write, Outcome: history.Info, Return: timeout}
 	written := history.Op{F: history.Write, Outcome: history.OK}
 	refused := history.Op{F: history.Write, Outcome: history.Fail}
 	read := func(v history.Value) history.Op { return history.Op{F: history.Read, Outcome: history.OK, Out: v} }
@@ -22,12 +24,13 @@ func TestOnlyIntactFormsAreUsed(t *testing.T) {
 	}{
 		"intact":                {[]history.Op{written, read(history.Nil), read(7)}, 7, "^$"},
 		"refused":               {[]history.Op{refused, read(history.Nil)}, 7, "did not accept"},
-		"changed":               {[]history.Op{written, read(history.Garbage)}, 7, "changes them"},
-		"changed on a replica":  {[]history.Op{written, read(7)}, history.Garbage, "changes them"},
-		"absent reads as empty": {[]history.Op{written, read(0)}, 7, "changes them"},
+		"no answer":             {[]history.Op{unanswered, read(history.Nil)}, 7, "^$"},
+		"changed":               {[]history.Op{written, read(history.Garbage)}, 7, "changes empty values"},
+		"changed on a replica":  {[]history.Op{written, read(7)}, history.Garbage, "changes empty values"},
+		"absent reads as empty": {[]history.Op{written, read(0)}, 7, "changes empty values"},
 	} {
 		run := &harness.Result{
-			Account: &harness.Account{ValueForms: true},
+			Account: &harness.Account{ValueForms: true, OpTimeout: timeout},
 			History: &history.History{Ops: c.ops}, Replicas: [][]harness.Replica{{{Present: true, Value: c.replica}}},
 		}
 		r := &Result{Outcome: &trial.Outcome{Run: run}}
@@ -37,6 +40,6 @@ func TestOnlyIntactFormsAreUsed(t *testing.T) {
 }
 
 func TestClientThatIgnoresFormsTestsNone(t *testing.T) {
-	run := &harness.Result{Account: new(harness.Account), History: new(history.History)}
+	run := &harness.Result{Account: new(harness.Account), History: &history.History{Ops: []history.Op{{F: history.Write, Outcome: history.OK}}}}
 	require.Contains(t, whyNotIntact(&Result{Outcome: &trial.Outcome{Run: run}}), "only numbers")
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -40,7 +41,7 @@ func (q *Sequence) addWorkloads() {
 		r.Spec.Promised = true
 		w, err := exploredSpace(r)
 		if err == nil {
-			_, err = q.sample(Slot{scenario: q.random}, w)
+			_, err = q.sample(slot{scenario: q.random}, w)
 		}
 		if err != nil {
 			q.Ledger.Plan(ledger.Part(r.scope(), ledger.Feature, "the workload "+load.Name), ledger.Plan{Obstacle: err.Error()})
@@ -67,6 +68,12 @@ func interfaceOf(w workloads.Workload, native []string) string {
 		return compareAndSet
 	}
 	return plainKeys
+}
+
+// RunOf returns a run of an exploration that no slot has planned, such as a regression case. Its workload has to be one
+// of the sequence's.
+func (q *Sequence) RunOf(s experiment.Spec) Run {
+	return Run{Spec: s, series: q.Main().Series, space: q.SpaceOf(&results.Test{Plan: s.Plan})}
 }
 
 // SpaceOf returns the space of a run's workload, or nil if the sequence does not have that workload.

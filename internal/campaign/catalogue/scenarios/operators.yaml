@@ -169,6 +169,29 @@
   doc: The same happens with the smallest quorums that the promises cover, so that no replica hides a loss.
   bare: true
 
+# Each turn begins one place later among the alternatives, so the two faults vary.
+- name: action-during-two-faults
+  situation: an action during two overlapping faults
+  doc: Each operator action runs while one node is away and another is faulty. The operator then repeats it.
+  exposes: everything
+  shape: cluster
+  worlds: [program, real-time]
+  optional: true
+  steps:
+    - await 20-writes
+    - for each action:
+        - inject partition:one:part=right or kill:part=right or pause:part=right
+        - await 10-writes
+        - inject kill:part=left or link:delay:part=left:400ms or partition:one:part=left or disk:slow:part=left:300ms
+        - briefly action or none
+        - sleep 500ms
+        - heal
+        - await serving
+        - briefly action or none
+        - await read-back
+  load: {rate: 30, burst: 3, keys: 60, reads: 0.2, deletes: 0.1}
+  weight: 3
+
 - name: interrupted-actions
   situation: a crash during an action
   doc: The nodes crash during each operator action. The operator repeats it, and a node is then cut off.

@@ -121,12 +121,12 @@ func TestBinaryValuesNeedTheirOwnKey(t *testing.T) {
 
 	var l ledger.Ledger
 	sized := planner.Request{Spec: cautious(t, experiment.Program, "text", "max-value-size: 4096")}
-	require.False(t, slices.ContainsFunc(sized.Probes(&l, new(planner.Abilities)), isBinary))
+	require.False(t, slices.ContainsFunc(planner.NewSequence(sized).Main().Probes(planner.Details, &l, new(planner.Abilities)), isBinary))
 	require.Contains(t, strings.Join(l.Omissions(), "\n"), binaryLine)
 
 	for bug, breaks := range map[string]bool{"none": false, "text": true} {
 		declared := planner.Request{Spec: cautious(t, experiment.Program, bug, binaryLine)}
-		probes := declared.Probes(new(ledger.Ledger), new(planner.Abilities))
+		probes := planner.NewSequence(declared).Main().Probes(planner.Details, new(ledger.Ledger), new(planner.Abilities))
 		probe := probes[slices.IndexFunc(probes, isBinary)]
 
 		out, err := experiment.Execute(t.Context(), probe.Spec, experiment.Options{})

@@ -32,16 +32,14 @@ func specOf(t *testing.T, file string) experiment.Spec {
 
 // firstRound returns the aimed runs by scenario, and a ledger that expects them.
 func firstRound(s experiment.Spec) (map[string]planner.Run, *ledger.Ledger) {
-	r := planner.Request{Spec: s, AnyFault: true}
-	l := new(ledger.Ledger)
-	runs := r.Aim(l, 0, planner.Abilities{Deletes: true})
-	r.Expect(l, runs)
+	q := planner.NewSequence(planner.Request{Spec: s, AnyFault: true, Budget: planner.Budget{Rounds: 1}})
+	runs := q.Round(0, planner.Abilities{Deletes: true})
 
 	byName := map[string]planner.Run{}
 	for _, run := range slices.Backward(runs) {
 		byName[run.Entry.Name] = run
 	}
-	return byName, l
+	return byName, &q.Ledger
 }
 
 func TestEachActionIsPlannedAndExpected(t *testing.T) {
@@ -62,7 +60,7 @@ func TestOptionsTakeTheirExtremes(t *testing.T) {
 	r.Spec.Subject.Options[2].Values = []string{"few", "some", "many"}
 
 	var options []string
-	for _, run := range r.Aim(new(ledger.Ledger), 0, planner.Abilities{}) {
+	for _, run := range planner.NewSequence(r).Round(0, planner.Abilities{}) {
 		if run.Spec.With != "" {
 			options = append(options, run.Spec.With)
 		}

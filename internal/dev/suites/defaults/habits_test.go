@@ -81,7 +81,7 @@ func TestAStoreThatCopiesKeysEverywhereKeepsItsSize(t *testing.T) {
 	var l ledger.Ledger
 	var can planner.Abilities
 	r := planner.Request{Spec: habit(t, "scales")}
-	for _, run := range r.Probes(&l, &can) {
+	for _, run := range planner.NewSequence(r).Main().Probes(planner.Basics, &l, &can) {
 		if run.Spec.Nodes > r.Spec.Nodes {
 			out, err := experiment.Execute(t.Context(), run.Spec, experiment.Options{})
 			run.Learn(new(run.Classify(t.Context(), out, err)))

@@ -106,7 +106,7 @@ func (f *Failure) admits(o *Occurrence) bool {
 // assign adds an occurrence to the latest failure with one of its keys, or to a new one if it has a new key.
 func assign(all []*Failure, o *Occurrence) []*Failure {
 	var byKey, byCause *Failure
-	unseen := xslices.Map(o.Keys, func(k ledger.Key) campaign.Identity { return campaign.Identity{Key: k} })
+	unseen := xslices.Map(o.Keys, func(k ledger.Key) campaign.Identity { return campaign.IdentityOf(k, o.Test) })
 
 	sameCause := func(x *Occurrence) bool { return x.cause == o.cause }
 	for _, f := range all {

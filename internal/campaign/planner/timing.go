@@ -2,107 +2,29 @@ package planner
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
-	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/fileclass"
 )
 
-// A topic is something that probes find out: one of the following, or a [catalogue.Procedure].
-type topic string
-
-const (
-	basics    topic = "basics"
-	elections topic = "elections"
-	files     topic = "files"
-	forms     topic = "forms"
-)
-
-// A Study is the probes for one topic of a [Sequence]. They are made when a run first needs them, because on a large
-// server they cost as much as the runs that find most bugs.
-type Study struct {
-	// Probes are its runs. The caller has to report their violations.
-	Probes []Run
-	// Ledger has what the subject lacks, and the runs that the probes have made possible.
-	Ledger ledger.Ledger
-
-	can  Abilities
-	once sync.Once
-}
-
-// study returns a finished study. It may be called on any goroutine.
-func (q *Sequence) study(ctx context.Context, of topic) *Study {
-	stored, _ := q.studies.LoadOrStore(of, new(Study))
-	s := stored.(*Study)
-
-	s.once.Do(func() {
-		w := q.Main()
-		p := &prober{Request: &w.Request, ledger: &s.Ledger, can: &s.can}
-		switch of {
-		case basics:
-			p.probeBasics()
-		case elections:
-			p.probeElection(w)
-		case files:
-			p.probeFiles(w)
-		case forms:
-			p.probeValues()
-		default:
-			p.probeSteps(catalogue.Procedure(of))
-		}
-
-		s.Probes = p.runs
-		for _, probe := range s.Probes {
-			probe.Learn(new(w.Execute(ctx, probe)))
-		}
-		q.expectSteps(s, catalogue.Procedure(of))
-	})
-	return s
-}
-
-// learned returns what the probes of a topic have found. The first round has made them all in advance.
-func (a *fitter) learned(of topic) Abilities {
-	if a.consult == nil {
-		return a.can
-	}
-	return a.consult(of)
-}
-
-// expectSteps replaces the scenarios of a procedure in the ledger by their runs at each site.
-func (q *Sequence) expectSteps(s *Study, of catalogue.Procedure) {
-	for _, x := range q.Scenarios {
-		if x.During != of || x.Unfit != nil {
-			continue
-		}
-
-		s.Ledger.Plan(q.Main().seriesOf(x.Entry, ""), ledger.Plan{Delegated: true})
-		for _, step := range s.can.stepsFor(x.Entry) {
-			s.Ledger.Plan(q.Main().seriesOf(x.Entry, step.Name), ledger.Plan{})
-		}
-	}
-}
-
 // probeElection measures how long the other nodes take to serve when the leader is isolated.
-func (p *prober) probeElection(w *Space) {
-	if !w.led || w.Calm.Nodes < 3 {
-		return
-	}
-
-	s := w.Calm
+func (p *prober) probeElection() {
+	s := p.Calm
 	s.SetDuration(2400 * time.Millisecond)
 	s.Rate = min(s.Rate, 20)
 	s.Burst = 0
 	s.Nemesis = "partition:one:part=lead@0s-2ms@first=3-writes@until=serving"
+	if faults, _ := s.FaultList(); !p.led || s.Nodes < 3 || !p.Allows(faults[0]) {
+		return
+	}
 
 	run, _ := withPatience(Run{Spec: s})
 	run.Entry = probeEntry("election-probe", "a failover", "The leader is cut off until another node serves.")
@@ -110,9 +32,6 @@ func (p *prober) probeElection(w *Space) {
 		if r.Outcome != nil {
 			p.can.failover = failoverIn(r.Outcome.Run.History)
 		}
-	}
-	if faults, _ := s.FaultList(); !w.Allows(faults[0]) {
-		run.unsupported = func(*Result) string { return "partitions were not requested" }
 	}
 	p.add(run)
 }
@@ -138,13 +57,13 @@ func failoverIn(h *history.History) time.Duration {
 }
 
 // probeFiles finds the classes of files that the nodes write.
-func (p *prober) probeFiles(w *Space) {
-	s := w.Calm
+func (p *prober) probeFiles() {
+	s := p.Calm
 	s.SetDuration(72 * time.Second) // Timers of a minute also create files.
 	s.Rate = 2
 	s.Burst = 0
-	if w.Free(catalogue.OptionsFlag) && s.With == "" {
-		s.With = w.LowestOptions() // Small limits create more classes.
+	if p.Free(catalogue.OptionsFlag) && s.With == "" {
+		s.With = p.LowestOptions() // Small limits create more classes.
 	}
 
 	learn := func(r *Result) {
