@@ -27,6 +27,7 @@ type recovery struct {
 	kinds    []history.F   // that were invoked in the run
 	writers  []int         // nodes that committed a writing transaction before the faults
 	patience time.Duration // for a kind that a responsive node has not received
+	sent     []probeKey    // the kinds that each node has received in the run
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
 	answered   map[int]bool        // nodes that have served anything
@@ -107,7 +108,11 @@ func (v *recovery) invoked(op *history.Op, txn history.Txn) {
 	if !slices.Contains(v.kinds, op.F) {
 		v.kinds = append(v.kinds, op.F)
 	}
-	if k := (probeKey{int(op.Node), op.F}); v.probes != nil && v.probes[k] == nil {
+	k := probeKey{int(op.Node), op.F}
+	if !slices.Contains(v.sent, k) {
+		v.sent = append(v.sent, k)
+	}
+	if v.probes != nil && v.probes[k] == nil {
 		v.probes[k] = &probe{firstCall: op.Call}
 	}
 	if v.probes == nil || !txn.Writes() {
@@ -239,6 +244,7 @@ func (v *recovery) recovered(genDone bool) bool {
 		}
 	}
 	untried := len(v.writers) > 0 && v.probes[commitsAt(anyNode)] == nil
+	patience := v.patience
 	for _, node := range v.roster.serving() {
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
@@ -249,6 +255,7 @@ func (v *recovery) recovered(genDone bool) bool {
 				v.waiting = true
 			case p == nil:
 				untried = true
+				patience = max(patience, v.patienceFor(probeKey{node, f}))
 			case pending(p):
 				v.waiting = true
 			}
@@ -257,7 +264,16 @@ func (v *recovery) recovered(genDone bool) bool {
 	if untried && !v.waiting { // a low rate may not get to the remaining calls in time
 		v.bursts.begin(now)
 	}
-	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(v.patience)))
+	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(patience)))
+}
+
+// patienceFor returns how long a real run waits for a kind that a node has received before, such as a rare delete. The
+// histories of stored simulated runs depend on the usual patience.
+func (v *recovery) patienceFor(k probeKey) time.Duration {
+	if v.world.Cooperative() || !slices.Contains(v.sent, k) {
+		return 0
+	}
+	return 10 * time.Second
 }
 
 // servesSomewhere reports whether every member has served some operation, and each kind was served by some member.

@@ -13,6 +13,9 @@ import (
 // not depend on the machine.
 var RepeatableBudget = checkers.Budget{Time: -1, Memory: 4 << 30}
 
+// ShortSettle is the default time to converge of state machines that declare a recovery as quick as that.
+const ShortSettle = time.Second
+
 // Defaults returns the spec that the runs of a campaign start from, and the world's other defaults.
 // The caller chooses the setting, the faults and the seed.
 func Defaults(of *subject.Subject, world string) (experiment.Spec, experiment.CampaignDefaults) {
@@ -23,8 +26,8 @@ func Defaults(of *subject.Subject, world string) (experiment.Spec, experiment.Ca
 	if w.Simulated {
 		s.Budget, s.InSeries = RepeatableBudget, true
 	}
-	if w.StateMachines && recoversWithin(of, time.Second, s.OpTimeout) {
-		s.Settle = time.Second
+	if w.StateMachines && recoversWithin(of, ShortSettle, s.OpTimeout) {
+		s.Settle = ShortSettle
 	}
 	d.Nodes = slices.Clone(d.Nodes)
 	return s, d

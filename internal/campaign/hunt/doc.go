@@ -1,13 +1,13 @@
 // Package hunt searches for a run that breaks a claim, and bounds what it may have missed.
 //
-// Its runs are the later rounds of the plan of package planner. This package executes and counts them:
+// Its runs are those of an exploration; see package planner. That begins with the first round of a Go test.
 //
-//   - Run i is the i-th of the sequence, with the hunt's seed plus i (next.go).
-//   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
-//   - Some places are guided by the runs of their block up to i-[MostJobs]. They go to what lacks evidence, or to a
-//     targeted run. Only the other runs count for bounds (verdict.go).
-//   - Runs are counted in order. The behaviours of servers include their log lines and their code (behaviour.go), and
-//     group the failures (cause.go).
+//   - Runs form independent blocks (block.go). Each is a series of the planner's loop, which begins at the position of
+//     its first run, and makes its own probes and retries. Shard s of n has the blocks s, s+n, and so on.
+//   - Some places are guided by the runs of their block up to i-[MostJobs], and go to a targeted run. Only the other
+//     runs count for bounds (verdict.go).
+//   - Simulated runs are counted in order. The behaviours of servers include their log lines and their code
+//     (behaviour.go), and group the failures (cause.go).
 //   - Known failures run first (known.go). The first failure ends the hunt, unless KeepGoing is set.
 //
 // A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
@@ -35,11 +35,11 @@
 //
 // # Real time
 //
-// Any place after the opening may go to what blocks the verdict. Linearizability, isolation levels and watches are
-// checked during the run. A run that the deadline stops counts only if it has already broken a claim.
+// Linearizability, isolation levels and watches are checked during the run. A run that the deadline stops counts only
+// if it has already broken a claim.
 //
-// The first runs cut the power of all nodes, isolate the leader and stop it. Random runs are long enough for the
-// measured failover. A hunt can hold after the required scenarios, three decided runs and five faults that took effect.
+// The first runs cut the power of all nodes, isolate the leader and skew the clocks. Random runs are long enough for the
+// measured failover. A hunt can hold after three decided runs and five faults that took effect.
 //
 // # Bounds
 //

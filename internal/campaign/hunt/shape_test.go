@@ -37,7 +37,7 @@ func TestScenariosFollowTheShape(t *testing.T) {
 		cfg.Base.Setting, cfg.Base.Workload = "only", "register"
 		h := simulating(hunterOf(t, cfg), nil)
 		var early []string
-		for number := range 12 {
+		for number := range 16 {
 			if e := h.planned(t, number).Entry; !e.Aimed() && !e.Random {
 				early = append(early, e.Name)
 			}

@@ -44,17 +44,21 @@ func Of(s *experiment.Spec) (all []string) {
 	if d, err := s.Deployed(); err == nil && d.N > 0 && d.N < s.Nodes {
 		all = append(all, ExtraNodes)
 	}
-	all = xslices.SortedSet(all)
-	slices.SortStableFunc(all, func(a, b string) int { return slices.Index(chain, a) - slices.Index(chain, b) })
-	return all
+	return sorted(all)
 }
 
-// OfFaults returns the ingredients of a schedule, in no particular order.
+func sorted(names []string) []string {
+	names = xslices.SortedSet(names)
+	slices.SortStableFunc(names, func(a, b string) int { return slices.Index(chain, a) - slices.Index(chain, b) })
+	return names
+}
+
+// OfFaults is [Of] for a schedule alone.
 func OfFaults(schedule []harness.Episode) (all []string) {
 	for _, e := range schedule {
-		all = xslices.AppendNew(all, ofFault(e.Fault)...)
+		all = append(all, ofFault(e.Fault)...)
 	}
-	return all
+	return sorted(all)
 }
 
 func ofFault(f harness.Fault) []string {

@@ -100,8 +100,7 @@ func (l *Ledger) addExcused(r *Run) {
 		findings = []Finding{{}}
 	}
 	for _, f := range findings {
-		first := Example{Number: r.Number, Run: r.Name, Reason: f.Reason, Remedy: cmp.Or(r.Path, r.Command)}
-		l.Excused.add(ExcusedKey{r.Series.Scope, r.Excuse, f.Kind}, Failure{Runs: 1, First: first})
+		l.Excused.add(ExcusedKey{r.Series.Scope, r.Excuse, f.Kind}, Failure{Runs: 1, First: r.example(f.Reason)})
 	}
 
 	if r.Excuse.Kind == MissingFault {
@@ -132,8 +131,8 @@ func (l *Ledger) Excuses() (sentences []string) {
 
 		text := fmt.Sprintf("%s: %s %s, because %s.",
 			l.Label(keys[0].Scope), textfmt.Plural(runs, "run"), textfmt.List(findings), keys[0].Reason)
-		if first.Remedy != "" {
-			text += " See " + first.Remedy
+		if first.Where != "" {
+			text += " See " + first.Where
 		}
 		sentences = append(sentences, "Excused: "+textfmt.Printable(text))
 	}

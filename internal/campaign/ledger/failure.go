@@ -41,6 +41,8 @@ type Example struct {
 	Reason string `json:"reason"`
 	// Remedy is that of an undecided run; see checkers.Result.Remedy.
 	Remedy string `json:"remedy,omitempty"`
+	// Where is the directory or the command of a run with an excuse or an anomaly.
+	Where string `json:"where,omitempty"`
 }
 
 func (e Example) compareRuns(other Example) int {
@@ -52,7 +54,7 @@ func (e Example) earlier(other Example) Example {
 	switch {
 	case other == Example{}:
 		return e
-	case e == Example{}, cmp.Or(other.compareRuns(e), cmp.Compare(other.Reason, e.Reason), cmp.Compare(other.Remedy, e.Remedy)) < 0:
+	case e == Example{}, cmp.Or(other.compareRuns(e), cmp.Compare(other.Reason, e.Reason), cmp.Compare(other.Remedy+other.Where, e.Remedy+e.Where)) < 0:
 		return other
 	}
 	return e

@@ -109,7 +109,7 @@ type Ledger struct {
 	Counts   Table[Series, Count]        `json:"series,omitempty"`
 	Failures Table[Key, Failure]         `json:"failures,omitempty"`
 	Cases    Table[Case, Recheck]        `json:"cases,omitempty"`
-	// Excused has the findings that are not failures. The Remedy of an example is its directory or its command.
+	// Excused has the findings that are not failures.
 	Excused Table[ExcusedKey, Failure] `json:"excused,omitempty"`
 	// Gaps are the parts of the campaign that should have happened and did not, as sentences.
 	Gaps []string `json:"gaps,omitempty"`
@@ -147,7 +147,7 @@ func (l *Ledger) Add(r Run) {
 	}
 	count := Count{Tally: r.tally()}
 	if r.Unexplained != "" && len(r.Findings) == 0 {
-		count.FirstUnexplained = Example{Number: r.Number, Run: r.Name, Reason: r.Unexplained}
+		count.FirstUnexplained = r.example(r.Unexplained)
 	}
 	if count.Undecided > 0 {
 		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason(), Remedy: r.remedy()}

@@ -122,6 +122,11 @@ func (r *Run) Reason() string {
 	return ""
 }
 
+// example refers a reader to the run.
+func (r *Run) example(reason string) Example {
+	return Example{Number: r.Number, Run: r.Name, Reason: reason, Where: cmp.Or(r.Path, r.Command)}
+}
+
 // remedy returns the remedy for the [Run.Reason] of an undecided run, or "".
 func (r *Run) remedy() string {
 	return cmp.Or(r.Cause.Remedy(), xslices.Find(r.Answers, func(a Answer) bool { return a.Remedy != "" }).Remedy)
@@ -144,7 +149,9 @@ func (r *Run) evidence(a Answer, fault string) Evidence {
 	switch a.Verdict {
 	case checkers.Held:
 		if slices.Contains(r.Masked, fault) {
-			return Evidence{Masked: 1, FirstUndecided: Example{r.Number, r.Name, "other faults masked it", maskedRemedy}}
+			return Evidence{Masked: 1, FirstUndecided: Example{
+				Number: r.Number, Run: r.Name, Reason: "other faults masked it", Remedy: maskedRemedy,
+			}}
 		}
 		return Evidence{Held: 1}
 	case checkers.Broken:

@@ -39,8 +39,8 @@ func (l *Ledger) Doubts() []string {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", named, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 		if seen := c.FirstUnexplained; seen.Reason != "" {
-			all = append(all, fmt.Sprintf("%s: the run %s had an anomaly (%s); if it is intended, exclude the faults "+
-				"of that run with except or not-applicable", named, seen.Run, seen.Reason))
+			all = append(all, fmt.Sprintf("%s: a run had an anomaly (%s); if it is intended, exclude the faults "+
+				"of that run with except or not-applicable (see %s)", named, seen.Reason, cmp.Or(seen.Where, seen.Run)))
 		}
 		if s.Topic == Promise && c.Needed && !l.Covers(s) {
 			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", named.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))

@@ -12,10 +12,12 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/ingredient"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -215,7 +217,17 @@ func (f *Failure) qualify(remark string) {
 func (f *Failure) acceptance() []string {
 	lines := []string{"- failure: " + f.Name, "  claims: [" + checkers.ListClaims(f.Claims) + "]"}
 	if !experiment.Simulated(f.Test.World) && f.Detail == "" {
-		lines = append(lines, "  needs: ["+strings.Join(f.Needs, ", ")+"] # the faults that cause it, such as power")
+		lines = append(lines, "  needs: ["+strings.Join(f.likelyNeeds(), ", ")+"] # the faults that cause it")
 	}
 	return append(lines, "  reason: Not fixed yet.")
+}
+
+// likelyNeeds returns what a failure is known to need, or else the faults of its run. The control runs of an acceptance
+// show whether it needs those.
+func (f *Failure) likelyNeeds() []string {
+	if f.Needs != nil {
+		return f.Needs
+	}
+	schedule, _ := nemesis.Decode(f.Test.Schedule) // The run has stored it.
+	return ingredient.Principal(ingredient.OfFaults(schedule))
 }

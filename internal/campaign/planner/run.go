@@ -118,7 +118,7 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 		e := cmp.Or(r.Entry, &catalogue.Entry{Name: "a cluster of one node"})
 		result.Series = ledger.Series{Scope: result.Series.Scope, Name: e.Name, Extra: true, Situation: e.Situation}
 	}
-	if result.Reported() {
+	if result.Reported() || result.Unexplained != "" {
 		result.Command = results.JoinCommand(commandOf(&r.Spec, out))
 	}
 	return result

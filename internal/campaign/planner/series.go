@@ -173,7 +173,7 @@ func (s *Series) record(p *Plan, run *Run, r Result, each func(Result) bool) {
 		return
 	}
 
-	if r.Reported() && r.Dir != nil {
+	if r.Dir != nil && (r.Reported() || r.Unexplained != "") {
 		r.Path = r.Dir.Path()
 	}
 	s.Ledger.Add(r.Run)

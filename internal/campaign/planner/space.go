@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -142,10 +143,15 @@ func (w *Space) variable(e *catalogue.Entry, rng *rand.Rand) map[string][]string
 	return values
 }
 
-// grow adds the nodes that the faults of a run need.
+// grow adds the nodes that the faults of a run need, and the time that so many nodes need.
 func (w *Space) grow(s *experiment.Spec) {
 	if w.explores && !w.pins("nodes") {
 		s.Adjust(experiment.AddNodes)
+	}
+
+	// The short default suits three nodes. Background repair takes longer if each node has more peers to visit.
+	if w.explores && s.Nodes > 3 && s.Settle == campaign.ShortSettle && !w.pins("settle") {
+		s.Settle = experiment.AutoSettle
 	}
 }
 

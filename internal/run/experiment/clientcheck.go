@@ -40,7 +40,8 @@ type clientResult struct {
 	done    bool
 	mistake error
 
-	connectionLimit atomic.Int64 // see clientcheck.Check
+	connectionLimit atomic.Int64                  // see clientcheck.Check
+	crash           atomic.Pointer[harness.Crash] // the first in a separate world of the check
 }
 
 // once calls check unless it has been completed before, and returns the client's mistake, if any. It ignores other
@@ -141,7 +142,7 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 	}
 	if r.world.Compiled {
 		check.System, check.Disposable = linked.Program.Clients(check.System), true
-		return nil, once(ctx, func() error { return r.checkSeparately(ctx, check, o) })
+		return nil, once(ctx, func() error { return r.checkSeparately(ctx, check, result, o) })
 	}
 	return func(ctx context.Context, w harness.World, nodes []int) error {
 		err := once(ctx, func() error { return check.Run(ctx, w, nodes) })
@@ -150,7 +151,7 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 }
 
 // checkSeparately starts the run's programs without faults, and performs only the check.
-func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, o *Options) error {
+func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, result *clientResult, o *Options) error {
 	healthy := *r
 	healthy.schedule = nil
 	test, err := healthy.harnessTest()
@@ -164,13 +165,30 @@ func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, o *
 	_, err = trial.Run(ctx, test, trial.Options{
 		Start: func(ctx context.Context) (harness.World, error) { return r.world.start(&healthy, ctx, start) },
 		Preflight: func(ctx context.Context, w harness.World, nodes []int) error {
-			if err := check.Run(ctx, w, nodes); err != nil {
-				return err
+			err := check.Run(ctx, w, nodes)
+			if crashes, _ := w.Crashes(ctx); len(crashes) > 0 { // A simulator always knows them.
+				result.crash.Store(&crashes[0])
 			}
-			return errors.New("the run ends after the client check")
+			return cmp.Or(err, errors.New("the run ends after the client check"))
 		},
 	})
 	return err
+}
+
+// crashedInCheck returns an error if the client check has crashed a node. No run may send the same requests, so only one
+// that has a violation of its own can stand in for that report.
+func (r *Run) crashedInCheck(out *trial.Outcome) error {
+	result, _ := r.clientResult()
+	if result == nil || out.Verdict == checkers.Broken {
+		return nil
+	}
+
+	c := result.crash.Load()
+	if c == nil {
+		return nil
+	}
+	return fmt.Errorf("node %d %s while assay checked the client and counted the connections that it serves, "+
+		"without any fault; its log ends with:\n%s", c.Node, c.How, c.Log)
 }
 
 // misdirected returns an error if dead nodes answered in a run without a violation. An unknown verdict would not be

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,7 +125,7 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 		r.spec.failovers.record(r.attempt(), leadership.Of(out.Run.Account))
 	}
 	if err == nil {
-		err = r.misdirected(ctx, out, &o)
+		err = cmp.Or(r.misdirected(ctx, out, &o), redact.New(r.spec.Subject.Secrets).Error(r.crashedInCheck(out)))
 	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err

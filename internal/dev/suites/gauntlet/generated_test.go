@@ -124,8 +124,6 @@ func (c combination) classify(o outcome) (result string, acceptable bool) {
 	passed := o.status == results.ExitHeld
 
 	switch {
-	case contradicted && passed && c.isDiscarded():
-		return "passed wrongly, as expected", true
 	case contradicted && passed:
 		return "passed wrongly", false
 	case !triggered && passed:
@@ -145,7 +143,3 @@ func (c combination) classify(o outcome) (result string, acceptable bool) {
 	}
 	return "failed rightly", true
 }
-
-// isDiscarded reports whether a failure is among those that the planner is known to discard: it takes every finding in
-// the probe of empty values for a limit of the store, and then writes no further such value.
-func (c combination) isDiscarded() bool { return c.Failure.Onset == behavior.EmptyValue }
