@@ -2,10 +2,7 @@ package gotest
 
 import (
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
@@ -109,30 +106,8 @@ func (k *test) saveUnshrunk(s experiment.Spec) string {
 
 	k.saved = file
 	k.isNewCase = !slices.Contains(earlier, file)
-	k.onInterrupt("interrupted; the failing run is saved in " + file + ", which every go test runs first")
+	k.Cleanup(onSignal(func() {
+		k.print("interrupted; the failing run is saved in " + file + ", which every go test runs first")
+	}))
 	return "\n  Saved in " + file + ". The test goes on, and then shrinks this run."
-}
-
-// onInterrupt prints a line if a signal ends the process during the test.
-func (k *test) onInterrupt(line string) {
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	go func() {
-		received, ok := <-signals
-		if !ok {
-			return
-		}
-		k.print(line)
-
-		// The signal now has its usual effect. Windows cannot send it.
-		signal.Stop(signals)
-		if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(received) != nil {
-			os.Exit(1)
-		}
-	}()
-
-	k.Cleanup(func() {
-		signal.Stop(signals)
-		close(signals)
-	})
 }

@@ -69,8 +69,11 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		}
 	}
 
-	r, err := hunt.Run(ctx, cfg)
-	k.require(err)
+	var r *hunt.Report
+	k.require(removingOnSignal(ctx, worlds[0], func(ctx context.Context) error {
+		r, err = hunt.Run(ctx, cfg)
+		return err
+	}))
 	if open != nil {
 		k.logAccepted(&all.accepted)
 		k.hunted(r, xslices.Filter([]hunt.Failure{*open}, func(f hunt.Failure) bool { return f.Claim != "" }))

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -184,7 +185,10 @@ func (k *scriptTest) runScript(s experiment.Spec) (r scriptRun) {
 		session := script.New(k.T, s.Nodes, simulated, k.notice, k.script)
 		o := k.with(experiment.Options{Dir: r.Dir, Replay: k.command(&s), Notice: k.notice})
 		stop := k.reportBeforeTimeout(session)
-		r.Spec, r.Outcome, r.Err = experiment.ExecuteScript(k.Context(), r.Spec, session, o)
+		r.Err = removingOnSignal(k.Context(), s.World, func(ctx context.Context) (err error) {
+			r.Spec, r.Outcome, err = experiment.ExecuteScript(ctx, r.Spec, session, o)
+			return err
+		})
 		stop()
 		if errors.Is(r.Err, harness.ErrStandstill) { // the script may never end
 			return r

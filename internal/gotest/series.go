@@ -276,7 +276,7 @@ func (k *test) runPlanned(ctx context.Context, run planner.Run) planner.Result {
 }
 
 // execute does one run, on any goroutine, unless the deadline refuses it.
-func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {
+func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Options) (out *trial.Outcome, err error) {
 	if !k.deadline.admits(campaign.NominalTime(&s)) {
 		return nil, errNoTime
 	}
@@ -290,8 +290,13 @@ func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Opti
 		}
 	}()
 	if !k.flags.twice || !experiment.Simulated(s.World) {
-		return experiment.Execute(ctx, s, k.with(o))
+		err = removingOnSignal(ctx, s.World, func(ctx context.Context) error {
+			out, err = experiment.Execute(ctx, s, k.with(o))
+			return err
+		})
+		return out, err
 	}
+
 	out, different, err := experiment.Twice(ctx, s, k.with(o))
 	if err == nil && different != "" {
 		err = fmt.Errorf("two runs with seed %d differ, first in %s", s.Seed, different)

@@ -19,8 +19,15 @@ const mostSteps = 12
 
 const compactOften = "make it compact about every 200 writes"
 
-// compactions names an untested feature together with its remedy, because short reports omit the reasons.
-const compactions = "snapshots or compactions (set their threshold to about 200 writes)"
+// compactionsBeyond names an untested feature together with its remedy, because short reports omit the reasons.
+func compactionsBeyond(tested []harness.Site) string {
+	feature := "snapshots or compactions"
+	if len(tested) > 0 {
+		names := xslices.Map(tested, func(site harness.Site) string { return textfmt.Printable(site.Name) })
+		feature += " apart from crashes at " + textfmt.List(names)
+	}
+	return feature + " (set their threshold to about 200 writes)"
+}
 
 // probeSteps plans a probe for each procedure, with the load of the first entry that can crash a node in it.
 func (p *prober) probeSteps() {
@@ -103,10 +110,11 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 	compacts := func(site harness.Site) bool {
 		return site.Shrinks || isAt(site, harness.AfterRename, harness.AfterRemove)
 	}
-	if of == catalogue.Compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts) {
-		p.lacks(compactions, "no node renamed, shortened or removed a file under load")
+	onlyGrows := of == catalogue.Compaction && slices.ContainsFunc(sites, writes) && !slices.ContainsFunc(sites, compacts)
+	if onlyGrows {
 		sites = slices.DeleteFunc(sites, func(site harness.Site) bool { return isAt(site, harness.AfterTruncate) })
 	}
+
 	var steps []harness.Site
 	slices.SortStableFunc(sites, func(a, b harness.Site) int { return cmp.Compare(a.Count, b.Count) })
 	for _, site := range sites {
@@ -120,6 +128,10 @@ func (p *prober) learnSteps(of catalogue.Procedure, sites []harness.Site) {
 			"only the crash points of a hunt try that many")
 		steps = steps[:mostSteps]
 	}
+	if onlyGrows {
+		p.lacks(compactionsBeyond(steps), "no node renamed, shortened or removed a file under load")
+	}
+
 	if p.can.Steps == nil {
 		p.can.Steps = map[catalogue.Procedure][]harness.Site{}
 	}

@@ -86,7 +86,7 @@ func TestCompactionSteps(t *testing.T) {
 	}{
 		"no files":     {[]harness.Site{{Name: "after-send/peer"}}, 0, "^$"},
 		"only a log":   {[]harness.Site{write}, 0, "snapshots or compactions .*200 writes., because"},
-		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "snapshots or compactions .*200 writes., because"},
+		"new segments": {[]harness.Site{write, {Name: "after-create/N"}}, 1, "compactions apart from crashes at after-create/N .*200 writes"},
 		"another node": {[]harness.Site{write, peerRename}, 1, "^$"},
 		"growth":       {[]harness.Site{write, {Name: "after-truncate/db"}}, 0, "snapshots or compactions .*200 writes., because"},
 		"shrinkage":    {[]harness.Site{write, {Name: "before-truncate/db", Shrinks: true}}, 0, "^$"},

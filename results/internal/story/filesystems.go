@@ -13,6 +13,7 @@ import (
 )
 
 const (
+	unsyncedNote = "Those bytes had not been synced. If the store had acknowledged them, a sync is missing before its reply."
 	orderedNote = "Journaling file systems such as ext4 and XFS can lose a directory change " +
 		"until a sync commits their journal."
 	reorderedNote = "POSIX allows what power:reorder lost, but ext4 and XFS normally keep directory changes in order. " +
@@ -26,8 +27,8 @@ const (
 		"such as ext4 with data=writeback."
 )
 
-// fileSystemNotes says which file systems allow the losses of a run that broke a claim. The loss of unsynced
-// data needs no note, because all of them allow it.
+// fileSystemNotes connects the losses of a run with the claim that it broke. It says which file systems allow them,
+// except for the loss of unsynced data, which all of them allow.
 func fileSystemNotes(run *rundir.Run) (notes []string) {
 	broken := func(r checkers.Result) bool { return r.Verdict == checkers.Broken }
 	if run.Account == nil || run.Verdicts == nil || !slices.ContainsFunc(run.Verdicts.Results, broken) {
@@ -72,6 +73,8 @@ func fileSystemNote(p harness.PlannedFault) string {
 		return paddedNote
 	case slices.ContainsFunc(p.Lost.Files, func(f harness.LostFile) bool { return f.Undone }):
 		return orderedNote
+	case slices.ContainsFunc(p.Lost.Files, func(f harness.LostFile) bool { return f.Bytes > 0 }):
+		return unsyncedNote
 	}
 	return ""
 }

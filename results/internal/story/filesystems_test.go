@@ -20,7 +20,7 @@ func TestFileSystemNotes(t *testing.T) {
 		verdict checkers.Verdict
 		want    []string
 	}{
-		{"", data, checkers.Broken, nil},
+		{"", data, checkers.Broken, []string{unsyncedNote}},
 		{"", name, checkers.Broken, []string{orderedNote}},
 		{"rare", name, checkers.Broken, []string{orderedNote}},
 		{"reorder", name, checkers.Broken, []string{reorderedNote}},

@@ -361,10 +361,11 @@ func Severity(run *rundir.Run) []string {
 		textfmt.Counted(len(s.Faulty), "node was", "nodes were"), relation, *run.Test.Survives)}
 }
 
-// Intolerable is [Severity] if the setting does not tolerate the faults, and nil otherwise.
+// Intolerable is [Severity] if the setting does not tolerate the faults, and nil otherwise. It adds what follows from
+// that, so that it does not read like an excuse.
 func Intolerable(run *rundir.Run) []string {
 	if line := Severity(run); line != nil && !run.Verdicts.Severity.Survivable {
-		return line
+		return []string{line[0] + " That limit concerns only its availability."}
 	}
 	return nil
 }
