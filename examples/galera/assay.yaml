@@ -99,6 +99,8 @@ log-never: ['Inconsistency detected', 'InnoDB: Assertion failure']
 log-expect: ['Receiving IST', 'SST succeeded']
 
 # Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
+# Clients can read a commit before any node has made it durable, and a crash of all nodes then undoes it. No isolation
+# level is therefore promised under the faults that end a server, although runs still check it.
 settings:
   lazy-flush:
     vars: {flush: "0"}
@@ -106,9 +108,9 @@ settings:
     recover-within: 30s
     claimed: no-lost-write
     promises:
-      - {claim: read-committed, except: [kill, power]}
+      - {claim: read-committed, except: [disk, kill, power]}
       - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}
       - converges
       - recovers
   defaults:
-    promises: [read-committed, no-lost-write, converges, recovers]
+    promises: [{claim: read-committed, except: [disk, kill, power]}, no-lost-write, converges, recovers]

@@ -331,7 +331,7 @@ type ScenarioRuns = hunt.ScenarioRuns
 //		// Scenarios is a list of names, as on the command line. If it is not empty, every run has one of them.
 //		Scenarios string `json:"scenarios,omitempty"`
 //		// Partial means that the hunt is part of a campaign that merges its ledger, and may have little time. It then
-//		// needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
+//		// omits the first round, and needs no minimum of runs, scenarios or faults. A suspect crash state still keeps it from holding.
 //		Partial bool `json:"partial,omitempty"`
 //	}
 type Search = hunt.Search
@@ -379,7 +379,7 @@ type Shard = hunt.Shard
 //		Quorums []quorum.Sizes `json:"quorums,omitempty"`
 //		// CrashPoints is nil unless a hunt of programs has tested some.
 //		CrashPoints *crashpoints.Coverage `json:"crash_points,omitempty"`
-//		// Ledger has the runs of a block. Only shards have it, because a merge drops the blocks after a failure.
+//		// Ledger has the runs of a block. Only shards keep it once the block has ended, because a merge drops the blocks after a failure.
 //		Ledger *ledger.Ledger `json:"ledger,omitempty"`
 //	}
 type Tally = hunt.Tally

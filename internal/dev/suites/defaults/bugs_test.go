@@ -94,7 +94,7 @@ func TestHuntReportsAServerThatNeverCompacts(t *testing.T) {
 func shortHunt(t *testing.T, variant string) string {
 	t.Setenv("BUG", variant)
 	c := hunt.Usual(subjectfile.Must(t, "testdata/assay.yaml"), experiment.Program)
-	c.Base.Setting, c.Base.Promised, c.Seeds = "default", true, 30 // The first scenario with a compaction is among them.
+	c.Base.Setting, c.Base.Promised, c.Seeds = "default", true, 64 // The first scenario with a compaction is among them.
 	report, err := hunt.Run(t.Context(), c)
 	require.NoError(t, err)
 	return report.Text(1000)
@@ -107,7 +107,7 @@ func TestStoreWithoutDeletesPasses(t *testing.T) {
 	for _, variant := range testsize.Pick(variants[:1], variants) {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
-		require.Contains(t, output, "deletes, because none removed a value")
+		require.Contains(t, output, "deletes, because no delete removed a value")
 	}
 }
 

@@ -13,10 +13,9 @@ import (
 )
 
 // Every other campaign must describe its runs to the planner, which enters them into the ledger.
-func TestOnlyThePlannerHuntsAndRerunsStartRuns(t *testing.T) {
+func TestOnlyThePlannerAndRerunsStartRuns(t *testing.T) {
 	want := []string{
 		"internal/campaign/planner/series.go",
-		"internal/campaign/hunt/hunt.go",
 		// These repeat or vary a run that has failed.
 		"internal/campaign/rerun/rerun.go",
 		"internal/campaign/variation.go",
