@@ -131,6 +131,9 @@ func (k *test) runNamed(request *planner.Request, all *series) {
 	}
 	k.excuse(new(ledger.Ledger), &all.accepted)
 	k.failIfLate()
+	if r.Reported() && r.Outcome != nil {
+		k.Fatalf("the run %s is excused in the whole test, because %s\n\n%s", name, r.Excuse.Reason, r.Outcome.Story())
+	}
 	if r.Status() != tally.Held && all.accepted.all == nil {
 		k.Fatalf("the run %s could not be decided: %s", name, r.Reason())
 	}

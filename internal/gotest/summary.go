@@ -114,6 +114,9 @@ func (k *test) untested(l *ledger.Ledger, all *series) (sentences, names []strin
 		sentences = append(sentences, more...)
 		names = append(names, name)
 	}
+	if k.flags.details {
+		sentences = append(sentences, missingSituations(l)...)
+	}
 	if leadership.Unchanged(all.leader) {
 		add("failover", leadership.Describe(all.leader))
 	}
@@ -130,9 +133,25 @@ func (k *test) untested(l *ledger.Ledger, all *series) (sentences, names []strin
 	return sentences, names
 }
 
+// missingSituations lists the situations that a remark only counts.
+func missingSituations(l *ledger.Ledger) (sentences []string) {
+	for _, o := range l.Missing() {
+		if o.Abridged() {
+			count := textfmt.Plural(len(o.Descriptions), "situation")
+			sentences = append(sentences, "The "+count+" without a run: "+strings.Join(o.Descriptions, "; ")+".")
+		}
+	}
+	return sentences
+}
+
+// wrapEach gives each sentence its own lines. A command that ends one stays whole, so that it can be copied.
 func wrapEach(sentences []string) (text string) {
 	for _, s := range sentences {
-		text += textfmt.Wrap(lineWidth, "", "  ", s)
+		prose, command, hasCommand := strings.Cut(s, " See go test ")
+		text += textfmt.Wrap(lineWidth, "", "  ", prose)
+		if hasCommand {
+			text += "  See go test " + textfmt.Printable(command) + "\n"
+		}
 	}
 	return text
 }

@@ -81,13 +81,21 @@ type Omission struct {
 	Undecided       bool     // they had runs, and Obstacle is why the first was undecided
 }
 
+// fewSituations is how many situations a sentence names if there are many.
+const fewSituations = 3
+
+// Abridged reports whether [Omission.String] names only some of the situations.
+func (o Omission) Abridged() bool {
+	return o.Aimed && !o.Undecided && len(o.Descriptions) > fewSituations+1
+}
+
 // String returns a sentence such as "abd in docker: power, because node 2 has no data directory".
 func (o Omission) String() string {
 	o.Names = o.Descriptions
 	if o.Undecided { // All are listed, because the user can act on each.
 		o.Obstacle = "the attempts gave no evidence (" + o.Obstacle + ")"
 	} else if o.Aimed {
-		o.Names = []string{examples(o.Names, "situation", 3)}
+		o.Names = []string{examples(o.Names, "situation", fewSituations)}
 	}
 
 	return Omission{
