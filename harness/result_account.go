@@ -88,6 +88,8 @@ type Account struct {
 	// UnsupportedDeletes counts the deletes whose error wrapped [errors.ErrUnsupported], by which a client says that the
 	// store does not have that request.
 	UnsupportedDeletes int `json:"unsupported_deletes,omitempty"`
+	// LargeWrites counts the writes of [Test.Large] values.
+	LargeWrites LargeWrites `json:"large_writes,omitzero"`
 	// ClientWarning says what the options of the client may hide from the checkers. Warnings includes it.
 	ClientWarning string `json:"client_warning,omitempty"`
 	// WholeContexts reports that each delete of siblings had the whole context of its client's last read, unless
@@ -103,6 +105,12 @@ type Account struct {
 	Invariants []InvariantRecord `json:"invariants,omitempty"`
 	// Assertions is what the nodes reported through an Antithesis SDK. It is nil if they have no assertions.
 	Assertions *AssertionScan `json:"assertions,omitempty"`
+}
+
+// LargeWrites counts the outcomes of the writes of large values, which a history does not tell from other writes.
+type LargeWrites struct {
+	Acknowledged int `json:"acknowledged"`
+	Unanswered   int `json:"unanswered"` // until their timeout
 }
 
 // Abort is the point at which cancellation or an error ended a run.

@@ -43,7 +43,10 @@ func (b *bursts) at(now int64) float64 {
 const largeAttempts = 3
 
 // largeWrites counts the writes of Test.Large by outcome.
-type largeWrites struct{ invoked, failed, ok int }
+type largeWrites struct {
+	LargeWrites
+	invoked, failed int
+}
 
 // streamOptions is the random stream of [OpOptions], which differs from those of the generators.
 const streamOptions = 1 << 40
@@ -84,19 +87,26 @@ func (l *load) drawSize(now int64, rand *gen.Rand) int {
 	return size
 }
 
-func (l *largeWrites) completed(s *slot) {
-	switch {
-	case s.options.Size == 0:
-	case s.op.Outcome == history.OK:
-		l.ok++
-	case s.op.Outcome == history.Fail, l.ok == 0:
+func (l *largeWrites) completed(s *slot, timeout time.Duration) {
+	if s.options.Size == 0 {
+		return
+	}
+	if s.op.Outcome == history.OK {
+		l.Acknowledged++
+		return
+	}
+
+	if s.op.Outcome == history.Fail || l.Acknowledged == 0 {
 		l.failed++
+	}
+	if time.Duration(s.op.Return-s.op.Call) >= timeout {
+		l.Unanswered++
 	}
 }
 
 // checkLargeWrites warns, and returns false, if the size limit was to be tested but was not.
 func (l *load) checkLargeWrites() bool {
-	if l.test.Large.Count == 0 || l.large.ok > 0 {
+	if l.test.Large.Count == 0 || l.large.Acknowledged > 0 {
 		return true
 	}
 

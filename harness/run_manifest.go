@@ -28,6 +28,7 @@ type manifest struct {
 	quiet      *quiet
 	stopping   *stopping
 	clients    *clients
+	large      *largeWrites
 	failFast   *failFast
 	stepper    *stepper
 	script     *ScriptRecord // nil without a script
@@ -58,6 +59,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
 
 		UnsupportedDeletes: m.clients.unsupportedDeletes,
+		LargeWrites:        m.large.LargeWrites,
 
 		FinalReadsFrom: m.failFast.reader.from,
 		FinalReadsTo:   m.failFast.reader.to,

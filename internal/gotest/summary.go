@@ -144,14 +144,9 @@ func missingSituations(l *ledger.Ledger) (sentences []string) {
 	return sentences
 }
 
-// wrapEach gives each sentence its own lines. A command that ends one stays whole, so that it can be copied.
 func wrapEach(sentences []string) (text string) {
 	for _, s := range sentences {
-		prose, command, hasCommand := strings.Cut(s, " See go test ")
-		text += textfmt.Wrap(lineWidth, "", "  ", prose)
-		if hasCommand {
-			text += "  See go test " + textfmt.Printable(command) + "\n"
-		}
+		text += textfmt.Wrap(lineWidth, "", "  ", s)
 	}
 	return text
 }

@@ -120,6 +120,8 @@ type Options = trial.Options
 //		// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
 //		// see sim.World.Exposures.
 //		Exposures []harness.Exposure
+//		// RecoveredPanic is the log line of a panic that a server has survived, if the caller has looked for one.
+//		RecoveredPanic string
 //
 //		// Phases are the statistics of each phase. They are set if Options.Record is nil
 //		// or Options.Dir is not.

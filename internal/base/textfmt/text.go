@@ -114,10 +114,18 @@ func Columns(width int, rows [][]string) string {
 // narrowest is the width below which Columns does not shrink a column.
 const narrowest = 16
 
+// See precedes the command or path that ends a text. [Wrap] gives that a line of its own, so that it can be copied.
+const See = " See: "
+
 // Wrap breaks text at spaces into lines of at most width characters, each ending in a newline. The first line begins
 // with head, and the others with indent. It never splits a word, or a number from its unit. The text is made
 // [Printable], so it cannot start a line itself.
 func Wrap(width int, head, indent, text string) string {
+	if prose, where, found := strings.Cut(text, See); found {
+		where = strings.TrimSuffix(Printable(where), ".") // A caller may have ended the sentence.
+		return Wrap(width, head, indent, prose) + indent + strings.TrimSpace(See) + " " + where + "\n"
+	}
+
 	var b strings.Builder
 	line, used, fresh := head, utf8.RuneCountInString(head), true
 	for _, word := range together(strings.Split(strings.TrimSpace(Printable(text)), " ")) {

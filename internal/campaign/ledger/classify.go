@@ -32,6 +32,8 @@ type Ending struct {
 	Missed func(*Run) string
 	// Drawn means that the faults were drawn at random, so one without an effect may just not apply to the store.
 	Drawn bool
+	// Defect describes a hang or a panic that breaks no claim, or is "". The campaign then cannot hold.
+	Defect string
 	// MayStop, if not nil, reports whether the user has accepted that the store does not serve again after the faults.
 	MayStop func() bool
 }
@@ -42,7 +44,7 @@ type Ending struct {
 func Classify(e Ending) Run {
 	r := Run{
 		Stopped: e.Err != nil && (e.Cancelled || errors.Is(e.Err, context.Canceled)),
-		Hung:    errors.Is(e.Err, harness.ErrStandstill),
+		Hung:    errors.Is(e.Err, harness.ErrStandstill) || e.Defect != "",
 	}
 	for _, f := range e.Requested {
 		r.requested = union(r.requested, f.Kind)
@@ -74,7 +76,7 @@ func Classify(e Ending) Run {
 		r.Findings = []Finding{{Kind: failure.OfError(e.Err), Reason: reason}}
 	}
 
-	r.Unexplained = cmp.Or(r.Unexplained, r.outage(&e))
+	r.Unexplained = cmp.Or(r.Unexplained, r.outage(&e), e.Defect)
 	return r
 }
 

@@ -132,7 +132,7 @@ func (l *Ledger) Excuses() (sentences []string) {
 		text := fmt.Sprintf("%s: %s %s, because %s.",
 			l.Label(keys[0].Scope), textfmt.Plural(runs, "run"), textfmt.List(findings), keys[0].Reason)
 		if first.Where != "" {
-			text += " See " + first.Where
+			text += textfmt.See + first.Where
 		}
 		sentences = append(sentences, "Excused: "+textfmt.Printable(text))
 	}

@@ -40,7 +40,7 @@ func TestExcusedFindingsAreStoredAndPrinted(t *testing.T) {
 
 	require.Empty(t, read.Failures)
 	require.Contains(t, read.Remarks(),
-		"Excused: kv in the simulator: 1 run broke no-lost-write (lost write), because the store changes them. See runs/a")
+		"Excused: kv in the simulator: 1 run broke no-lost-write (lost write), because the store changes them. See: runs/a")
 }
 
 func TestAStoreThatStopsServingIsAnAnomaly(t *testing.T) {

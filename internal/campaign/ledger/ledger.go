@@ -148,6 +148,9 @@ func (l *Ledger) Add(r Run) {
 	count := Count{Tally: r.tally()}
 	if r.Unexplained != "" && len(r.Findings) == 0 {
 		count.FirstUnexplained = r.example(r.Unexplained)
+		if r.requested != nil {
+			count.FirstUnexplained.Remedy = "if it is intended, exclude the faults of that run with except or not-applicable"
+		}
 	}
 	if count.Undecided > 0 {
 		count.FirstUndecided = Example{Number: r.Number, Run: r.Name, Reason: r.Reason(), Remedy: r.remedy()}

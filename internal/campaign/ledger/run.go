@@ -24,7 +24,7 @@ type Run struct {
 	Findings []Finding
 	// Excuse is the planner's explanation of the run. It applies only as far as [Run.Excused] says.
 	Excuse Excuse
-	// Hung means that a node has stopped answering for good.
+	// Hung means that a node has stopped answering for good, or that the run has an [Ending.Defect].
 	Hung bool
 	// Answers are the verdicts on the claims that count, without checkers.Tested.
 	Answers []Answer

@@ -90,6 +90,16 @@ func (l *Ledger) Untested() (phrases []string) {
 	return append(phrases, l.Omitted...)
 }
 
+// OmitsClaims reports whether [Ledger.Untested] names a claim that no run has checked.
+func (l *Ledger) OmitsClaims() bool {
+	for s, c := range l.Counts {
+		if s.Topic == Claim && l.isMissing(s, c) {
+			return true
+		}
+	}
+	return false
+}
+
 // gapNouns are what a long list of names is counted in.
 var gapNouns = map[gapKind]string{
 	settingGap: "setting", logGap: "log pattern", actionGap: "action", aimedGap: "situation", variantGap: "fault variant",

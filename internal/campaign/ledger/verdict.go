@@ -39,8 +39,7 @@ func (l *Ledger) Doubts() []string {
 			all = append(all, fmt.Sprintf("%s: %s, and %s; the first: %s", named, c.Tally, tally.Policy, c.FirstUndecided.Reason))
 		}
 		if seen := c.FirstUnexplained; seen.Reason != "" {
-			all = append(all, fmt.Sprintf("%s: a run had an anomaly (%s); if it is intended, exclude the faults "+
-				"of that run with except or not-applicable (see %s)", named, seen.Reason, cmp.Or(seen.Where, seen.Run)))
+			all = append(all, fmt.Sprintf("%s: %s", named, anomalyText(seen)))
 		}
 		if s.Topic == Promise && c.Needed && !l.Covers(s) {
 			all = append(all, fmt.Sprintf("%s: no run decided %s (%s)", named.Scope, s.Name, cmp.Or(c.Obstacle, "there was no time")))
@@ -153,4 +152,12 @@ func faultText(fault string) string {
 		return "no fault"
 	}
 	return fault
+}
+
+func anomalyText(seen Example) string {
+	text := "a run had an anomaly (" + seen.Reason + ")"
+	if seen.Remedy != "" {
+		text += "; " + seen.Remedy
+	}
+	return text + "." + textfmt.See + cmp.Or(seen.Where, seen.Run)
 }

@@ -45,7 +45,7 @@ func (p *prober) probeDeletes(s experiment.Spec) {
 		p.can.Deletes = true
 	default:
 		lacking := func(r *Result) ledger.Excuse { return excuseIf(ledger.NoDeletes, whyNoDeletes(r)) }
-		p.add(Run{Spec: s, Entry: deleteProbe, lacking: lacking, Learn: p.learnDeletes})
+		p.add(Run{Spec: s, Entry: deleteProbe, lacking: lacking, defect: defectOfDeletes, Learn: p.learnDeletes})
 	}
 }
 

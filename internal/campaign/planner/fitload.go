@@ -61,6 +61,10 @@ func (a *fitter) load(e *catalogue.Entry, seed uint64, step string) (Run, error)
 // leastOpsBeforeFaults bounds a drawn rate. With fewer, most runs lack some kind of operation, and do not count.
 const leastOpsBeforeFaults = 100
 
+// rateForRecovery sends each kind of operation to each node of a larger cluster within the short bound that state
+// machines have for recovers. A server has a longer bound, and its operations cost more.
+const rateForRecovery = "240"
+
 // resetLoad removes what suits only the ordinary load from an aimed run, and adds the extra nodes.
 func (a *fitter) resetLoad(run *Run) {
 	s, e := &run.Spec, run.Entry
@@ -100,6 +104,9 @@ func (a *fitter) values(e *catalogue.Entry) map[string][]string {
 
 	for flag, own := range e.Load {
 		values[flag] = own
+	}
+	if a.world().StateMachines && e.Aimed() && e.ExtraNodes && !e.HasSteps() && e.Load["rate"] != nil {
+		values["rate"] = []string{rateForRecovery}
 	}
 	if e.Aimed() && e.AwaitsProbe() && e.Sites == "" {
 		values[catalogue.ValuesFlag] = []string{a.intactForms()}

@@ -162,6 +162,11 @@ func (p *prober) add(run Run) {
 	promises := Promises(&run.Spec)
 	promised := slices.DeleteFunc(slices.Clone(a.wanted), func(c checkers.Claim) bool { return !promises(c) })
 	run.Spec.Claims = checkers.SortClaims(append(a.claims(run.Entry, &mix{promised: promised}), checkers.NoCrash))
+	p.addChecking(run)
+}
+
+// addChecking plans a probe that checks the claims of its spec.
+func (p *prober) addChecking(run Run) {
 	run.Spec.Sampled = true
 	run.space = p.Space
 	run.Flags = "the load of " + run.Entry.Name

@@ -44,6 +44,8 @@ type Run struct {
 	topic Topic
 	// lacking, if not nil, returns an excuse if the subject lacks what a probe tries.
 	lacking func(*Result) ledger.Excuse
+	// defect, if not nil, returns [ledger.Ending.Defect] for what a probe tries.
+	defect func(*trial.Outcome) string
 
 	series  ledger.Series
 	space   *Space // nil in an ordinary run
@@ -103,6 +105,9 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	}
 	if aimed && !r.Entry.Named { // A hunt counts how often a named scenario has reached its situation.
 		e.Missed = r.missed
+	}
+	if r.defect != nil && out != nil && err == nil {
+		e.Defect = r.defect(out)
 	}
 	e.Drawn = e.Missed == nil && r.space != nil && r.space.explores && r.space.NamedFaults() == nil
 

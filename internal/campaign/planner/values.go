@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // A store has to keep whatever it accepts, but it need not accept every value. So aimed runs use only the forms that
@@ -37,6 +38,10 @@ func (p *prober) probeValues() {
 		p.probeForm(s, valueform.Binary, "binary values", whyPromiseIsUntested)
 	}
 
+	if maxValueSize(&s) > 0 {
+		p.probeLargeValue()
+	}
+
 	const declareBinary = "if the store keeps bytes that are not UTF-8, add `binary-values: true`"
 	switch sized := maxValueSize(&s) > 0; {
 	case !sized && !setting.BinaryValues:
@@ -50,14 +55,44 @@ func (p *prober) probeValues() {
 
 func (p *prober) probeForm(s experiment.Spec, form valueform.Form, feature string, why func(*Result) string) {
 	s.Values = string(form)
+	s.NotesPanics = true
 	entry := probeEntry(s.Values+"-probe", feature, "Clients write and read "+feature+", without faults.")
 	lacking := func(r *Result) ledger.Excuse { return excuseIf(ledger.UnusualValues, why(r)) }
+	defect := func(out *trial.Outcome) string { return defectOfWrites(out, feature, writesOf(form)) }
 	learn := func(r *Result) {
 		if p.has(feature, r) {
 			p.can.values = append(p.can.values, s.Values)
 		}
 	}
-	p.add(Run{Spec: s, Entry: entry, lacking: lacking, Learn: learn})
+	p.add(Run{Spec: s, Entry: entry, lacking: lacking, defect: defect, Learn: learn})
+}
+
+// writesOf selects the writes of a probe that have its form.
+func writesOf(form valueform.Form) func(history.Op) bool {
+	return func(op history.Op) bool { return op.F == history.Write && (op.Arg == 0 || form != valueform.Empty) }
+}
+
+// probeLargeValue writes one value of the declared size. Under faults, a write without a reply may be legitimate.
+func (p *prober) probeLargeValue() {
+	const feature = "large values"
+	const patience = 10 // A write that is only slow must not look like a hang.
+
+	s := p.calm()
+	s.LargeValues = 1
+	s.OpTimeout *= patience
+	s.Claims = []checkers.Claim{checkers.NoCrash}
+	s.NotesPanics = true
+	if p.pins("large-values") || s.Validate() != nil {
+		return
+	}
+
+	learn := func(r *Result) {
+		if p.has(feature, r) && r.Outcome.Run.Account.LargeWrites.Acknowledged == 0 {
+			p.lacks(feature, "the store did not accept a value of max-value-size in a run without faults")
+		}
+	}
+	entry := probeEntry("large-probe", feature, "A client writes a value of the declared size, without faults.")
+	p.addChecking(Run{Spec: s, Entry: entry, defect: defectOfLargeWrites, Learn: learn})
 }
 
 // whyPromiseIsUntested is whyNotIntact for a form that the subject promises to keep, so a violation counts.
@@ -79,9 +114,7 @@ func whyNotIntact(r *Result) string {
 	}
 
 	run := r.Outcome.Run
-	unusual := func(op history.Op) bool {
-		return op.F == history.Write && (op.Arg == 0 || r.Spec.Values != string(valueform.Empty))
-	}
+	unusual := writesOf(valueform.Form(r.Spec.Values))
 	writes := xslices.Filter(run.History.Ops, unusual)
 	accepted := xslices.Count(writes, isServed)
 	if hangsOn(run, unusual) || !refusesOnly(r, unusual) {

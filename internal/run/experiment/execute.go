@@ -234,6 +234,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if start.logs, err = harness.NewLogWatch(r.logPatterns()); err != nil {
 		return nil, err
 	}
+	panics := panicWatch{next: o.LogLines}
+	if r.spec.NotesPanics {
+		o.LogLines = panics.see
+	}
 	if o.LogLines != nil {
 		start.logs = start.logs.Observed(o.LogLines)
 	}
@@ -278,7 +282,12 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		o.player.direct(&test, &options)
 		defer o.player.own.close()
 	}
-	return trial.Run(ctx, test, options)
+
+	outcome, err := trial.Run(ctx, test, options)
+	if outcome != nil {
+		outcome.RecoveredPanic = secrets.Text(panics.first)
+	}
+	return outcome, err
 }
 
 // warned has the warnings about settings that this process has printed.

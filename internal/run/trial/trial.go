@@ -106,6 +106,8 @@ type Outcome struct {
 	// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
 	// see sim.World.Exposures.
 	Exposures []harness.Exposure
+	// RecoveredPanic is the log line of a panic that a server has survived, if the caller has looked for one.
+	RecoveredPanic string
 
 	report results.Run
 

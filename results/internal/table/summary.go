@@ -174,6 +174,11 @@ func (m *Matrix) verdict() verdict {
 		expectedBreak = expectedBreak || c.mark() == brokenMark
 	})
 
+	held := "every promise held"
+	if m.Ledger != nil && m.Ledger.OmitsClaims() {
+		held = "every checked promise held"
+	}
+
 	switch status := m.ExitStatus(); {
 	case status == command.ExitBroken && !m.states()[Surprise]:
 		return verdict{"BROKEN", red, "a promise was broken", "It happened in a run that measured costs."}
@@ -190,9 +195,9 @@ func (m *Matrix) verdict() verdict {
 	case !promised:
 		return verdict{"HELD", green, "nothing was promised", ""}
 	case expectedBreak:
-		return verdict{"HELD", green, "every promise held", "The rows broke only claims that they do not promise."}
+		return verdict{"HELD", green, held, "The rows broke only claims that they do not promise."}
 	}
-	return verdict{"HELD", green, "every promise held", ""}
+	return verdict{"HELD", green, held, ""}
 }
 
 // counterexamples returns their run directories, each once, and the most interesting one.
