@@ -51,6 +51,8 @@ type Evidence struct {
 	// that the machine cannot inject it, or that it has nothing to act on.
 	Essential    bool `json:"essential,omitempty"`
 	Inapplicable bool `json:"inapplicable,omitempty"`
+	// AimedOnly means that no request has listed the fault, so only aimed runs have it.
+	AimedOnly bool `json:"aimed_only,omitempty"`
 }
 
 func (e Evidence) merge(other Evidence) Evidence {
@@ -59,8 +61,11 @@ func (e Evidence) merge(other Evidence) Evidence {
 		Undecided: e.Undecided + other.Undecided, FirstUndecided: e.FirstUndecided.earlier(other.FirstUndecided),
 		Masked:    e.Masked + other.Masked,
 		Essential: e.Essential || other.Essential, Inapplicable: e.Inapplicable || other.Inapplicable,
+		AimedOnly: (e.AimedOnly || other.AimedOnly) && !e.isListed() && !other.isListed(),
 	}
 }
+
+func (e Evidence) isListed() bool { return e.Need > 0 && !e.AimedOnly }
 
 // Decided reports whether some run decided the obligation.
 func (e Evidence) Decided() bool { return e.Held+e.Broken > 0 }
@@ -73,6 +78,11 @@ func (e Evidence) Blocks() bool {
 
 // Require enters an obligation.
 func (l *Ledger) Require(o Obligation, need Need) { l.Evidence.add(o, Evidence{Need: need}) }
+
+// RequireAimed enters an obligation under a fault that only aimed runs have.
+func (l *Ledger) RequireAimed(o Obligation, need Need) {
+	l.Evidence.add(o, Evidence{Need: need, AimedOnly: true})
+}
 
 // RequireFault enters that some run of a scope has to test a kind of fault, if that applies. Every such run decides
 // no-crash, whatever is promised.

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -63,7 +64,7 @@ func TestAHangOnDeletesIsNotExcused(t *testing.T) {
 
 	var l ledger.Ledger
 	l.Add(run)
-	require.Contains(t, l.Doubts()[0], "no delete got a reply")
+	require.Contains(t, strings.Join(l.Doubts(), "\n"), "no delete got a reply")
 }
 
 func TestALargeValueNeedsAReply(t *testing.T) {

@@ -160,7 +160,7 @@ func (w *Space) requireRelated(l *ledger.Ledger) {
 			}
 
 			for _, c := range countedClaims(&s) {
-				l.Require(ledger.Obligation{Scope: w.scope(), Claim: c, Fault: kind}, needFor(c, &s, ledger.Default))
+				l.RequireAimed(ledger.Obligation{Scope: w.scope(), Claim: c, Fault: kind}, needFor(c, &s, ledger.Default))
 			}
 		}
 	}

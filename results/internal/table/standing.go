@@ -60,12 +60,14 @@ func (m *Matrix) standing(claim, row string) standing {
 }
 
 // unmet returns the faults under which no run decided a promise. A cell can hold although a fault of its mix
-// never took effect.
+// never took effect. The faults that only aimed runs have are in no column, so they are named among the gaps instead.
 func (m *Matrix) unmet(claim, row string) (faults []string) {
 	if m.Ledger == nil {
 		return nil
 	}
-	own := func(o ledger.Obligation) bool { return o.Setting == row && string(o.Claim) == claim }
+	own := func(o ledger.Obligation) bool {
+		return o.Setting == row && string(o.Claim) == claim && !m.Ledger.Evidence[o].AimedOnly
+	}
 	return xslices.Map(xslices.Filter(m.Ledger.Unmet(), own), func(o ledger.Obligation) string { return o.Fault })
 }
 
