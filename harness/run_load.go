@@ -242,7 +242,7 @@ func (l *load) completed(c *Completion) error {
 	}
 	s := &l.clients.slots[c.Worker]
 	l.served = l.served || s.op.Served()
-	l.large.completed(s, l.test.OpTimeout)
+	l.large.completed(s, l.test.OpTimeout, l.served)
 	if pause := max(s.backoff(c.Err), l.recovery.pace(s.op.Return), l.stuckPace(&s.op)); pause > 0 {
 		l.rest(c.Worker, s.op.Return+int64(pause))
 	} else {

@@ -87,8 +87,13 @@ func (l *load) drawSize(now int64, rand *gen.Rand) int {
 	return size
 }
 
-func (l *largeWrites) completed(s *slot, timeout time.Duration) {
+// completed counts the outcome of an operation. served means that the store has served any operation so far.
+func (l *largeWrites) completed(s *slot, timeout time.Duration, served bool) {
 	if s.options.Size == 0 {
+		return
+	}
+	if s.op.Outcome == history.Fail && !served { // A store that is still electing a leader must not use up the attempts.
+		l.invoked--
 		return
 	}
 	if s.op.Outcome == history.OK {

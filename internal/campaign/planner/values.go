@@ -74,7 +74,6 @@ func writesOf(form valueform.Form) func(history.Op) bool {
 
 // probeLargeValue writes one value of the declared size. Under faults, a write without a reply may be legitimate.
 func (p *prober) probeLargeValue() {
-	const feature = "large values"
 	const patience = 10 // A write that is only slow must not look like a hang.
 
 	s := p.calm()
@@ -86,12 +85,8 @@ func (p *prober) probeLargeValue() {
 		return
 	}
 
-	learn := func(r *Result) {
-		if p.has(feature, r) && r.Outcome.Run.Account.LargeWrites.Acknowledged == 0 {
-			p.lacks(feature, "the store did not accept a value of max-value-size in a run without faults")
-		}
-	}
-	entry := probeEntry("large-probe", feature, "A client writes a value of the declared size, without faults.")
+	learn := func(*Result) {} // If the store refuses the value, the scenario with large values reports that.
+	entry := probeEntry("large-probe", "large values", "A client writes a value of the declared size, without faults.")
 	p.addChecking(Run{Spec: s, Entry: entry, defect: defectOfLargeWrites, Learn: learn})
 }
 
