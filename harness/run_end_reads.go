@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
@@ -50,6 +51,7 @@ func (se *settler) finalReads(ctx context.Context, stopped int64, inspected bool
 		}
 		se.failFast.skipped = "" // The reads were repeated until their bound after all.
 		se.warn("some keys could not be read back at the end of the run: %v", f.failed[i])
+		se.reader.hung = se.reader.hung || isTimeout(f.failed[i])
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return !seen.Elsewhere }) {
 			f.rows[i] = nil
 		}
@@ -72,6 +74,7 @@ type finalReader struct {
 	conns    *connector
 
 	from, to int64 // the times of the reads that became the result
+	hung     bool  // see [Account.FinalReadsHung]
 }
 
 // finalRead is the state of [settler.finalReads].
@@ -291,4 +294,8 @@ func (f *finalRead) sweep(
 		}
 		return nil
 	})
+}
+
+func isTimeout(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
 }

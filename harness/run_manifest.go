@@ -63,6 +63,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 
 		FinalReadsFrom: m.failFast.reader.from,
 		FinalReadsTo:   m.failFast.reader.to,
+		FinalReadsHung: m.failFast.reader.hung,
 	}
 	for _, e := range m.episodes.all() {
 		a.Planned = append(a.Planned, m.plannedFault(e))

@@ -3,7 +3,6 @@ package planner
 import (
 	"slices"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -31,8 +30,8 @@ func defectOfWrites(out *trial.Outcome, feature string, unusual func(history.Op)
 		return panicText(out, feature)
 	case hangsOnlyOn(out.Run, unusual):
 		return "no write of " + feature + " got a reply in a run without faults"
-	case accepted && out.Verdict != checkers.Broken && hasUnreadableKey(out.Run):
-		return "the store accepted " + feature + " in a run without faults, and some keys could then not be read"
+	case accepted && out.Run.Account.FinalReadsHung && hasUnreadableKey(out.Run):
+		return "the store accepted " + feature + " in a run without faults, and the reads of some keys then got no reply"
 	}
 	return ""
 }

@@ -40,13 +40,14 @@ func TestAStoreMayRefuseValuesButHasToReply(t *testing.T) {
 		"no reply":             {write: history.Op{Outcome: history.Info, Return: probeTimeout}, want: "got a reply"},
 		"recovered panic":      {write: history.Op{Outcome: history.Info}, panic: logged, want: "panicked.*" + logged},
 		"unrelated panic":      {write: history.Op{Outcome: history.OK}, panic: logged, want: "^$"},
-		"unreadable key":       {history.Op{Outcome: history.OK}, "", [][]harness.Replica{{{}, unread}, {{}, unread}}, "not be read"},
+		"unreadable key":       {history.Op{Outcome: history.OK}, "", [][]harness.Replica{{{}, unread}, {{}, unread}}, "then got no reply"},
 		"node serves no reads": {history.Op{Outcome: history.OK}, "", [][]harness.Replica{{{}, {}}, {unread, unread}}, "^$"},
 	} {
 		c.write.F = history.Write
 		out := probeOutcome(c.write)
 		out.RecoveredPanic = c.panic
 		out.Run.FinalReads = c.finalReads
+		out.Run.Account.FinalReadsHung = c.finalReads != nil
 
 		require.Regexp(t, c.want, defectOfWrites(out, "empty values", writesOf(valueform.Empty)), name)
 	}

@@ -112,6 +112,9 @@ func whyNotIntact(r *Result) string {
 	unusual := writesOf(valueform.Form(r.Spec.Values))
 	writes := xslices.Filter(run.History.Ops, unusual)
 	accepted := xslices.Count(writes, isServed)
+	if cannotReturn(r, writes) {
+		return "the store or its client cannot return " + r.Spec.Values + " values even without faults"
+	}
 	if hangsOn(run, unusual) || !refusesOnly(r, unusual) {
 		return ""
 	}
@@ -127,6 +130,23 @@ func whyNotIntact(r *Result) string {
 		return changed
 	}
 	return ""
+}
+
+// cannotReturn reports whether nothing has failed but the reads of some values, each with a reply. A server does that if
+// it does not escape them, for example. writes are those of the unusual values.
+func cannotReturn(r *Result, writes []history.Op) bool {
+	run := r.Outcome.Run
+	readsSuchValue := func(op history.Op) bool {
+		precedes := func(write history.Op) bool { return write.Key == op.Key && write.Call < op.Return }
+		return op.F == history.Read && ledger.Answered(run, op) && slices.ContainsFunc(writes, precedes)
+	}
+
+	if run.Account.FinalReadsHung || !refusesOnly(r, readsSuchValue) {
+		return false
+	}
+
+	failed := slices.DeleteFunc(ledger.LastCalls(run), isServed)
+	return xslices.Count(failed, readsSuchValue) >= ledger.FewestCalls || hasUnreadableKey(run)
 }
 
 // garbles reports whether a probe has seen a value that nobody wrote. The load reads no key that has the empty value,

@@ -43,3 +43,27 @@ func TestClientThatIgnoresFormsTestsNone(t *testing.T) {
 	run := &harness.Result{Account: new(harness.Account), History: &history.History{Ops: []history.Op{{F: history.Write, Outcome: history.OK}}}}
 	require.Contains(t, whyNotIntact(&Result{Outcome: &trial.Outcome{Run: run}}), "only numbers")
 }
+
+func TestOnlyRepliesToReadsOfSuchValuesAreExcused(t *testing.T) {
+	const timeout = 100
+	write := history.Op{F: history.Write, Key: 1, Outcome: history.OK, Return: 1}
+
+	for name, c := range map[string]struct {
+		failure history.Op
+		want    bool
+	}{
+		"malformed reply": {history.Op{F: history.Read, Key: 1, Call: 2, Return: 3}, true},
+		"no reply":        {history.Op{F: history.Read, Key: 1, Call: 2, Return: 2 + timeout}, false},
+		"another key":     {history.Op{F: history.Read, Key: 2, Call: 2, Return: 3}, false},
+		"later writes":    {history.Op{F: history.Write, Key: 1, Call: 2, Return: 3}, false},
+	} {
+		c.failure.Outcome = history.Info
+		h := &history.History{
+			Ops:    []history.Op{write, c.failure, c.failure, c.failure},
+			Phases: []history.Phase{{Name: history.PhaseRecovery}},
+		}
+		run := &harness.Result{Account: &harness.Account{OpTimeout: timeout}, History: h}
+
+		require.Equal(t, c.want, cannotReturn(&Result{Outcome: &trial.Outcome{Run: run}}, []history.Op{write}), name)
+	}
+}
