@@ -9,6 +9,8 @@
 # Mnesia's LATEST.LOG is synced. If all brokers lose power within seconds, the queue is gone with its confirmed
 # messages, and the logs show that it is created again in term 1.
 #
+# The promises below exclude these known bugs. Remove an exception to see the bug.
+#
 # After a partition, RabbitMQ 3.10 restarts a broker within its Erlang VM. That can hang, which breaks recovers:
 # the start may wait in global:sync (https://github.com/rabbitmq/rabbitmq-server/issues/6034), and the stop may
 # deadlock with a mirror that is starting. To restart the process instead, use
@@ -53,7 +55,11 @@ duration: 40s
 op-timeout: 3s # the first operation on a queue creates it
 
 # Delivery is at least once: after a fault, a message may arrive twice or out of order.
-promises: [no-lost-element, no-lost-write, no-phantom, recovers]
+promises:
+  - no-phantom
+  - {claim: no-lost-element, except: "power,disk"}
+  - {claim: no-lost-write, except: "power,disk"}
+  - {claim: recovers, except: "partition,link,pause,power,disk"}
 recover-within: 2m
 
 # Each setting overrides the keys above. The last is the default.
