@@ -97,6 +97,9 @@ type Account struct {
 	// WholeContexts reports that each delete of siblings had the whole context of its client's last read, unless
 	// it has [history.Op.PartialContext]. A [System] declares that with a method WholeContexts() bool.
 	WholeContexts bool `json:"whole_contexts,omitempty"`
+	// SessionTokens reports that a node serves a process only if it has all that the process has seen at other nodes;
+	// see [SessionSystem].
+	SessionTokens bool `json:"session_tokens,omitempty"`
 	// InspectError is why the final state of a replica could not be read, or "".
 	InspectError string `json:"inspect_error,omitempty"`
 	// Versions are those of the nodes that answered, in order, if the system is [Versioned].

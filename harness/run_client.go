@@ -37,6 +37,7 @@ type clients struct {
 type slot struct {
 	node     int
 	process  int32
+	session  *Session
 	series   int    // the index in clients.latest from which its processes are numbered
 	client   Client // nil when there is no connection
 	broken   bool   // the client must be replaced
@@ -97,6 +98,7 @@ func (cs *clients) replace(worker int) {
 func (cs *clients) renew(s *slot) {
 	cs.latest[s.series] += int32(len(cs.latest))
 	s.process = cs.latest[s.series]
+	s.session = nil
 }
 
 // scriptWorker returns an idle worker of a script at a node, or -1. It moves a spare slot there if necessary.
@@ -151,6 +153,10 @@ func (cs *clients) do(ctx context.Context, worker int, op *history.Op) error {
 			return Definite(err) // nothing was sent
 		}
 	}
+	if s.session == nil {
+		s.session = new(Session)
+	}
+	ctx = WithSession(ctx, s.session)
 	ctx = WithOpOptions(WithDataType(ctx, cs.test.Workload.Type), s.options)
 	attempt := func(ctx context.Context) error { return cs.attempt(ctx, s, op) }
 	at, err := cs.conns.followLeader(ctx, s, s.writes(), attempt)

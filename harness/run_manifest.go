@@ -51,6 +51,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
 		ClientWarning: m.clientWarning(), ValueForms: m.clients.heedForms,
 		WholeContexts: m.wholeContexts(),
+		SessionTokens: HasSessionTokens(m.world.System()),
 		InspectError:  m.inspectError,
 		Aborted:       m.stopping.aborted,
 		EndedEarly:    m.stopping.reason,

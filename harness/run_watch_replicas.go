@@ -19,9 +19,13 @@ type replicaReader struct {
 	ownership ownership
 }
 
+func (rr *replicaReader) inspect(ctx context.Context, node int, keys []string) ([]Replica, error) {
+	return rr.test.System.Inspect(WithDataType(ctx, rr.test.Workload.Type), rr.world, node, keys)
+}
+
 func (rr *replicaReader) inspectNode(ctx context.Context, node int, keys []string) (row []Replica, err error) {
 	err = guard("System.Inspect", func() error {
-		row, err = rr.test.System.Inspect(ctx, rr.world, node, keys)
+		row, err = rr.inspect(ctx, node, keys)
 		return err
 	})
 	return row, err
@@ -76,7 +80,7 @@ func (rr *replicaReader) unchanged(ctx context.Context, before [][]Replica, key 
 	for _, node := range rr.roster.serving() {
 		var row []Replica
 		err := rr.step(ctx, func(ctx context.Context) (err error) {
-			row, err = rr.test.System.Inspect(ctx, rr.world, node, rr.keys()[key:key+1])
+			row, err = rr.inspect(ctx, node, rr.keys()[key:key+1])
 			return err
 		})
 		was := &before[node][key]
@@ -97,7 +101,7 @@ func (rr *replicaReader) unsettledKeys(ctx context.Context, keys []string) (diff
 	}
 	replicas, err := rr.readAll(keys, func(node int) (row []Replica, err error) {
 		err = rr.step(ctx, func(ctx context.Context) (err error) {
-			row, err = rr.test.System.Inspect(ctx, rr.world, node, keys)
+			row, err = rr.inspect(ctx, node, keys)
 			return err
 		})
 		return row, err
@@ -114,7 +118,7 @@ func (rr *replicaReader) unsettledKeys(ctx context.Context, keys []string) (diff
 // value for one of its keys.
 func (rr *replicaReader) held(ctx context.Context, node int) (string, error) {
 	keys := rr.keys()
-	own, err := rr.test.System.Inspect(ctx, rr.world, node, keys)
+	own, err := rr.inspect(ctx, node, keys)
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
 		return "cannot tell what it holds", nil
@@ -132,7 +136,7 @@ func (rr *replicaReader) held(ctx context.Context, node int) (string, error) {
 		return fmt.Sprintf("holds %d keys", count), nil
 	}
 	for _, other := range rr.roster.serving() {
-		theirs, err := rr.test.System.Inspect(ctx, rr.world, other, keys)
+		theirs, err := rr.inspect(ctx, other, keys)
 		if err != nil {
 			continue // it may be down
 		}
@@ -154,16 +158,13 @@ const unusedSample = 16
 // If the node holds none of the sample, the others count as absent too. The same applies to distant clients.
 func (rr *replicaReader) inspector() func(ctx context.Context, node int) ([]Replica, error) {
 	keys := rr.keys()
-	read := func(ctx context.Context, node int, keys []string) ([]Replica, error) {
-		return rr.test.System.Inspect(ctx, rr.world, node, keys)
-	}
 	costly := rr.world.Cooperative() || rr.test.Zones.clientRoundTrip() > 0
 	if _, instant := rr.world.(Observed); instant || !costly {
-		return func(ctx context.Context, node int) ([]Replica, error) { return read(ctx, node, keys) }
+		return func(ctx context.Context, node int) ([]Replica, error) { return rr.inspect(ctx, node, keys) }
 	}
 	used := namedKeys(rr.rec.History(), len(keys))
 	return func(ctx context.Context, node int) ([]Replica, error) {
-		return readSampled(keys, used, func(keys []string) ([]Replica, error) { return read(ctx, node, keys) })
+		return readSampled(keys, used, func(keys []string) ([]Replica, error) { return rr.inspect(ctx, node, keys) })
 	}
 }
 

@@ -27,7 +27,8 @@ type System interface {
 	Open(ctx context.Context, w World, node int) (Client, error)
 	// Inspect returns one replica's local state for the keys, in the same order, without contacting
 	// other nodes or repairing anything. If not every node holds every key, see [Replica.Elsewhere].
-	// It is also called during the load and the faults, for several nodes at once.
+	// It is also called during the load and the faults, for several nodes at once. [DataTypeOf]
+	// returns the type of the keys.
 	Inspect(ctx context.Context, w World, node int, keys []string) ([]Replica, error)
 }
 

@@ -115,6 +115,9 @@ func (o *over) Open(ctx context.Context, w harness.World, node int) (harness.Cli
 }
 
 func (o *over) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
+	if harness.DataTypeOf(ctx) != harness.TypeRegister { // The store keeps an emulated structure in a plain value.
+		ctx = harness.WithDataType(ctx, harness.TypeRegister)
+	}
 	return o.layer.inspect(node, keys, func(keys []string) ([]harness.Replica, error) {
 		return o.System.Inspect(ctx, w, node, keys)
 	})

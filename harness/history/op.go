@@ -66,12 +66,13 @@ const (
 	Poll     // Arg: the least offset, Arg2: how many records, if there are so many (0: any number); Out: see History.Polled
 	Generate // Out: a new identifier
 	Raise    // Arg: the new lower bound of a max-register
+	Remove   // Arg: the element that leaves a set
 )
 
 var fNames = [...]string{Read: "read", Write: "write", CAS: "cas", Delete: "delete",
 	Append: "append", Transact: "txn", Acquire: "acquire", Release: "release",
 	Enqueue: "enqueue", Dequeue: "dequeue", Push: "push", Pop: "pop", Send: "send", Poll: "poll", Generate: "generate", Raise: "raise",
-	Add: "add", ReadAll: "read-all", Transfer: "transfer", Update: "update", Query: "query"}
+	Add: "add", ReadAll: "read-all", Remove: "remove", Transfer: "transfer", Update: "update", Query: "query"}
 
 // String returns the lower-case name of the function, as it stands in files.
 func (f F) String() string {
@@ -88,7 +89,9 @@ func (f F) Known() bool { return int(f) < len(fNames) && fNames[f] != "" }
 func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll || f == Query }
 
 // NeverWaits reports whether a healthy system serves the function whatever other clients do, unlike a lock.
-func (f F) NeverWaits() bool { return f.ReadOnly() || f == Write || f == Delete || f == Add }
+func (f F) NeverWaits() bool {
+	return f.ReadOnly() || f == Write || f == Delete || f == Add || f == Remove
+}
 
 // MayBlock reports whether a healthy system may refuse the function indefinitely, as with a lock that is held or a
 // queue that is empty. Other functions fail only by chance, as when transactions conflict.
