@@ -15,8 +15,8 @@ import (
 // promises returns what the setting promises under a workload, which may be nil.
 func (set *Setting) promises(w *workloads.Workload, q quorum.Sizes) []Promise {
 	transactions := w != nil && w.NeedsTxn
-	promises := slices.Clip(set.Promises)
-	if promises == nil {
+	promises := slices.DeleteFunc(slices.Clone(set.Promises), func(p Promise) bool { return !set.covers(&p, w) })
+	if set.Promises == nil {
 		usual := []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites, checkers.Converges, checkers.Recovers}
 		if transactions {
 			usual = append(usual, checkers.StrictSerializable)

@@ -111,6 +111,14 @@ type Setting struct {
 	// Native lists the workloads whose operations the clients implement directly, such as "queue" for
 	// a broker. Other workloads are built from get, put and compare-and-set.
 	Native []string
+	// Types lists a workload for each data type of the store, such as register, set and counter. A Go test or a hunt
+	// that names no workload runs each of them. Nil means that a Go test runs only the default workload.
+	Types []string
+	// SetRemovals means that the clients of a native set also perform history.Remove.
+	SetRemovals bool
+	// Amounts says what the clients can add to a native counter: [AmountsOne] (the default), [AmountsPositive] or
+	// [AmountsAny].
+	Amounts string
 	// Unfelt lists the faults that do not apply, such as "clock" for a store that never reads the
 	// time. A run with such a fault would test nothing, so the fault is rejected when requested by
 	// name, and omitted from default lists. A variant, such as "power:reorder", leaves the rest of its kind in use.
@@ -180,6 +188,9 @@ type Promise struct {
 	// If restricts the promise to some of the setting's Quorums, as in "r + w > n". It has Go's syntax:
 	// whole numbers, n, r, w, one, quorum, all, the Levels with _ for -, + - * /, comparisons, && and ||.
 	If string
+	// Types restricts the promise to some data types, as in "set,counter". By default it covers each type on which
+	// its claim has a meaning.
+	Types string
 }
 
 // Deployment is what a run requests from a setting.
@@ -316,7 +327,7 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: "+
 				"use 0 for the default", set.Name, s.Name)
 		}
-		if err := cmp.Or(set.checkDefaults(), set.checkWatched(system)); err != nil {
+		if err := cmp.Or(set.checkDefaults(), set.checkWatched(system), s.checkTypes(&set)); err != nil {
 			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
 		}
 		if err := set.checkFaults(set.Unfelt); err != nil {
@@ -338,7 +349,7 @@ func (s *Subject) Validate() error {
 					set.Name, s.Name, p.Claim, p.Except, err)
 			}
 		}
-		for _, w := range append(slices.Concat(set.Shows, set.Native), set.Workload) {
+		for _, w := range append(slices.Concat(set.Shows, set.Native, set.Types), set.Workload) {
 			if w != "" && !slices.Contains(s.workloads(), w) {
 				return fmt.Errorf("setting %s of subject %s names the workload %s, "+
 					"which is not among the subject's: %s", set.Name, s.Name, w, strings.Join(s.workloads(), ", "))
@@ -361,7 +372,7 @@ func (s *Subject) Validate() error {
 func (s *Subject) findMistake() error {
 	for _, set := range s.Settings {
 		for i, p := range set.Promises {
-			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
+			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.overlaps(&p) }) {
 				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, "+
 					"with all excluded faults in its except", set.Name, s.Name, p.Claim)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // checkBootstrapped returns an error while the first node of a role runs alone, and does not lead yet.
@@ -81,4 +82,31 @@ func (s *system) checkOneLeader(ctx context.Context, t Target) error {
 		}
 	}
 	return nil
+}
+
+// adviseOnOrder replaces a driver's advice if the node may need peers that are waiting for it.
+func (s *system) adviseOnOrder(ctx context.Context, t Target) {
+	entry := replylog.From(ctx)
+	if entry == nil || entry.Advice == nil {
+		return
+	}
+
+	waits := func(node int) bool {
+		status, err := t.World.Status(ctx, node)
+		return node > t.Node && (err != nil || !status.Up)
+	}
+	if !slices.ContainsFunc(t.Nodes.InRole(t.Nodes[t.Node].Role), waits) {
+		return
+	}
+
+	order := "The role starts its nodes in sequence, so the later ones have not started yet, and a read that needs a " +
+		"quorum cannot succeed. Remove sequential, or check a status page that a single node serves"
+	if entry.Driver == "http" {
+		order += ", under driver.http:\n    ready: /PATH"
+	}
+	if entry.Rejected {
+		entry.Advice = append(entry.Advice, order)
+	} else {
+		entry.Advice = []string{order}
+	}
 }

@@ -61,6 +61,9 @@ func (s *system) ClientsFailOver() bool { return s.info.ClientsFailOver }
 // WholeContexts returns [driver.Info.WholeContexts], which the checkers need.
 func (s *system) WholeContexts() bool { return s.info.WholeContexts }
 
+// SessionTokens implements [harness.SessionSystem].
+func (s *system) SessionTokens() bool { return s.info.SessionTokens }
+
 // ClientWarning returns [driver.Info.Warning], which the runner reports.
 func (s *system) ClientWarning() string { return s.info.Warning }
 
@@ -97,6 +100,9 @@ func (s *system) NodeReady(ctx context.Context, w harness.World, node int) error
 	// Waiting does not help a driver that can never work. Setup or Open reports the same error at once.
 	if err = s.spec.Driver.Ready(ctx, t.Nodes, node); errors.Is(err, errors.ErrUnsupported) {
 		return nil
+	}
+	if err != nil && (r.Sequential || r.Bootstrap) {
+		s.adviseOnOrder(ctx, t)
 	}
 	if err == nil && r.Bootstrap {
 		return s.checkBootstrapped(ctx, t)

@@ -41,6 +41,15 @@ type Info struct {
 	// Workloads are those that the clients support, the default first. Native lists those among them
 	// whose operations the clients implement directly.
 	Workloads, Native []string
+	// Declared lists the workloads of the data types that the options describe, and Uninspected those among them
+	// whose replicas cannot be read.
+	Declared, Uninspected []string
+	// SetRemovals reports whether the clients can remove an element from a set.
+	SetRemovals bool
+	// Amounts is [Counter.Amounts], or empty if the options describe no counter.
+	Amounts string
+	// SessionTokens reports whether the clients send session tokens; see [harness.SessionSystem].
+	SessionTokens bool
 	// CAS and Deletes report whether the clients can compare and set, and delete keys.
 	CAS, Deletes bool
 	// AssumesDeletes means that the driver has guessed the request that deletes a key.

@@ -13,6 +13,9 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/request"
 )
 
 // API says how a store is used. The zero API is that of a store with
@@ -51,8 +54,9 @@ type API struct {
 	// Header is sent with every request. Content-Type is application/json if it is
 	// not given.
 	Header http.Header
-	// Headers has further headers for the requests "read", "write", "delete", "cas", "create" and "local". They
-	// override Header and may have placeholders. A header with {context} is omitted if the context is empty.
+	// Headers has further headers for the requests "read", "write", "delete", "cas", "create" and "local", and for
+	// those of Requests, such as "set.add". They override Header and may have placeholders. A header with {context} or
+	// {session} is omitted if that is empty.
 	Headers map[string]http.Header
 
 	// ContextHeader or ContextField is where the answer to a read has its context, such as a version. A change
@@ -91,6 +95,10 @@ type API struct {
 	// Base64 means that keys and values are encoded in base64, in bodies and in responses.
 	Base64 bool
 
+	// Requests describes the store's own sets and counters, patterns for replies, and session tokens. Its requests
+	// have the notation of [ParseRequest].
+	Requests driver.Requests
+
 	// Exact means that a request that is set is complete, and takes no fields from another one. An empty
 	// Delete then means that the store cannot delete.
 	Exact bool
@@ -108,7 +116,7 @@ type API struct {
 // key, the value to write, and the value that a compare-and-set expects. They are
 // escaped in a path and a query. In a body a value is a number or an array, and in
 // quotes, "{value}", a JSON string. {key64} and {key64url} are the key in padded base64, with the standard and the
-// URL alphabet. {keyuuid} is a UUID that is derived from the key.
+// URL alphabet. {keyuuid} is a UUID that is derived from the key, and {keyint} an integer.
 type Request struct {
 	Method string // such as PUT
 	Path   string // may have a query: /kv/{key}?local
@@ -124,9 +132,12 @@ func (a API) complete() (API, error) {
 				"use another, such as 421, or only declare N", status)
 		}
 	}
+	if a.Siblings != "" && a.hasStructures() {
+		return a, errors.New("siblings cannot be combined with a set or a counter: give each its own setting")
+	}
 	if a.Exact {
 		a.Create = cmp.Or(a.Create, a.CAS)
-		return a, errors.Join(a.Read.check("Read", "{key}"), a.Write.check("Write", "{key}", "{value}"))
+		return a, nil
 	}
 	if a.Path == "" {
 		a.Path = "/kv/{key}"
@@ -173,8 +184,8 @@ func (a *API) sends(name string, r Request, word string) bool {
 }
 
 func (r Request) has(word string) bool {
-	if word == "{key}" && (r.has("{key64}") || r.has("{key64url}") || r.has("{keyuuid}")) {
-		return true
+	if word == "{key}" {
+		return request.HasKey(r.Path) || request.HasKey(r.Body)
 	}
 	return strings.Contains(r.Path, word) || strings.Contains(r.Body, word)
 }

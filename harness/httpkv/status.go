@@ -63,9 +63,9 @@ func (a *API) meaning(status int) (m Meaning, declared bool) {
 	return definite[status], false
 }
 
-// isConflict reports whether a response rejects a compare-and-set without implying a comparison.
+// isConflict reports whether a status rejects a compare-and-set without implying a comparison.
 // RFC 9110 allows any conflict as the cause of 409, and grpc-gateway sends it for Aborted. A store
 // that reports its comparisons in a field does not do so with 412.
-func (a *API) isConflict(r *answer) bool {
-	return !r.declared && (r.code == http.StatusConflict || r.code == http.StatusPreconditionFailed && a.Swapped != "")
+func (a *API) isConflict(undeclared int) bool {
+	return undeclared == http.StatusConflict || (undeclared == http.StatusPreconditionFailed && a.Swapped != "")
 }

@@ -1,16 +1,25 @@
 package program
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/domain/logline"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // diagnosis completes the error of a node that did not become ready.
 func (n *node) diagnosis() string { return diagnose(string(n.ProcessLog()), n.Refused()) }
+
+// advice repeats a failed readiness check, and returns its request, its reply and the driver's remedies.
+func (w *World) advice(ctx context.Context, node int) string {
+	var entry replylog.Entry
+	_ = w.ready(replylog.With(context.WithoutCancel(ctx), &entry), node) // The error is known.
+	return entry.Explain()
+}
 
 // diagnose puts the cause first: the fatal message, and the log without the stacks of other goroutines.
 // Calls that the simulator has refused come last, because libraries make such calls and ignore the error.
@@ -26,6 +35,9 @@ func diagnose(log string, refused []string) (text string) {
 	if fatal := logquote.Fatal(string(logline.Strip([]byte(log)))); fatal != "" {
 		text = ": " + fatal
 	}
+
+	lines = strings.SplitAfter(logquote.Fold(strings.Join(lines[:end], "")), "\n")
+	end = len(lines)
 
 	const most = 4 << 10
 	start, size := end, 0

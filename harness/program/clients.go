@@ -183,3 +183,6 @@ func (c clients) WholeContexts() bool {
 	s, ok := c.System.(interface{ WholeContexts() bool })
 	return ok && s.WholeContexts()
 }
+
+// SessionTokens forwards [harness.SessionSystem] to the runner.
+func (c clients) SessionTokens() bool { return harness.HasSessionTokens(c.System) }

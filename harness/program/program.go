@@ -291,8 +291,9 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
 			w.life.Fail(i, fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(w.cfg.StartTimeout), said))
+			diagnosis := n.diagnosis() + w.advice(ctx, i)
 			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w%s",
-				i, w.cfg.StartTimeout, said, n.diagnosis())
+				i, w.cfg.StartTimeout, said, diagnosis)
 		} else if err != nil {
 			return err
 		}

@@ -111,6 +111,7 @@ type test struct {
 
 	acceptances   acceptances
 	severalWorlds bool
+	ranCases      bool         // with an earlier workload
 	announced     *atomic.Bool // a violation has been printed
 
 	// saved is the regression case of the first failure, before it is shrunk. If isNewCase, the shrunk run replaces it,
@@ -132,11 +133,23 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	}
 	k.readAcceptances()
 	for _, world := range worlds {
-		k.began = budgetclock.Now()
-		k.allowance = new(planner.Allowance)
-		k.require(k.prepare(world, workload))
-		k.runAll()
+		for i, workload := range k.workloadsFor(workload) {
+			k.began = budgetclock.Now()
+			k.allowance = new(planner.Allowance)
+			k.ranCases = i > 0
+			k.require(k.prepare(world, workload))
+			k.runAll()
+		}
 	}
+}
+
+// workloadsFor returns the workload that a test has named, or else one for each data type of its setting.
+func (k *test) workloadsFor(named string) []string {
+	set, _ := k.subject.Setting(k.opts.setting) // begin has resolved it.
+	if named != "" || set.Types == nil || k.opts.breaks != "" || k.flags.claims != "" {
+		return []string{named}
+	}
+	return set.Types
 }
 
 // begin reads options and flags, and returns the worlds to run in. The caller must stop the test's progress.

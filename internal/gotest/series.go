@@ -65,7 +65,7 @@ func (k *test) runAll() {
 		k.planned += k.request().Rounds * len(catalogue.FirstRound(k.base.World))
 	}
 	var all series
-	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
+	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() && !k.ranCases {
 		all.cases = k.knownCases(&all.accepted)
 	}
 	request, l := k.request(), new(ledger.Ledger)

@@ -66,7 +66,11 @@ func (k *test) requireHeld(l *ledger.Ledger, all *series) {
 // summarize prints the verdict of a passing test, what it did not test, and how to go on.
 func (k *test) summarize(l *ledger.Ledger, all *series) {
 	k.Helper()
-	facts := []string{textfmt.Plural(all.ops, "operation") + " under " + textfmt.Plural(all.faults, "fault")}
+	operation := "operation"
+	if d, err := k.base.Deployed(); err == nil && d.Native {
+		operation = "native " + cmp.Or(k.base.Workload, "store") + " operation"
+	}
+	facts := []string{textfmt.Plural(all.ops, operation) + " under " + textfmt.Plural(all.faults, "fault")}
 	if all.crossCheck.Keys > 0 {
 		facts = append(facts, all.crossCheck.String())
 	}

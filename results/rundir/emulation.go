@@ -18,3 +18,8 @@ func (e Emulation) Note(workload string) string {
 	return "The " + workload + " workload is emulated with get and " + string(e) +
 		": the verdict covers those requests, not a native structure of the system."
 }
+
+// NativeNote is the counterpart of [Emulation.Note] for a workload whose operations the store has performed itself.
+func NativeNote(workload string) string {
+	return "The " + workload + " workload is native: it uses the store's own requests."
+}

@@ -195,6 +195,8 @@ type Test struct {
 	DefaultQuorums bool `json:"default_quorums,omitempty"`
 	// Emulated is set if clients built the workload's data structure from other requests.
 	Emulated Emulation `json:"emulated,omitempty"`
+	// Native is set if the store has its own requests for a data structure that could have been emulated.
+	Native bool `json:"native,omitempty"`
 	// Theory is what is expected of the claims; nil where nobody knows the setting.
 	Theory []Theory `json:"theory,omitempty"`
 	// Survives is how many simultaneously faulty nodes the setting claims to tolerate, or nil if unspecified.

@@ -106,6 +106,7 @@ func New[C Container](ctx context.Context, cfg Config, containers ...C) (*subjec
 		Settings: []subject.Setting{{
 			Name: "adopted", System: sys, Nodes: len(ids), Promises: promises,
 			CAS: info.CAS, Native: withoutWatch(info.Native), NoFailover: info.NoFailover,
+			SetRemovals: info.SetRemovals, Amounts: info.Amounts,
 		}},
 	}
 	return s, s.Validate()

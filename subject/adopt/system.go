@@ -99,6 +99,9 @@ func (s *system) Open(ctx context.Context, w harness.World, node int) (harness.C
 	return c.withClock(), nil
 }
 
+// SessionTokens implements [harness.SessionSystem].
+func (s *system) SessionTokens() bool { return s.info.SessionTokens }
+
 func (s *system) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
 	prefix, stored := keyPrefix(w), make([]string, len(keys))
 	for i, key := range keys {

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/refusal"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/base/yamlline"
 	"github.com/assay-chaos/assay/internal/domain/label"
 	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/assemble"
@@ -51,7 +52,7 @@ func Load(path string) (*subject.Subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &loader{doc: doc, folder: place}
+	l := &loader{doc: doc, text: text, folder: place}
 	s, err := l.subject(context.Background())
 	if err != nil {
 		return nil, err
@@ -67,6 +68,7 @@ const maxSize = 4 << 20
 // loader makes the subject of one document.
 type loader struct {
 	doc    *format.Document
+	text   []byte
 	folder *folder
 	// composed has the roles of the compose file, once it is read.
 	composed *format.Document
@@ -181,6 +183,9 @@ func (l *loader) placed(set format.Entry[format.System], err error) error {
 	if e := (*assemble.Error)(nil); errors.As(err, &e) {
 		if line = e.Line; line == 0 {
 			line = l.doc.LineOf(e.Text)
+		}
+		if e.Key != "" {
+			line = cmp.Or(yamlline.Deepest(l.text, "settings."+set.Name+"."+e.Key, e.Key), line)
 		}
 	}
 	if len(l.doc.Settings) > 1 {

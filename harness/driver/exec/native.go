@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
+	table "github.com/assay-chaos/assay/harness/internal/request"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
@@ -43,7 +43,7 @@ func (c nativeClient) Invoke(ctx context.Context, key string, op *history.Op) er
 	}
 	q := request{Op: nativeRequests[op.F], Key: key}
 	if q.Op == "" {
-		return kvdriver.NoOperation(op.F, t)
+		return table.NoOperation(op.F, t)
 	}
 	if op.F.Inserts() || op.F == history.Send || op.F == history.Add {
 		q.Value = op.Arg.String()
@@ -71,7 +71,7 @@ func (c nativeClient) Invoke(ctx context.Context, key string, op *history.Op) er
 func (c nativeClient) InvokeAll(ctx context.Context, key string, op *history.Op) (list history.List, _ error) {
 	t := harness.DataTypeOf(ctx)
 	if !c.driver.implements(t) {
-		return nil, kvdriver.NoOperation(op.F, t)
+		return nil, table.NoOperation(op.F, t)
 	}
 	q := request{Op: "list", Key: key}
 	if op.F == history.Poll {

@@ -26,7 +26,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/refusal"
 )
 
-// Driver holds the options. Read, Write and either Value or Siblings are required.
+// Driver holds the options. Read, Write and either Value or Siblings are required, unless Read is "none".
 type Driver struct {
 	// Protos is the list of .proto files that describe the methods. Without it, the server must offer reflection.
 	Protos []string `yaml:"protos"`
@@ -48,6 +48,8 @@ type Driver struct {
 	Create string `yaml:"create"`
 	// Local is the request that reads a key from the node's own state. Without it, replicas are not compared.
 	Local string `yaml:"local"`
+
+	driver.Requests `yaml:",inline"`
 
 	// Value is the field that has the value in the response to a read. An empty value means an absent key.
 	Value string `yaml:"value"`
@@ -76,7 +78,7 @@ type Driver struct {
 
 	// Metadata is sent with every request.
 	Metadata map[string]string `yaml:"metadata"`
-	// RequestMetadata is further metadata for read, write, delete, cas, create or local. It may have placeholders.
+	// RequestMetadata is further metadata for one request, such as read or set.add. It may have placeholders.
 	RequestMetadata map[string]map[string]string `yaml:"request-metadata"`
 	// SecretMetadata is metadata whose values must not be saved.
 	SecretMetadata map[string]string `yaml:"secret-metadata"`
@@ -106,21 +108,35 @@ func (d Driver) http() (h http.Driver, err error) {
 		InitialContext: d.InitialContext, Swapped: d.Swapped, Seen: d.Seen, NotLeader: d.NotLeader,
 		Succeeded: d.Succeeded, Error: d.Error, OmitsEmpty: true, Base64: d.Base64,
 		Headers: d.Metadata, RequestHeaders: d.RequestMetadata, SecretHeaders: d.SecretMetadata,
+		Requests: d.Requests,
+	}
+	if d.Set != (driver.Set{}) {
+		h.Set.Value = cmp.Or(d.Set.Value, d.Value)
+	}
+	if d.Counter != (driver.Counter{}) {
+		h.Counter.Value = cmp.Or(d.Counter.Value, d.Value)
 	}
 	if d.ContextField != "" {
 		h.ContextHeader = contextHeader
 	}
 	listsSiblings := d.Siblings != "" && d.Siblings != "none"
-	if d.Read == "" || d.Write == "" || (d.Value == "" && !listsSiblings) {
+	if d.Read == "none" {
+		h.Read = d.Read
+	} else if d.Read == "" || d.Write == "" || (d.Value == "" && !listsSiblings) {
 		return h, errors.New("read, write and either value or siblings are required")
+	}
+	if (d.Set.Read != "" && h.Set.Value == "") || (d.Counter.Read != "" && h.Counter.Value == "") {
+		return h, errors.New("a set or a counter needs value, which is the field with the result of a read")
 	}
 	targets := map[string]*string{
 		"read": &h.Read, "write": &h.Write, "delete": &h.Delete, "cas": &h.CAS, "create": &h.Create, "local": &h.Local,
+		"set.add": &h.Set.Add, "set.remove": &h.Set.Remove, "set.read": &h.Set.Read, "set.local": &h.Set.Local,
+		"counter.add": &h.Counter.Add, "counter.read": &h.Counter.Read, "counter.local": &h.Counter.Local,
 	}
 	for _, o := range d.operations() {
 		*targets[o.name], err = asHTTP(o.request)
 		if err != nil {
-			return h, fmt.Errorf("%s: %w", o.name, err)
+			return h, &driver.OptionError{Key: o.name, Err: err}
 		}
 	}
 	h.Status, err = d.Status.asHTTP()
@@ -143,6 +159,8 @@ func (d Driver) operations() (all []operation) {
 		siblings = ""
 	}
 	local := cmp.Or(d.LocalValue, d.Value)
+	elements := cmp.Or(d.Set.Value, d.Value)
+	total := cmp.Or(d.Counter.Value, d.Value)
 	for _, o := range []operation{
 		{"read", d.Read, []string{d.Value, siblings, d.ContextField}},
 		{"write", d.Write, []string{d.Succeeded}},
@@ -150,6 +168,13 @@ func (d Driver) operations() (all []operation) {
 		{"cas", d.CAS, []string{d.Swapped, d.Seen}},
 		{"create", d.Create, []string{d.Swapped, d.Seen}},
 		{"local", d.Local, []string{local, siblings}},
+		{"set.add", d.Set.Add, []string{d.Set.Succeeded}},
+		{"set.remove", d.Set.Remove, []string{d.Set.Succeeded}},
+		{"set.read", d.Set.Read, []string{elements}},
+		{"set.local", d.Set.Local, []string{elements}},
+		{"counter.add", d.Counter.Add, []string{d.Counter.Succeeded}},
+		{"counter.read", d.Counter.Read, []string{total}},
+		{"counter.local", d.Counter.Local, []string{total}},
 	} {
 		if o.request != "" && o.request != "none" {
 			all = append(all, o)

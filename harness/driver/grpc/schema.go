@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -101,21 +102,26 @@ func (d Driver) checkedSchema() (schema, error) {
 // so a misspelt field would otherwise read as an absent key.
 func (d Driver) check(s schema) error {
 	errorFits := d.Error == ""
+	sessionFits := d.SessionField == ""
 	var contextType string // known after the first operation, which is the read
 	for _, o := range d.operations() {
 		m, err := s.method(o.request)
 		if err == nil {
-			err = d.checkInput(m, o.request, contextType)
+			template := o.request
+			if o.name == "counter.add" { // An amount is never in base64.
+				template = strings.ReplaceAll(template, "{value}", "1")
+			}
+			err = d.checkInput(m, template, contextType)
 		}
 		if err != nil {
-			return fmt.Errorf("%s: %w", o.name, err)
+			return &driver.OptionError{Key: o.name, Err: err}
 		}
 		for _, path := range o.fields {
 			typ, err := fieldType(m.Output(), path)
 			if err != nil {
 				return fmt.Errorf("the response to %s has no %s: %w", o.name, path, err)
 			}
-			isFlag := path == d.Succeeded || path == d.Swapped
+			isFlag := slices.Contains([]string{d.Succeeded, d.Swapped, d.Set.Succeeded, d.Counter.Succeeded}, path)
 			switch {
 			case isFlag && !slices.Contains([]string{"", "bool", "string"}, typ):
 				return fmt.Errorf("the field %s has the type %s, and is never true: name a bool, or use the driver exec",
@@ -128,6 +134,11 @@ func (d Driver) check(s schema) error {
 		}
 		_, err = fieldType(m.Output(), d.Error)
 		errorFits = errorFits || err == nil
+		_, err = fieldType(m.Output(), d.SessionField)
+		sessionFits = sessionFits || err == nil
+	}
+	if !sessionFits {
+		return fmt.Errorf("no response has the field %s that session-field names", d.SessionField)
 	}
 	if !errorFits {
 		return fmt.Errorf("no response has the field %s that error names", d.Error)
@@ -150,7 +161,8 @@ func (d Driver) checkInput(m protoreflect.MethodDescriptor, request, contextType
 	context = cmp.Or(context, `"1234"`)
 	parse := func(operand string) error {
 		sample := strings.NewReplacer(`"{context}"`, context, "{context}", "null", "{key64}", "MQ==",
-			"{key64url}", "MQ==", "{keyuuid}", "1", "{key}", operand, "{value}", operand, "{old}", operand)
+			"{key64url}", "MQ==", "{keyuuid}", "1", "{keyint}", "1", `"{session}"`, "null", "{session}", "null",
+			"{key}", operand, "{value}", operand, "{old}", operand)
 		_, err := parseInput(m, sample.Replace(requestPattern.FindStringSubmatch(request)[2]))
 		return err
 	}

@@ -80,14 +80,28 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if !end.carried(s) {
 			return nil, err
 		}
-		return response(s.Code(), []byte(s.Message())), nil
+		return t.withSession(response(s.Code(), []byte(s.Message())), stream), nil
 	}
 	body, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(output)
 	reply := response(codes.OK, body)
 	if t.driver.ContextField != "" {
-		reply.Header = http.Header{contextHeader: {t.driver.contextOf(output, body)}}
+		reply.Header.Set(contextHeader, t.driver.contextOf(output, body))
 	}
-	return reply, err
+	return t.withSession(reply, stream), err
+}
+
+// withSession copies the session token from the header or the trailer of a call that has ended.
+func (t *transport) withSession(reply *http.Response, stream grpc.ClientStream) *http.Response {
+	name := t.driver.SessionHeader
+	if name == "" {
+		return reply
+	}
+
+	header, _ := stream.Header() // A call that fails at once has only a trailer.
+	for _, token := range metadata.Join(header, stream.Trailer()).Get(name) {
+		reply.Header.Set(name, token)
+	}
+	return reply
 }
 
 // contextHeader passes the context of a read to the HTTP driver.
@@ -111,6 +125,7 @@ func (d Driver) contextOf(output *dynamicpb.Message, body []byte) string {
 func response(c codes.Code, body []byte) *http.Response {
 	return &http.Response{
 		Status: code.Code(c).String(), StatusCode: httpStatus(c), Body: io.NopCloser(bytes.NewReader(body)),
+		Header: http.Header{},
 	}
 }
 

@@ -6,34 +6,20 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/assay-chaos/assay/harness/httpkv"
+	"github.com/assay-chaos/assay/harness/internal/request"
 )
 
 var (
-	requestPattern = regexp.MustCompile(`(?s)^(?:([A-Z]+)\s+)?(/\S*)\s*(.*)$`)
-	firstElement   = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
-	etcdRange      = regexp.MustCompile(`^\$?\.?kvs[.\[]0\]?\.value$`)
-	anyKey         = regexp.MustCompile(`\{key(64|64url|uuid)?\}`)
-	headerPattern  = regexp.MustCompile("^[-0-9A-Za-z!#$%&'*+.^_`|~]+$")
+	firstElement  = regexp.MustCompile(`(^|[.\[])0($|[.\]])`)
+	etcdRange     = regexp.MustCompile(`^\$?\.?kvs[.\[]0\]?\.value$`)
+	headerPattern = regexp.MustCompile("^[-0-9A-Za-z!#$%&'*+.^_`|~]+$")
 )
-
-// parseRequest reads "METHOD /path body". The default method is GET.
-func parseRequest(text string) (httpkv.Request, error) {
-	m := requestPattern.FindStringSubmatch(strings.TrimSpace(text))
-	if m == nil {
-		return httpkv.Request{}, fmt.Errorf(`%q is not a request: write a method, a path and optionally a body, as in "PUT /kv/{key} {value}"`, text)
-	}
-	if _, err := url.ParseRequestURI(m[2]); err != nil {
-		return httpkv.Request{}, err
-	}
-	return httpkv.Request{Method: cmp.Or(m[1], http.MethodGet), Path: m[2], Body: m[3]}, nil
-}
 
 // api translates and validates the options. Its Delete is empty if the store cannot delete.
 func (d Driver) api() (httpkv.API, error) {
@@ -41,6 +27,8 @@ func (d Driver) api() (httpkv.API, error) {
 	a.LocalValue, a.NotAReplica, a.SiblingStatus = d.LocalValue, d.Status.NotAReplica, d.Status.Siblings
 	a.ContextHeader, a.ContextField, a.InitialContext = d.ContextHeader, d.ContextField, d.InitialContext
 	a.Succeeded, a.Error = d.Succeeded, d.Error
+	a.Requests = d.Requests
+	a.Exact = true
 	if d.Protocol != nil {
 		a.Transport = d.Protocol.Transport
 	}
@@ -58,6 +46,9 @@ func (d Driver) api() (httpkv.API, error) {
 	if a.Header, err = header(d.Headers, d.SecretHeaders); err != nil {
 		return a, err
 	}
+	if d.SessionHeader != "" && !headerPattern.MatchString(d.SessionHeader) {
+		return a, request.Mistake("session-header", "%q is not the name of a header", d.SessionHeader)
+	}
 	if err := d.setRequests(&a); err != nil {
 		return a, err
 	}
@@ -65,13 +56,16 @@ func (d Driver) api() (httpkv.API, error) {
 }
 
 func (d Driver) setRequestHeaders(a *httpkv.API) (err error) {
-	requests := map[string]httpkv.Request{
-		"read": a.Read, "write": a.Write, "delete": a.Delete, "cas": a.CAS, "create": a.Create, "local": a.Local,
+	defined := map[string]string{
+		"read": a.Read.Path, "write": a.Write.Path, "delete": a.Delete.Path, "cas": a.CAS.Path, "create": a.Create.Path,
+		"local": a.Local.Path, "set.add": d.Set.Add, "set.remove": d.Set.Remove, "set.read": d.Set.Read,
+		"set.local": d.Set.Local, "counter.add": d.Counter.Add, "counter.read": d.Counter.Read,
+		"counter.local": d.Counter.Local,
 	}
 	a.Headers = map[string]http.Header{}
 	for _, name := range slices.Sorted(maps.Keys(d.RequestHeaders)) {
-		if requests[name].Method == "" {
-			return fmt.Errorf("request-headers has %q: use read, write, delete, cas, create or local, "+
+		if defined[name] == "" {
+			return fmt.Errorf("request-headers has %q: use the key of a request, such as read or set.add, "+
 				"and define that request", name)
 		}
 		a.Headers[name], err = header(d.RequestHeaders[name])
@@ -82,46 +76,55 @@ func (d Driver) setRequestHeaders(a *httpkv.API) (err error) {
 	return nil
 }
 
+// setRequests parses the requests for registers, with their defaults.
 func (d Driver) setRequests(a *httpkv.API) (err error) {
-	if a.Read, err = operation("read", cmp.Or(d.Read, "GET /kv/{key}"), "{key}"); err != nil {
-		return err
-	}
-	if path, _, _ := strings.Cut(a.Read.Path, "?"); a.Read.Method == http.MethodGet && anyKey.MatchString(path) {
-		d.Write, d.Delete = cmp.Or(d.Write, "PUT "+path), cmp.Or(d.Delete, "DELETE "+path)
-	}
-	switch write, err := parseRequest(d.Write); {
-	case d.Write == "":
-		return errors.New("write is needed, because it cannot be derived from read")
-	case err == nil && write.Body == "" && !strings.Contains(write.Path, "{value}"):
-		d.Write += " {value}"
-	}
-	if d.Delete == "none" {
-		d.Delete = ""
-	}
-	compares := d.sends("cas", d.CAS, "{context}") || d.sends("cas", d.CAS, "{old}")
-	if d.CAS != "" && !compares {
-		return fmt.Errorf("cas: %q has no {old} or {context} in its path, body or request-headers", d.CAS)
-	}
-	for _, o := range []struct {
-		to           *httpkv.Request
-		name, text   string
-		placeholders []string
-	}{
-		{&a.Write, "write", d.Write, []string{"{key}", "{value}"}},
-		{&a.Delete, "delete", d.Delete, []string{"{key}"}},
-		{&a.CAS, "cas", d.CAS, []string{"{key}", "{value}"}},
-		{&a.Create, "create", d.Create, []string{"{key}", "{value}"}},
-		{&a.Local, "local", d.Local, []string{"{key}"}},
-	} {
-		if o.text == "" {
-			continue
-		}
-		if *o.to, err = operation(o.name, o.text, o.placeholders...); err != nil {
+	if d.Read != request.None {
+		if err := d.deriveRequests(); err != nil {
 			return err
 		}
-		if o.name != "local" && strings.HasPrefix(strings.TrimSpace(o.text), "/") {
-			return fmt.Errorf("%s: %q has no method", o.name, o.text)
+	}
+
+	for _, o := range []struct {
+		op   request.Op
+		to   *httpkv.Request
+		text string
+	}{
+		{request.Read, &a.Read, d.Read}, {request.Write, &a.Write, d.Write}, {request.Delete, &a.Delete, d.Delete},
+		{request.CAS, &a.CAS, d.CAS}, {request.Create, &a.Create, d.Create}, {request.Local, &a.Local, d.Local},
+	} {
+		if o.text == "" || o.text == request.None {
+			continue
 		}
+
+		if *o.to, err = httpkv.ParseRequest(o.text); err != nil {
+			return request.Mistake(o.op.String(), "%w", err)
+		}
+		if o.op.Changes() && strings.HasPrefix(strings.TrimSpace(o.text), "/") {
+			return request.Mistake(o.op.String(), "%q has no method", o.text)
+		}
+	}
+	return nil
+}
+
+// deriveRequests fills in the defaults of read, write and delete.
+func (d *Driver) deriveRequests() error {
+	d.Read = cmp.Or(d.Read, "GET /kv/{key}")
+	read, err := httpkv.ParseRequest(d.Read)
+	if err != nil || !request.HasKey(d.Read) {
+		return nil // The mistake in read is reported first.
+	}
+
+	if path, _, _ := strings.Cut(read.Path, "?"); read.Method == http.MethodGet && request.HasKey(path) {
+		d.Write = cmp.Or(d.Write, "PUT "+path)
+		d.Delete = cmp.Or(d.Delete, "DELETE "+path)
+	}
+	if d.Write == "" {
+		return errors.New("write is needed, because it cannot be derived from read")
+	}
+
+	write, err := httpkv.ParseRequest(d.Write)
+	if err == nil && write.Body == "" && !strings.Contains(write.Path, "{value}") {
+		d.Write += " {value}"
 	}
 	return nil
 }
@@ -131,31 +134,11 @@ func checkLocal(a httpkv.API) error {
 	if a.LocalValue == "" && a.NotAReplica == nil {
 		return nil
 	}
-	if a.Local == (httpkv.Request{}) {
+	if a.Local == (httpkv.Request{}) && a.Requests.Set.Local+a.Requests.Counter.Local == "" {
 		return errors.New("local-value and status.not-a-replica have no effect without local")
 	}
-	if _, err := (Status{Unknown: a.NotAReplica}).meanings(); err != nil {
-		return err
-	}
-	client, err := a.Open("") // validates without connecting
-	if err != nil {
-		return err
-	}
-	return client.Close()
-}
-
-// operation parses the request of an option, which must contain the placeholders.
-func operation(option, text string, placeholders ...string) (httpkv.Request, error) {
-	r, err := parseRequest(text)
-	if err != nil {
-		return r, fmt.Errorf("%s: %w", option, err)
-	}
-	for _, p := range placeholders {
-		if !strings.Contains(anyKey.ReplaceAllString(text, "{key}"), p) {
-			return r, fmt.Errorf("%s: %q has no %s in its path or body", option, text, p)
-		}
-	}
-	return r, nil
+	_, err := (Status{Unknown: a.NotAReplica}).meanings()
+	return err
 }
 
 func (s Status) meanings() (map[int]httpkv.Meaning, error) {
@@ -195,8 +178,8 @@ func header(sets ...map[string]string) (http.Header, error) {
 }
 
 // sends reports whether a request or its own headers have a placeholder.
-func (d Driver) sends(name, request, word string) bool {
-	return strings.Contains(fmt.Sprint(request, d.RequestHeaders[name]), word)
+func (d Driver) sends(name, template, word string) bool {
+	return strings.Contains(fmt.Sprint(template, d.RequestHeaders[name]), word)
 }
 
 // checkContext validates the options for contexts and siblings.

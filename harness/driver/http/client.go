@@ -1,6 +1,7 @@
 package http
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/harness/internal/httponce"
 	"github.com/assay-chaos/assay/harness/internal/keepalive"
+	"github.com/assay-chaos/assay/harness/internal/request"
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/internal/domain/leaderrule"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
@@ -26,7 +28,6 @@ func (d Driver) at(c driver.Cluster, node int) (httpkv.API, error) {
 	if err != nil {
 		return a, kvdriver.Permanent(d.named(err))
 	}
-	a.Exact = true
 	declared, _ := kvdriver.NotLeader(d.NotLeader) // Describe has checked it.
 	a.Screen = leaderAnswers{c, node, declared}.screen
 	if a.Transport == nil {
@@ -63,26 +64,35 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 		siblings.Served = func(op *history.Op) { op.ServedBy(node) }
 		return siblings, nil
 	}
-	return client{opened.(store), node}, nil
+	plain := client{opened.(request.Registers), node}
+	if lister, ok := opened.(harness.Lister); ok {
+		return listingClient{plain, lister}, nil
+	}
+	return plain, nil
 }
 
-// store is a client that is also a workloads.KV.
-type store interface {
-	harness.Client
-	Get(ctx context.Context, key string) (string, error)
-	Put(ctx context.Context, key, value string) error
-	CAS(ctx context.Context, key, old, value string) (bool, error)
-}
-
+// client is also a workloads.KV.
 type client struct {
-	store
+	request.Registers
 	node int
+}
+
+// listingClient is a client of a store with sets.
+type listingClient struct {
+	client
+	lister harness.Lister
+}
+
+// InvokeAll implements [harness.Lister].
+func (c listingClient) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
+	op.ServedBy(c.node)
+	return c.lister.InvokeAll(ctx, key, op)
 }
 
 // Invoke implements [harness.Client]. The run follows a redirect with another client.
 func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 	op.ServedBy(c.node)
-	return markUnsupported(op, c.store.Invoke(ctx, key, op))
+	return markUnsupported(op, c.Registers.Invoke(ctx, key, op))
 }
 
 // markUnsupported adds [errors.ErrUnsupported] to the error of a delete whose status says that there is no such request.
@@ -103,14 +113,10 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	case !c[node].Serves:
 		return kvdriver.Listens(ctx, c[node])
 	case d.ReadyRequest == "":
-		var raw replylog.Entry
-		err = a.Ready(replylog.With(ctx, &raw), c[node].Addr)
+		raw := cmp.Or(replylog.From(ctx), new(replylog.Entry))
+		err = a.Ready(replylog.With(ctx, raw), c[node].Addr)
 		if _, follows := harness.IsNotLeader(err); follows {
 			return nil
-		}
-		if err != nil && raw.Status != "" && !raw.Malformed && d.NotLeader == "" {
-			err = fmt.Errorf("%w (if followers answer in this way, set the driver's option not-leader; "+
-				"to check a status page instead of a key, set ready)", err)
 		}
 		if raw.Malformed && json.Valid([]byte(raw.Reply)) {
 			return nil // the node serves, and the client check reports the missing field
@@ -143,12 +149,12 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 }
 
 // Query implements [driver.Querier]. It returns the body, or an error unless the status means done.
-func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request string) (string, error) {
+func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, text string) (string, error) {
 	a, err := d.at(c, node)
 	if err != nil {
 		return "", err
 	}
-	r, err := parseRequest(request)
+	r, err := httpkv.ParseRequest(text)
 	if err != nil {
 		return "", kvdriver.Permanent(d.named(err))
 	}

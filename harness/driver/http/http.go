@@ -22,11 +22,13 @@ import (
 
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/httpkv"
 )
 
 // Driver holds the options. The zero value uses GET, PUT and DELETE on /kv/{key}.
 type Driver struct {
-	// Read is the request that reads a key. The default is "GET /kv/{key}".
+	// Read is the request that reads a key. The default is "GET /kv/{key}". A store that has only sets or
+	// counters has "none".
 	Read string `yaml:"read"`
 	// Write is the request that writes a key. The default is PUT on the path of read. If it has no
 	// {value}, the value is the body.
@@ -43,6 +45,8 @@ type Driver struct {
 	// Local is the request that reads a key from the node's own state, without asking other nodes.
 	// Without it, replicas are not compared.
 	Local string `yaml:"local"`
+
+	driver.Requests `yaml:",inline"`
 
 	// Value is the field that has the value in the response to a read. Empty means the whole body.
 	Value string `yaml:"value"`
@@ -81,7 +85,7 @@ type Driver struct {
 
 	// Headers are the headers to send with every request. Content-Type is application/json by default.
 	Headers map[string]string `yaml:"headers"`
-	// RequestHeaders are further headers for read, write, delete, cas, create or local. They may have placeholders.
+	// RequestHeaders are further headers for one request, such as read or set.add. They may have placeholders.
 	RequestHeaders map[string]map[string]string `yaml:"request-headers" json:",omitempty"`
 	// SecretHeaders are headers whose values must not be saved, such as Authorization.
 	SecretHeaders map[string]string `yaml:"secret-headers"`
@@ -165,20 +169,25 @@ var _ interface {
 // Describe implements [driver.Driver].
 func (d Driver) Describe() (driver.Info, error) {
 	api, err := d.api()
-	if err == nil {
-		err = cmp.Or(d.checkProbes(), checkLocal(api), d.checkContext(api))
-	}
-	if err != nil {
-		return driver.Info{}, d.named(err)
-	}
 	info := driver.Info{
 		Name: d.name(), Simulated: true, Workloads: kvdriver.Workloads(d.CAS != "", false),
-		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Inspects: d.Local != "", Leads: d.FindLeader.Request != "",
+		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Leads: d.FindLeader.Request != "",
 		AssumesDeletes: d.Delete == "", OptionalDeletes: d.Delete == "",
 	}
 	if api.Siblings != "" {
 		info.Workloads = []string{"siblings"}
 		info.WholeContexts = true
+	}
+	if err == nil {
+		err = cmp.Or(d.checkProbes(), checkLocal(api), api.Describe(&info), d.checkContext(api))
+	}
+	if err != nil {
+		return driver.Info{}, d.named(err)
+	}
+
+	if i := slices.IndexFunc(d.Status.Absent, func(code int) bool { return code >= 500 }); i >= 0 && d.Protocol == nil {
+		info.Warning = fmt.Sprintf("driver.http.status.absent lists %d, which servers also send when they fail, so a "+
+			"failed read may count as an absent key: use driver.http.absent to match the text", d.Status.Absent[i])
 	}
 	// A key with a compare-and-set has one value, and so has each key in the reply to a range request of etcd.
 	if d.Siblings == "" && d.CAS == "" && firstElement.MatchString(d.Value) && !etcdRange.MatchString(d.Value) {
@@ -204,7 +213,7 @@ func (d Driver) checkProbes() error {
 		return errors.New("leader needs a request")
 	}
 	for _, option := range [][2]string{{"ready", d.ReadyRequest}, {"leader.request", d.FindLeader.Request}, {"version", d.VersionRequest}} {
-		if _, err := parseRequest(option[1]); err != nil && option[1] != "" {
+		if _, err := httpkv.ParseRequest(option[1]); err != nil && option[1] != "" {
 			return fmt.Errorf("%s: %w", option[0], err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/internal/keepalive"
+	"github.com/assay-chaos/assay/harness/internal/request"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
@@ -21,6 +22,8 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 		return nil, err
 	}
 	cl := &client{driver: d, cluster: c, node: node, shortLived: keepalive.Disabled(ctx), trusting: keepalive.Trusted(ctx)}
+	cl.table = d.table()
+	cl.requests = request.NewClient(cl.table, cl)
 	if d.Topology == clustered { // it connects on demand, because one shard may be down while others serve
 		cl.router = &router{driver: d, cluster: c, own: node, informant: node, conns: map[route]*conn{}}
 		cl.router.trusting = cl.trusting
@@ -36,6 +39,8 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 // It therefore stays with a deposed primary that still accepts changes, as applications do.
 type client struct {
 	driver       Driver
+	table        *request.Table
+	requests     *request.Client // sends its requests through this client
 	cluster      driver.Cluster
 	node         int
 	primary, own *conn
@@ -106,7 +111,7 @@ func (c *client) read(ctx context.Context, key string, f func(*conn) error) erro
 // Redis Cluster, a replica redirects the read.
 func (c *client) checkStillPrimary(ctx context.Context, cn *conn) error {
 	d := &c.driver
-	if cn.clustered || d.topology() == standalone && (d.Reads != readPrimary || d.Commands == basic) {
+	if cn.clustered || d.topology() == standalone && (d.Reads != readPrimary || d.commands() == basic) {
 		return nil
 	}
 	r, err := cn.role(ctx, c.cluster)
@@ -165,22 +170,15 @@ func (c *client) wait(ctx context.Context, cn *conn) error {
 }
 
 func (c *client) Get(ctx context.Context, key string) (string, error) {
-	text, err := asText(c.query(ctx, cmd("GET", key)))
+	text, err := c.requests.Get(ctx, key)
 	return text, harness.Definite(err)
 }
 
 func (c *client) Put(ctx context.Context, key, value string) error {
-	reply, err := c.change(ctx, cmd("SET", key, value))
-	if err == nil && reply == nil {
-		return errors.New("SET returned nil: want OK")
-	}
-	return err
+	return c.requests.Put(ctx, key, value)
 }
 
-func (c *client) Delete(ctx context.Context, key string) error {
-	_, err := c.change(ctx, cmd("DEL", key))
-	return err
-}
+func (c *client) Delete(ctx context.Context, key string) error { return c.requests.Delete(ctx, key) }
 
 // CAS implements workloads.KV.
 func (c *client) CAS(ctx context.Context, key, old, value string) (bool, error) {
@@ -193,7 +191,7 @@ func (c *client) CAS(ctx context.Context, key, old, value string) (bool, error) 
 
 func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, seen string, err error) {
 	swap := swapByScript
-	switch c.driver.Commands {
+	switch c.driver.commands() {
 	case noScripts:
 		swap = swapByWatch
 	case basic:

@@ -20,6 +20,33 @@ const inspectBatch = 256
 
 // Inspect implements [driver.Driver].
 func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
+	inspect := d.inspectInBatches
+	if d.hasOwnCommands() || d.Local != "" || d.Requests != (driver.Requests{}) {
+		if t := harness.DataTypeOf(ctx); t == harness.TypeRegister || t == harness.TypeSet || t == harness.TypeCounter {
+			inspect = d.inspectByTable
+		}
+	}
+
+	held, err := inspect(ctx, c, node, keys)
+	if _, follows := harness.IsNotLeader(d.markNotLeader(err, c, node)); follows {
+		return nil, fmt.Errorf("a follower does not show its own data: %w", errors.ErrUnsupported)
+	}
+	return held, err
+}
+
+func (d Driver) inspectByTable(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
+	client, err := d.connect(ctx, c, node, d.dialReadOnly)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	return client.Inspect(ctx, keys)
+}
+
+// inspectInBatches is for Redis's own commands, which can be pipelined, and which also reach lists.
+func (d Driver) inspectInBatches(
+	ctx context.Context, c driver.Cluster, node int, keys []string,
+) ([]harness.Replica, error) {
 	cn, err := d.dialReadOnly(ctx, c, node)
 	if err != nil {
 		return nil, err
@@ -36,9 +63,6 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 			placed[i] = d.place(key)
 		}
 		part, err := cn.inspect(ctx, placed)
-		if _, follows := harness.IsNotLeader(d.markNotLeader(err, c, node)); follows {
-			return nil, fmt.Errorf("a follower does not show its own data: %w", errors.ErrUnsupported)
-		}
 		if err != nil {
 			return nil, err
 		}
@@ -100,7 +124,7 @@ var reportedConfig = []string{
 
 // Version implements [driver.Versioned].
 func (d Driver) Version(ctx context.Context, c driver.Cluster, node int) (string, error) {
-	if d.Commands == basic || !c[node].Serves && !d.isSentinel(c[node]) {
+	if d.commands() == basic || !c[node].Serves && !d.isSentinel(c[node]) {
 		return "", errors.ErrUnsupported
 	}
 	cn, err := d.dial(ctx, c, node)

@@ -2,13 +2,12 @@ package redis
 
 import (
 	"context"
-	"slices"
 
 	redigo "github.com/gomodule/redigo/redis"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/request"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
@@ -16,12 +15,10 @@ import (
 func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
 	defer c.recordServer(op.ServedBy)()
 	switch arg, t := op.Arg.String(), harness.DataTypeOf(ctx); {
-	case op.F == history.Add && t == harness.TypeSet:
-		_, err = c.change(ctx, cmd("SADD", key, arg))
-	case op.F == history.Add && t == harness.TypeCounter:
-		_, err = c.change(ctx, cmd("INCRBY", key, arg))
+	case c.requests.Handles(ctx):
+		err = c.requests.Invoke(ctx, key, op)
 	case op.F == history.Add && t != harness.TypeList, t == harness.TypePriorityQueue:
-		err = kvdriver.NoOperation(op.F, t)
+		err = request.NoOperation(op.F, t)
 	case op.F == history.Add, op.F == history.Enqueue, op.F == history.Push:
 		_, err = c.change(ctx, cmd("RPUSH", key, arg))
 	case op.F == history.Dequeue:
@@ -32,28 +29,18 @@ func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err er
 		op.Out, err = asValue(c.change(ctx, cmd("INCR", key)))
 	default:
 		err = kv.New(c).Invoke(ctx, key, op)
-		if err == nil && op.F == history.Read && op.Out == history.Nil && t == harness.TypeCounter {
-			op.Out = 0
-		}
 	}
 	return err
 }
 
 // InvokeAll implements [harness.Lister].
 func (c *client) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
-	t := harness.DataTypeOf(ctx)
-	if op.F != history.ReadAll || t != harness.TypeSet && t != harness.TypeList {
-		return nil, kvdriver.NoOperation(op.F, t)
-	}
 	defer c.recordServer(op.ServedBy)()
-	q := cmd("LRANGE", key, 0, -1)
-	if t == harness.TypeSet {
-		q = cmd("SMEMBERS", key)
+	if harness.DataTypeOf(ctx) != harness.TypeList || op.F != history.ReadAll {
+		return c.requests.InvokeAll(ctx, key, op)
 	}
-	list, err := asList(c.query(ctx, q))
-	if t == harness.TypeSet {
-		slices.Sort(list)
-	}
+
+	list, err := asList(c.query(ctx, cmd("LRANGE", key, 0, -1)))
 	return list, harness.Definite(err)
 }
 

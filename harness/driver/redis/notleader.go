@@ -21,11 +21,17 @@ func (d Driver) markNotLeader(err error, c driver.Cluster, node int) error {
 
 	leader := kvdriver.LeaderIn(string(reply), c, node)
 	moved := hasPrefix(err, "MOVED") && leader >= 0
-	declared, _ := kvdriver.NotLeader(d.NotLeader) // Describe has checked it.
-	if moved || (declared != nil && declared.MatchString(string(reply))) {
+	if moved || d.refersToLeader(err) {
 		return harness.NotLeader(err, leader)
 	}
 	return err
+}
+
+// refersToLeader reports whether err is a reply that matches the option not-leader.
+func (d Driver) refersToLeader(err error) bool {
+	reply, ok := errors.AsType[redigo.Error](err)
+	declared, _ := kvdriver.NotLeader(d.NotLeader) // Describe has checked it.
+	return ok && declared != nil && declared.MatchString(string(reply))
 }
 
 // isRedisCluster distinguishes a node of a Redis Cluster from a server that only borrows its errors.

@@ -4,6 +4,8 @@
 // Registers are strings. The workloads set, append, counter, queue, stack and unique-ids use Redis's
 // own sets, lists and INCRBY, and transactions use MULTI and EXEC.
 //
+// The options may replace the commands for registers, sets and counters; see [driver.Requests].
+//
 // A change has failed only if it was never sent, or if the server rejected it with an error that is
 // raised before a command runs, such as READONLY. Every other error leaves its outcome unknown.
 //
@@ -28,10 +30,25 @@ import (
 
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/internal/request"
 )
 
 // Driver holds the options. The zero value connects each client to its own node.
 type Driver struct {
+	// Read is the command that reads a key, by default "GET {key}". A store that has only sets or counters has "none".
+	Read string `yaml:"read" json:",omitempty"`
+	// Write is the command that writes a key, by default "SET {key} {value}".
+	Write string `yaml:"write" json:",omitempty"`
+	// Delete is the command that deletes a key, or "none". The default is "DEL {key}", unless read is another command.
+	Delete string `yaml:"delete" json:",omitempty"`
+	// Local is the command that reads the node's own state. The default is "GET {key}", unless read is another command.
+	Local string `yaml:"local" json:",omitempty"`
+	// Value is the place of the value in the reply to a read: an index of an array, or a field of a JSON text. Empty
+	// means the whole reply.
+	Value string `yaml:"value" json:",omitempty"`
+
+	driver.Requests `yaml:",inline"`
+
 	// Topology is the destination of changes: the client's own node (standalone, the default), the primary
 	// that ROLE reports (replicas), the primary that a sentinel reports (sentinel), or the primary of the
 	// key's slot (cluster, the default in a subject file that sets cluster-enabled yes).
@@ -44,7 +61,8 @@ type Driver struct {
 	// Wait is the options of a WAIT that clients send after each change.
 	Wait Wait `yaml:"wait"`
 	// Commands is the commands that the server supports: all commands (the default), all but scripts, so
-	// that compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic).
+	// that compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic, the default if
+	// read or write is set).
 	Commands string `yaml:"commands" enum:"all,no-scripts,basic"`
 	// NotLeader is a regular expression for the error with which a standalone node answers that it does not lead. MOVED
 	// to a node of the cluster needs none.
@@ -101,18 +119,20 @@ func (d Driver) Describe() (driver.Info, error) {
 	if err := d.check(); err != nil {
 		return driver.Info{}, fmt.Errorf("redis driver: %w", err)
 	}
-	full := d.Commands != basic
+	full := d.commands() != basic
+	table := d.table()
 	info := driver.Info{
 		Name: "redis, " + d.topology(), Port: 6379, Workloads: kvdriver.Workloads(full, full),
-		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
+		CAS: full, Deletes: table.Has(request.Delete), Simulated: true, Leads: d.topology() != standalone,
 		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
-	info.OptionalDeletes = d.Commands != allCommands
+	info.OptionalDeletes = d.Commands != allCommands && d.Delete == ""
 	info.NoFailover = d.topology() == replicas
 	info.ClientsFailOver = d.topology() != standalone
 	if full {
 		info.Native = []string{"set", "counter", "append", "queue", "stack", "unique-ids"}
 	}
+	table.Describe(&info)
 	if d.Reads == readOwn {
 		info.Name += ", reads from replicas"
 	}
@@ -136,7 +156,7 @@ func (d Driver) check() error {
 	}
 	_, invalidPattern := kvdriver.NotLeader(d.NotLeader)
 	return errors.Join(
-		invalidPattern,
+		invalidPattern, d.checkRequests(),
 		kvdriver.CheckEnum("topology", d.Topology, standalone, replicas, sentinel, clustered),
 		kvdriver.CheckEnum("reads", d.Reads, readPrimary, readOwn),
 		kvdriver.CheckEnum("commands", d.Commands, allCommands, noScripts, basic))

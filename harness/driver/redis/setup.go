@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,29 +14,39 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/internal/request"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
-// Ready implements [driver.Driver]. A data node is ready when it answers GET, and any other node when
+// Ready implements [driver.Driver]. A data node is ready when it answers a read, and any other node when
 // it answers PING. So is a node of a Redis Cluster, which has no slots before the setup.
 func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	if err := d.checkCluster(c); err != nil {
 		return err
 	}
-	q := cmd("GET", "ready")
+	raw := cmp.Or(replylog.From(ctx), new(replylog.Entry))
+	var err error
 	switch {
 	case d.isSentinel(c[node]), d.Topology == clustered && c[node].Serves:
-		q = cmd("PING")
+		_, err = d.ask(ctx, c, node, cmd("PING"))
 	case !c[node].Serves:
 		return kvdriver.Listens(ctx, c[node])
+	default:
+		err = d.readOnce(replylog.With(ctx, raw), c, node)
 	}
-	_, err := d.ask(ctx, c, node, q)
+
 	switch {
 	case hasPrefix(err, "NOAUTH"):
 		return kvdriver.Permanent(fmt.Errorf("%w: set the driver's password", err))
 	case hasPrefix(err, "DENIED"):
 		return kvdriver.Permanent(fmt.Errorf("n%d is in protected mode: start it with --protected-mode no, or with a password", node))
-	case hasPrefix(err, "ERR unknown command"):
-		return kvdriver.Permanent(fmt.Errorf("%w: if the node is a sentinel, use the topology sentinel", err))
+	case raw.Unsupported && d.hasOwnCommands():
+		return kvdriver.Permanent(request.Mistake(raw.Option, "%w%s", err, replylog.Row("request", raw.Request)))
+	case hasPrefix(err, "ERR unknown command"), raw.Unsupported:
+		return kvdriver.Permanent(fmt.Errorf("%w%s  If the node is a sentinel, use the topology sentinel", err,
+			cmp.Or(raw.Explain(), "\n")))
+	case raw.Malformed:
+		return nil // The node serves, and the client check reports the wrong form.
 	case hasPrefix(err, "MOVED", "CLUSTERDOWN") && d.isRedisCluster(ctx, c, node):
 		return kvdriver.Permanent(fmt.Errorf("%w: for Redis Cluster, set the topology to cluster", err))
 	}
@@ -44,6 +55,15 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 		return nil
 	}
 	return err
+}
+
+func (d Driver) readOnce(ctx context.Context, c driver.Cluster, node int) error {
+	client, err := d.connect(ctx, c, node, d.dial)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return client.Ready(ctx)
 }
 
 const setupPoll = 100 * time.Millisecond

@@ -3,6 +3,7 @@
 package realworld
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/logline"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // readiness asks the system whether its nodes are ready.
@@ -46,12 +48,14 @@ func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*la
 
 // awaitReady polls a node until it is ready. An error includes the node's last answer.
 func (rd *readiness) awaitReady(ctx context.Context, n *member) error {
-	var said error // the last real answer
+	var said error    // the last real answer
+	var advice string // the driver's, on that answer
 	began := time.Now()
 	limit, silent, asked := firstAttempt, 0, began
 	notice := nextNotice(0)
 	for {
-		err := rd.askReady(ctx, n, limit)
+		var entry replylog.Entry
+		err := rd.askReady(replylog.With(ctx, &entry), n, limit)
 		if err == nil {
 			return nil
 		}
@@ -59,6 +63,7 @@ func (rd *readiness) awaitReady(ctx context.Context, n *member) error {
 			silent, limit = silent+1, 2*limit
 		} else if ctx.Err() == nil {
 			said, silent = err, 0
+			advice = entry.Explain()
 		}
 		dead := false
 		if time.Since(asked) >= aliveness {
@@ -66,12 +71,12 @@ func (rd *readiness) awaitReady(ctx context.Context, n *member) error {
 			dead, asked = statusErr == nil && !s.Up, time.Now()
 		}
 		if dead || ctx.Err() != nil {
-			return rd.notReady(ctx, n, dead, said, silent)
+			return fmt.Errorf("%w%s", rd.notReady(ctx, n, dead, said, silent), advice)
 		}
 		if waited := time.Since(began); waited >= notice {
 			rd.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
 				textfmt.Span(waited.Round(time.Second)), textfmt.Span(rd.cfg.StartTimeout), lastAnswer(said,
-					silent), n.portHint())
+					silent), cmp.Or(advice, n.portHint()))
 			notice = nextNotice(waited)
 		}
 		ctxwait.Sleep(ctx, pollInterval(time.Since(began)))
@@ -117,7 +122,7 @@ func (rd *readiness) notReady(ctx context.Context, n *member, dead bool, said er
 	logs, _ := rd.logs.Log(context.WithoutCancel(ctx), n.number)
 	fatal := logquote.Clause(rd.processLog(context.WithoutCancel(ctx), n))
 	return fmt.Errorf("node %d is not ready: %w (%s)%s; the end of its log: %s",
-		n.number, why, last, fatal, lastBytes(logs, 2000))
+		n.number, why, last, fatal, lastBytes([]byte(logquote.Fold(string(logs))), 2000))
 }
 
 // processLog returns what a node's latest process has logged, or "" if that cannot be read. The node's log also

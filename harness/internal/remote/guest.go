@@ -153,7 +153,15 @@ func (g *guest) client(s *session, j *job) {
 	for c != nil {
 		select {
 		case j := <-s.jobs:
-			g.do(s.ctx, j, func(ctx context.Context, j *job, a *answer) error { return s.perform(ctx, c, j, a) })
+			g.do(s.ctx, j, func(ctx context.Context, j *job, a *answer) error {
+				process := new(harness.Session)
+				process.SetToken(j.Token)
+				err := s.perform(harness.WithSession(ctx, process), c, j, a)
+				if token := process.Token(); token != j.Token {
+					a.Token = &token
+				}
+				return err
+			})
 			if j.Do == closing {
 				return
 			}

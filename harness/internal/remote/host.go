@@ -110,7 +110,7 @@ func (s *System) Open(ctx context.Context, _ harness.World, node int) (harness.C
 
 // Inspect implements [harness.System].
 func (s *System) Inspect(ctx context.Context, _ harness.World, node int, keys []string) ([]harness.Replica, error) {
-	a, err := s.call(ctx, &request{Do: inspect, Node: node, Keys: keys})
+	a, err := s.call(ctx, &request{Do: inspect, Node: node, Keys: keys, Type: typeOf(ctx)})
 	if err != nil {
 		return nil, err
 	}
@@ -190,10 +190,23 @@ type client struct {
 
 func (c *client) call(ctx context.Context, m *request) (*answer, error) {
 	m.Session, m.Options = c.session, harness.OpOptionsOf(ctx)
-	if t := harness.DataTypeOf(ctx); t != harness.TypeRegister {
-		m.Type = t
+	m.Type = typeOf(ctx)
+
+	session := harness.SessionOf(ctx)
+	m.Token = session.Token()
+	a, err := c.system.call(ctx, m)
+	if a != nil && a.Token != nil {
+		session.SetToken(*a.Token)
 	}
-	return c.system.call(ctx, m)
+	return a, err
+}
+
+// typeOf returns request.Type.
+func typeOf(ctx context.Context) harness.DataType {
+	if t := harness.DataTypeOf(ctx); t != harness.TypeRegister {
+		return t
+	}
+	return ""
 }
 
 // Invoke implements [harness.Client].

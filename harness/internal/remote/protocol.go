@@ -114,6 +114,9 @@ type request struct {
 
 	Options harness.OpOptions `json:"options,omitzero"`
 
+	// Token is that of the operation's [harness.Session].
+	Token string `json:"token,omitempty"`
+
 	// Raw asks for answer.Raw.
 	Raw bool `json:"raw,omitempty"`
 	// NoKeepAlive is the result of keepalive.Disabled for the request's context.
@@ -147,6 +150,9 @@ type answer struct {
 	IDs      *harness.LeaderIDs  `json:"ids,omitempty"`
 	// Facts are keys and values. They are bytes, because JSON changes strings that are not UTF-8.
 	Facts [][2][]byte `json:"facts,omitempty"`
+
+	// Token is that of the operation's [harness.Session], if the client has changed it.
+	Token *string `json:"token,omitempty"`
 
 	// Raw is what the driver sent and received.
 	Raw *replylog.Entry `json:"raw,omitempty"`

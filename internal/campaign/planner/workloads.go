@@ -19,17 +19,22 @@ func (q *Sequence) addWorkloads() {
 	main := q.Main()
 	of := main.Spec.Subject
 	setting, _ := of.Setting(main.Spec.Setting) // The space has resolved it.
-	if main.Spec.Workload != "" || setting.Workload != "" || main.world().StateMachines {
+	if main.Spec.Workload != "" || (setting.Workload != "" && setting.Types == nil) || main.world().StateMachines {
 		return
 	}
 
-	seen := []string{interfaceOf(of.Offers()[0], setting.Native)}
-	if slices.ContainsFunc(of.Offers(), func(w workloads.Workload) bool { return w.NeedsTxn }) {
+	offered := of.Offers()
+	if setting.Types != nil {
+		offered = xslices.Filter(offered, func(w workloads.Workload) bool { return slices.Contains(setting.Types, w.Name) })
+	}
+
+	seen := []string{interfaceOf(main.Workload(), setting.Native)}
+	if slices.ContainsFunc(offered, func(w workloads.Workload) bool { return w.NeedsTxn }) {
 		seen = append(seen, compareAndSet) // Transactions include conditional writes.
 	}
 
 	var again []*Space
-	for _, load := range of.Offers() {
+	for _, load := range offered {
 		kind := interfaceOf(load, setting.Native)
 		if slices.Contains(seen, kind) {
 			continue

@@ -4,6 +4,10 @@ package replylog
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // ErrClient is wrapped by the error for a mistake in the client, whether the check or a driver finds it.
@@ -27,6 +31,39 @@ type Entry struct {
 	Malformed bool
 	// Driver is the key of the driver in a subject file.
 	Driver string
+
+	// Option is the key of the request among the driver's options, such as set.add. The remaining fields are set only
+	// by the drivers that have such keys.
+	Option string `json:",omitempty"`
+	// Absent means that the reply says that the key has no value.
+	Absent bool `json:",omitempty"`
+	// Rejected means that the reply blames the request, and Unsupported that the server has no such request at all.
+	Rejected    bool `json:",omitempty"`
+	Unsupported bool `json:",omitempty"`
+	// Tokenless means that the options describe a session token, and the reply has none.
+	Tokenless bool `json:",omitempty"`
+	// Advice lists the possible remedies for a failed readiness check.
+	Advice []string `json:",omitempty"`
+}
+
+// longestText bounds what is shown of a request or a reply.
+const longestText = 400
+
+// Row formats one part of an exchange as an indented line that follows an error. It returns "" for an empty text.
+func Row(label, text string) string {
+	text = strings.TrimSpace(text)
+	if text == "" {
+		return ""
+	}
+	return fmt.Sprintf("\n  %-9s  %s", label, textfmt.Printable(textfmt.Clip(text, longestText)))
+}
+
+// Explain returns the lines that follow the error of a readiness check, or "" if the driver has no advice.
+func (e *Entry) Explain() string {
+	if e.Advice == nil {
+		return ""
+	}
+	return Row("request", e.Request) + Row("reply", e.Status+" "+e.Reply) + "\n  " + strings.Join(e.Advice, "\n  ") + "\n"
 }
 
 type key struct{}

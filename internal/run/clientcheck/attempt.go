@@ -43,22 +43,32 @@ func (a *attempt) run(ctx context.Context) error {
 		return r.mistake(absence, "the reply for an absent key has the wrong form")
 	}
 	if r.err != nil { // the connection may be unusable
-		return r.err
+		return a.checkRejected(ctx, r, history.Op{F: a.Read})
 	}
-	r = a.invoke(ctx, history.Op{F: a.Change, Arg: written})
-	if r.malformed() {
-		return r.mistake(writing, "the reply to a change has the wrong form")
+
+	op := history.Op{F: a.Change, Arg: a.value()}
+	change := a.invoke(ctx, op)
+	if change.malformed() {
+		return change.mistake(writing, "the reply to a change has the wrong form")
 	}
-	if r.err != nil {
-		return r.err
+	if change.err != nil {
+		return a.checkRejected(ctx, change, op)
 	}
-	r = a.await(ctx, written)
-	if r.malformed() || r.overlooks(written) {
-		return r.mistake(reading, fmt.Sprintf("the value %v was read back in the wrong form", written))
+
+	r = a.await(ctx, a.value())
+	if r.malformed() || r.overlooks(a.value()) {
+		return r.mistake(reading, fmt.Sprintf("the value %v was read back in the wrong form", a.value()))
 	}
-	if !r.has(written) {
-		return r.err
+	if r.has(1) && a.value() != 1 && a.Type == harness.TypeCounter && r.described() {
+		return change.mistake(part{"": "check " + change.key() + `, or add "amounts: one"`}, "the counter ignored the amount")
 	}
+	if !r.has(a.value()) {
+		return a.checkUnread(ctx, r)
+	}
+	if err := a.checkToken(change, r); err != nil {
+		return err
+	}
+
 	a.readBack = true
 	if a.inspects() {
 		if err := a.checkReplicas(ctx); err != nil {
@@ -98,9 +108,9 @@ func (a *attempt) checkReplicas(ctx context.Context) error {
 		lagging := false
 		for _, node := range a.nodes {
 			switch r := a.inspect(ctx, node); {
-			case r.has(written):
+			case r.has(a.value()):
 				readable = true
-			case r.malformed() || r.overlooks(written):
+			case r.malformed() || r.overlooks(a.value()):
 				wrong = r
 			case r.has(history.Nil):
 				lagging = true
@@ -108,10 +118,13 @@ func (a *attempt) checkReplicas(ctx context.Context) error {
 		}
 		return readable || !lagging
 	})
-	if readable || wrong == nil {
+	if readable {
 		return nil
 	}
-	return wrong.mistake(inspecting, fmt.Sprintf("the replicas returned the value %v in the wrong form", written))
+	if wrong == nil {
+		return a.checkUninspected(ctx)
+	}
+	return wrong.mistake(inspecting, fmt.Sprintf("the replicas returned the value %v in the wrong form", a.value()))
 }
 
 // checkCAS performs compare-and-sets that must fail, and then one that must succeed. The client is at fault only if
@@ -132,6 +145,8 @@ func (a *attempt) checkCAS(ctx context.Context) error {
 			if a.await(ctx, replacement).has(replacement) {
 				return r.mistake(swapping, "a compare-and-set changed the value, but reported a mismatch")
 			}
+		case expected == written && r.raw.Unsupported:
+			return r.wrongRequest("the server has no such request")
 		case r.err != nil && !harness.IsDefinite(r.err): // the value is uncertain from now on
 			return nil
 		}
@@ -145,7 +160,7 @@ func (a *attempt) inspectKilled(ctx context.Context) error {
 	if err := a.world.Kill(ctx, node, time.Hour); err != nil {
 		return ctx.Err() // the node may have crashed, which the run reports
 	}
-	if r := a.inspect(ctx, node); r.has(written) || r.has(replacement) {
+	if r := a.inspect(ctx, node); r.has(a.value()) || r.has(replacement) {
 		return r.mistake(inspecting, fmt.Sprintf("the replica of node %d was read while it had no process", node))
 	}
 	return ctx.Err()

@@ -23,15 +23,24 @@ type reply struct {
 
 func (r *reply) has(v history.Value) bool { return r.err == nil && slices.Contains(r.values, v) }
 
+// isEmpty reports whether the reply is that for a key which nobody has changed.
+func (r *reply) isEmpty() bool {
+	return len(r.values) == 0 || slices.Equal(r.values, history.List{history.Nil}) || slices.Equal(r.values, history.List{0})
+}
+
 func (r *reply) malformed() bool {
 	return r.raw.Malformed || errors.Is(r.err, harness.ErrGarbled) || r.has(history.Garbage)
 }
 
 // overlooks reports whether the client returned no value from a reply that contains v, as text or in base64.
 func (r *reply) overlooks(v history.Value) bool {
+	if v != written { // A short value may occur by chance.
+		return false
+	}
+
 	encoded := base64.RawStdEncoding.EncodeToString([]byte(v.String()))
 	contained := strings.Contains(r.raw.Reply, v.String()) || strings.Contains(r.raw.Reply, encoded)
-	return contained && r.has(history.Nil)
+	return contained && r.err == nil && r.isEmpty()
 }
 
 // call calls the user's code with a time limit. A panic is an ordinary error, because the unknown key may cause it.

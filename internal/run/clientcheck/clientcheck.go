@@ -2,7 +2,8 @@
 //
 // The check performs one operation at a time, on keys that the workload does not use. It rejects only replies of the
 // wrong form, and only if they recur on a second key. Errors, stale values and wrong values may be the store's, so
-// they are left to the run and its checkers. The exception is a node that refuses all changes while another serves.
+// they are left to the run and its checkers. The exceptions are a node that refuses all changes while another serves
+// (nodes.go), and a request of a driver's options that never has an effect (requests.go).
 package clientcheck
 
 import (
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 const (
@@ -39,11 +41,15 @@ type Check struct {
 	ServeWithin time.Duration
 	// Disposable means that the cluster is discarded afterwards, so the check may kill a node.
 	Disposable bool
+	// Compares means that the run compares the replicas.
+	Compares bool
 
 	// Doubt is set by Run if no attempt could write a value and read it back.
 	Doubt error
 	// ConnectionLimit is set by Run if a node serves only that many open connections, and is otherwise 0.
 	ConnectionLimit int
+
+	passed *attempt // the one that ended Run
 }
 
 // Run performs the check as a task of a world. It returns an [ErrClient], the error of ctx, or nil.
@@ -68,11 +74,10 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 
 		pause := poll
 		switch {
-		case err == nil && c.Disposable && c.inspects():
-			return a.inspectKilled(ctx)
 		case err == nil:
+			c.passed = &a
 			return ctx.Err()
-		case errors.Is(err, ErrClient) && suspected:
+		case errors.Is(err, ErrClient) && (suspected || errors.As(err, new(final))):
 			return err
 		case errors.Is(err, ErrClient):
 			suspected, pause = true, confirmAfter
@@ -83,6 +88,23 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 		}
 	}
 	return nil
+}
+
+// Finish completes a check that has passed, with the steps after which the cluster may not serve any more. A crash in
+// them is not the check's to report, because runs repeat the same requests.
+func (c *Check) Finish(ctx context.Context) error {
+	a := c.passed
+	if a == nil {
+		return nil
+	}
+
+	if err := a.checkRemoval(ctx); err != nil || !c.Disposable || !c.inspects() {
+		return err
+	}
+	if c.Removal != 0 && a.last.described() { // The last step needs a value.
+		a.invokeAt(ctx, a.node, history.Op{F: c.Change, Arg: a.value()})
+	}
+	return a.inspectKilled(ctx)
 }
 
 // unusedKey returns the key of an attempt. It has the form of the workload's keys, which a client may parse. There is

@@ -14,18 +14,29 @@ var ErrClient = replylog.ErrClient
 // A part is a part of the client. It maps the name of a driver to the remedy, with "" for any other client.
 type part map[string]string
 
+// nativeTypes is the key of the remedy for a set or a counter. It is a format for the keys of the request and the type.
+const nativeTypes = "native types"
+
+const nameTheResult = "check %s, or set %s.value to the field that has the result"
+
 var (
 	absence = part{
-		"http": "check driver.http.value, status.absent and omits-empty",
-		"grpc": "check driver.grpc.value and status.absent",
-		"exec": `driver.exec.command must reply with "value": null`,
-		"":     "check how the client reports an absent key",
+		nativeTypes: nameTheResult + ", or match the reply with the option absent",
+
+		"redis": "check driver.redis.value, or match the reply with driver.redis.absent",
+		"http":  "check driver.http.value, status.absent and omits-empty, or match the reply with driver.http.absent",
+		"grpc":  "check driver.grpc.value and status.absent",
+		"exec":  `driver.exec.command must reply with "value": null`,
+		"":      "check how the client reports an absent key",
 	}
 	reading = part{
-		"http": "set driver.http.value to the field that has the value, and check write and base64",
-		"grpc": "set driver.grpc.value to the field that has the value, and check write, succeeded and base64",
-		"exec": "driver.exec.command must reply with the value as it was written",
-		"":     "the client must return the value as it was written",
+		nativeTypes: nameTheResult,
+
+		"redis": "set driver.redis.value to the place of the value, and check write",
+		"http":  "set driver.http.value to the field that has the value, and check write and base64",
+		"grpc":  "set driver.grpc.value to the field that has the value, and check write, succeeded and base64",
+		"exec":  "driver.exec.command must reply with the value as it was written",
+		"":      "the client must return the value as it was written",
 	}
 	writing = part{
 		"exec": "check the reply of driver.exec.command",
@@ -38,6 +49,8 @@ var (
 		"":     "check how the client reports the result of the comparison",
 	}
 	inspecting = part{
+		nativeTypes: nameTheResult,
+
 		"http": "driver.http.local must return the node's own value in the same form as read, " +
 			"or local-value must name its field",
 		"exec": "driver.exec.command must answer inspect with the node's own values as they were written",
@@ -62,7 +75,15 @@ func (x *exchange) mistake(p part, problem string) error {
 	if !ok {
 		remedy = p[""]
 	}
-	return fmt.Errorf("%w: %s: %s%s", ErrClient, problem, remedy, x.details("\n  %-9s  %s"))
+	if structure, _, native := strings.Cut(x.raw.Option, "."); native && p[nativeTypes] != "" {
+		remedy = fmt.Sprintf(p[nativeTypes], x.key(), "driver."+x.raw.Driver+"."+structure)
+	}
+
+	err := fmt.Errorf("%w: %s: %s%s", ErrClient, problem, remedy, x.details("\n  %-9s  %s"))
+	if !x.described() {
+		return err
+	}
+	return &RequestError{x.key(), err}
 }
 
 // doubt returns why the attempt has not tested the client, in one line, or nil if it has.

@@ -72,7 +72,7 @@ func (a *attempt) checkMembership(ctx context.Context, key string) error {
 
 	writer := *a
 	writer.key = key
-	r := writer.invoke(ctx, history.Op{F: a.Change, Arg: written})
+	r := writer.invoke(ctx, history.Op{F: a.Change, Arg: a.value()})
 	leader, refused := harness.IsNotLeader(r.err)
 	if r.err == nil || errors.Is(r.err, context.DeadlineExceeded) {
 		return nil

@@ -13,7 +13,11 @@ type Plan struct {
 	// Change stores a value that Read then returns. If it is 0, Read only serves to count connections.
 	Change, Read history.F
 	CAS          bool
-	Type         harness.DataType
+	// Removal is the declared operation that removes the value again, or 0.
+	Removal history.F
+	// AddsOne means that a counter can add no other amount.
+	AddsOne bool
+	Type    harness.DataType
 	// Layered means that the operations use the methods of workloads.KV.
 	Layered bool
 	// Txn means that each operation is a transaction.
@@ -63,4 +67,12 @@ func NativePlan(kinds []history.F, t harness.DataType) (p Plan, ok bool) {
 		}
 	}
 	return Plan{}, false
+}
+
+// value returns what Change stores.
+func (p *Plan) value() history.Value {
+	if p.AddsOne {
+		return 1
+	}
+	return written
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/clientcheck"
@@ -82,7 +83,17 @@ func (r *Run) clientPlan() (plan clientcheck.Plan, ok bool) {
 	if layered := w.Over(nil) != nil; layered {
 		return clientcheck.LayeredPlan(r.emulation() == rundir.EmulatedWithCAS), true
 	}
-	return clientcheck.NativePlan(r.workload.Kinds, w.Type)
+
+	plan, ok = clientcheck.NativePlan(r.workload.Kinds, w.Type)
+	switch of := r.spec.Subject; {
+	case plan.Change == history.Write && of.Deletes && of.ExplicitDeletes && !of.OptionalDeletes:
+		plan.Removal = history.Delete
+	case w.Type == harness.TypeSet && r.setting.SetRemovals:
+		plan.Removal = history.Remove
+	case w.Type == harness.TypeCounter:
+		plan.AddsOne = r.setting.Amounts == subject.AmountsOne
+	}
+	return plan, ok
 }
 
 // clientResult returns the result of the check that the run shares, and its plan. It returns nil if there is no check.
@@ -128,12 +139,13 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 	check := &clientcheck.Check{Plan: plan, System: r.deployed.System, Keys: test.Workload.Keys, OpTimeout: s.OpTimeout}
 	check.MustServe = slices.Contains(r.claims, checkers.Recovers) && r.deployed.Expect(checkers.Recovers).Holds
 	check.ServeWithin = s.RecoverWithin + s.Duration()
+	check.Compares = slices.Contains(r.claims, checkers.Converges) || r.setting.Default().Expect(checkers.Converges).Holds
 
 	once := func(ctx context.Context, run func() error) error {
 		err := result.once(ctx, func() error {
 			err := run()
 			result.connectionLimit.Store(int64(check.ConnectionLimit))
-			return err
+			return s.withLine(err)
 		})
 		if err == nil && ctx.Err() == nil && check.Doubt != nil && o.Logf != nil {
 			o.Logf("%v", check.Doubt)
@@ -145,9 +157,24 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 		return nil, once(ctx, func() error { return r.checkSeparately(ctx, check, result, o) })
 	}
 	return func(ctx context.Context, w harness.World, nodes []int) error {
-		err := once(ctx, func() error { return check.Run(ctx, w, nodes) })
+		err := once(ctx, func() error {
+			if err := check.Run(ctx, w, nodes); err != nil {
+				return err
+			}
+			return check.Finish(ctx)
+		})
 		return cmp.Or(err, check.Doubt)
 	}, result.known()
+}
+
+// withLine puts the line of a wrong request in the subject file before its error.
+func (s *Spec) withLine(err error) error {
+	if request, ok := errors.AsType[*clientcheck.RequestError](err); ok {
+		if place := s.Subject.LineOf(s.Setting, request.Key); place != "" {
+			return fmt.Errorf("%s: %w", place, err)
+		}
+	}
+	return err
 }
 
 // checkSeparately starts the run's programs without faults, and performs only the check.
@@ -168,6 +195,9 @@ func (r *Run) checkSeparately(ctx context.Context, check *clientcheck.Check, res
 			err := check.Run(ctx, w, nodes)
 			if crashes, _ := w.Crashes(ctx); len(crashes) > 0 { // A simulator always knows them.
 				result.crash.Store(&crashes[0])
+			}
+			if err == nil {
+				err = check.Finish(ctx)
 			}
 			return cmp.Or(err, errors.New("the run ends after the client check"))
 		},

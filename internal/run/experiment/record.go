@@ -20,6 +20,7 @@ func (r *Run) record(test *harness.Test) results.Test {
 	t := results.Test{Name: test.Name, World: r.world.Name, System: test.System.Name(), Subject: r.spec.Subject.Name,
 		Plan: r.spec.Plan, Theory: r.theory(), Survives: d.Survives}
 	t.SubjectFile, t.Emulated = r.spec.Subject.File, r.emulation()
+	t.Native = d.Native
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, r.Claims()
 	t.RejectMasked = r.spec.RejectMasked
 	t.OptionalActions = r.spec.OptionalActions

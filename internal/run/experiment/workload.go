@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
@@ -42,8 +40,8 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 	if forms, _ := valueform.Parse(s.Values); forms != nil { // checkLoad reports the error.
 		storeInForms(&made.Workload, forms, keys+s.Keys)
 	}
-	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {
-		made.Type = typeOfModel(w)
+	if t := w.DataType(); made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain && t != harness.TypeRegister {
+		made.Type = t
 	}
 	if d.deployed.Native {
 		made = workloads.Layered{Workload: made.Workload}
@@ -77,21 +75,6 @@ func (d *deployment) emulation() rundir.Emulation {
 		return rundir.EmulatedWithCAS
 	case workloads.UseBlind, workloads.UseSpread:
 		return rundir.EmulatedWithPut
-	}
-	return ""
-}
-
-// typeOfModel returns the data type that a workload's model implies, or "".
-func typeOfModel(w *workloads.Workload) harness.DataType {
-	var o checkers.JudgeOptions
-	if w.Judge != nil {
-		w.Judge(&o)
-	}
-	switch model := o.Linearizable.Model; {
-	case model == verdict.ModelCounter, model == verdict.ModelGCounter, model == verdict.ModelPNCounter:
-		return harness.TypeCounter
-	case model == verdict.ModelSet, model == verdict.ModelList, slices.Contains(verdict.Structures(), model):
-		return harness.DataType(model)
 	}
 	return ""
 }

@@ -275,6 +275,9 @@ func Facts(run *rundir.Run) []string {
 	if t.Emulated != "" {
 		lines = append(lines, textfmt.Printable(t.Emulated.Note(t.Workload)))
 	}
+	if t.Native {
+		lines = append(lines, textfmt.Printable(rundir.NativeNote(t.Workload)))
+	}
 	lines = append(lines, load(t, h))
 	lines = append(lines, roles(run.Account)...)
 	lines = append(lines, zones(run.Account)...)

@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
-	"github.com/assay-chaos/assay/harness/history"
 )
 
 // Workloads lists the built-in workloads that run on gets and puts, with those that need
@@ -25,11 +23,6 @@ func Workloads(cas, transactions bool) []string {
 		names = append(names, "txn-append", "txn-wr", "txn-mixed", "long-fork", "write-skew")
 	}
 	return names
-}
-
-// NoOperation returns the error for a function that a driver does not have for a data type.
-func NoOperation(f history.F, t harness.DataType) error {
-	return harness.Definite(fmt.Errorf("the driver has no %v for the data type %s: check the workload's Type", f, t))
 }
 
 // Permanent marks an error that waiting cannot resolve. The result matches

@@ -1,30 +1,21 @@
 package kvdriver
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/internal/request"
 )
-
-var onlyCodes = regexp.MustCompile(`^[0-9|]+$`)
 
 // NotLeader compiles the option not-leader. It returns nil for "".
 func NotLeader(pattern string) (*regexp.Regexp, error) {
-	if pattern == "" {
-		return nil, nil
-	}
-	if onlyCodes.MatchString(pattern) { // The same digits may occur in a value or an address.
-		pattern = `^(` + pattern + `)\b`
-	}
-
-	compiled, err := regexp.Compile(pattern)
+	compiled, err := request.Pattern(pattern)
 	if err != nil {
-		return nil, fmt.Errorf("not-leader: %w", err)
+		return nil, request.Mistake("not-leader", "%w", err)
 	}
-	if compiled.MatchString("200 OK: ") {
-		return nil, fmt.Errorf("not-leader: %q also matches a success", pattern)
+	if compiled != nil && compiled.MatchString("200 OK: ") {
+		return nil, request.Mistake("not-leader", "%q also matches a success", pattern)
 	}
 	return compiled, nil
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
-	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/internal/request"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
@@ -53,7 +53,7 @@ func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err er
 	case op.F == history.Add && (t == harness.TypeSet || t == harness.TypeList):
 		_, err = c.change(ctx, c.writer.sql.append, key, op.Arg.String())
 	case op.F == history.Add:
-		err = kvdriver.NoOperation(op.F, t)
+		err = request.NoOperation(op.F, t)
 	default:
 		err = kv.New(c).Invoke(ctx, key, op)
 		if err == nil && t == harness.TypeCounter && op.F == history.Read && op.Out == history.Nil {

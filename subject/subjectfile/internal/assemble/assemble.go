@@ -48,9 +48,11 @@ type Build struct {
 	Text                string // of the Dockerfile
 }
 
-// Error is a mistake in a subject file. If its line is unknown, Text is the offending value.
+// Error is a mistake in a subject file. If its line is unknown, Text is the offending value. Key, if set, is the path of
+// a key with a more exact line.
 type Error struct {
 	Line int
+	Key  string
 	Text string
 	Err  error
 }
@@ -118,7 +120,11 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	}
 	info, err := options.Describe()
 	if refusal.Applies(err, host.Stored) {
-		return Result{}, &Error{Line: system.Driver.Line, Err: err}
+		mistake := &Error{Line: system.Driver.Line, Err: err}
+		if option, ok := errors.AsType[*driver.OptionError](err); ok {
+			mistake.Key = "driver." + driverName + "." + option.Key
+		}
+		return Result{}, mistake
 	}
 	ofVars := len(a.texts)
 	spec, err := a.spec()
@@ -145,6 +151,11 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		Rate: system.Rate, Duration: system.Duration, OpTimeout: system.OpTimeout,
 		Nemesis: strings.Join(system.Nemesis, ","), Zones: strings.Join(system.Zones, ","), Quorums: quorums,
 		Levels: a.levels(), BinaryValues: system.BinaryValues, RestartAfterDiskError: system.RestartAfterDiskError,
+	}
+	set.SetRemovals = info.SetRemovals
+	set.Amounts = info.Amounts
+	if len(info.Declared) > 1 && system.Workload == "" {
+		set.Types = info.Declared
 	}
 	// A node that serves no clients may be a failover manager, of which the driver knows nothing.
 	set.NoFailover = info.NoFailover && len(a.samples.Serving()) == len(a.samples)
@@ -299,7 +310,7 @@ func survives(text string) (func(nodes int) int, error) {
 }
 
 func promises(listed []format.Promise, info driver.Info, replicas int) ([]subject.Promise, error) {
-	if listed == nil && info.Inspects && replicas > 1 {
+	if listed == nil && info.Inspects && info.Uninspected == nil && replicas > 1 {
 		return nil, nil
 	}
 	all := []subject.Promise{}
@@ -324,12 +335,27 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 			return nil, &Error{Line: p.Line, Err: err}
 		}
 		promise := subject.Promise{Claim: claim, Except: strings.Join(p.Except, ","), Because: p.Because}
+		promise.Types = strings.Join(p.Types, ",")
+		if err := checkInspected(p, info); err != nil {
+			return nil, &Error{Line: p.Line, Err: err}
+		}
 		if p.If != nil {
 			promise.If = strings.Join(strings.Fields(*p.If), " ")
 		}
 		all = append(all, promise)
 	}
 	return all, nil
+}
+
+// checkInspected returns an error if a promise about replicas covers a data type whose replicas cannot be read.
+func checkInspected(p format.Promise, info driver.Info) error {
+	for _, name := range info.Uninspected {
+		if p.Claim == string(checkers.Converges) && (p.Types == nil || slices.Contains(p.Types, name)) {
+			return fmt.Errorf("converges cannot be checked on the type %s, which has no request local: "+
+				"add one to the driver, or list the other types in the promise's key types", name)
+		}
+	}
+	return nil
 }
 
 // checkClaim returns an error unless a driver can check the claim.

@@ -434,6 +434,8 @@ type Promise struct {
 	Except []string `yaml:"except"`
 	// The quorums for which it is promised, as a rule such as r + w > n.
 	If *string `yaml:"if"`
+	// The data types for which it is promised, such as set. By default these are all on which the claim has a meaning.
+	Types []string `yaml:"types"`
 	// The reason, for reports.
 	Because string `yaml:"because"`
 

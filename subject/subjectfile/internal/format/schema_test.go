@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/driver"
 )
 
 var update = flag.Bool("update", false, "rewrite the JSON Schema and the tables of keys")
@@ -147,6 +149,9 @@ func (g *generator) reference(t reflect.Type) object {
 // table lists the keys of a struct. The keys of nested structs of the same driver have a prefix.
 func (g *generator) table(t reflect.Type, prefix string) (rows string) {
 	for _, f := range Fields(t) {
+		if len(f.Index) > 1 && t.Field(f.Index[0]).Type == reflect.TypeFor[driver.Requests]() {
+			continue // They have one table for all drivers.
+		}
 		about := strings.NewReplacer("|", `\|`, "*", `\*`).Replace(g.comment(t, f))
 		if enum := f.Tag.Get("enum"); enum != "" {
 			about += " Values: `" + strings.ReplaceAll(enum, ",", "`, `") + "`."
@@ -184,7 +189,7 @@ func TestSchemaAndReferenceAreCurrent(t *testing.T) {
 	// Files that earlier releases wrote link to this copy.
 	requireCurrent(t, "results/subjectfile/assay.schema.json", func(string) string { return string(schema) + "\n" })
 
-	types := map[string]reflect.Type{}
+	types := map[string]reflect.Type{"driver.Requests": reflect.TypeFor[driver.Requests]()}
 	for _, s := range g.structs {
 		types[strings.TrimPrefix(s.String(), "format.")] = s
 	}
