@@ -70,8 +70,12 @@ func subjectNeeds(t *testing.T, e *catalogue.Entry) (needs []string) {
 		}
 	}
 
-	add(e.Shape.Check(1) != nil, "several nodes")
-	add(e.Shape.Check(2) != nil, "a single node")
+	eventual := catalogue.Design{Nodes: 2, Eventual: true, SessionTokens: true}
+	add(e.Shape.Check(catalogue.Design{Nodes: 1}) != nil, "several nodes")
+	add(e.Shape.Check(eventual) != nil, "a single node")
+	add(e.Shape == "multi-master", "no promise of fresh reads")
+	add(e.Shape == "coordinated", "a leader or quorums")
+	add(e.Shape == "session-tokens", "session tokens")
 	for _, flag := range e.Needs {
 		require.Contains(t, loadNeeds, flag, e.Name)
 		add(true, loadNeeds[flag])

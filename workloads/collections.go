@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -15,16 +16,35 @@ import (
 // value is a fair start.
 type CollectionOptions struct {
 	// RegisterOptions are as for [Register]: what are writes there are
-	// additions here. There are no deletes.
+	// additions here. There are no deletes, except with Removes.
 	RegisterOptions
 	// Blind: an addition reads the key, and writes it back with a plain put.
 	// Two at a time can lose one. Otherwise it is made by compare-and-set.
 	Blind bool
+	// Removes makes the deletes of [Set] removals of elements. The store's own client has to perform them.
+	Removes bool
+	// Amounts says what is added to a [Counter].
+	Amounts Amounts
+}
+
+// Amounts is a range from which additions are drawn. They are never 0, and the zero value always adds 1.
+type Amounts struct{ Least, Most int }
+
+func (a Amounts) draw(r *gen.Rand) history.Value {
+	if a == (Amounts{}) {
+		return 1
+	}
+	return history.Value(cmp.Or(a.Least+r.IntN(a.Most-a.Least+1), 1))
 }
 
 // Set adds elements to sets, and reads all elements of a set. Every element is
 // unique in the run. A set is kept as the value of one key.
-func Set(o CollectionOptions) Layered { return collection("set", "s", o).of(harness.TypeSet) }
+func Set(o CollectionOptions) Layered {
+	if o.Removes && o.DeleteFraction > 0 {
+		return setWithRemovals(o.RegisterOptions)
+	}
+	return collection("set", "s", o).of(harness.TypeSet)
+}
 
 // Append adds elements to the ends of lists, and reads whole lists. Every element
 // is unique in the run, so that a read tells which additions it saw and in which
@@ -74,13 +94,13 @@ func (l lists) open(kv KV) harness.Lister {
 	}
 }
 
-// Counter adds 1 to counters, and reads them. A counter is kept as the value of
+// Counter adds to counters, and reads them. A counter is kept as the value of
 // one key, which is absent before the first addition.
 func Counter(o CollectionOptions) Layered {
 	return Layered{
-		Workload: reshaped("counter", "n", &o.RegisterOptions, func(op gen.Op, _ *gen.Rand) gen.Op {
+		Workload: reshaped("counter", "n", &o.RegisterOptions, func(op gen.Op, r *gen.Rand) gen.Op {
 			if op.F == history.Write {
-				op.F, op.Arg = history.Add, 1
+				op.F, op.Arg = history.Add, o.Amounts.draw(r)
 			}
 			return op
 		}),

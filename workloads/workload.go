@@ -65,6 +65,9 @@ type Options struct {
 	// time. After an unusually slow write to any key, the next operation of the other clients reads that key.
 	// The workloads register and cas-register support it.
 	ColdKeys bool
+	// Removes and Amounts are as in [CollectionOptions].
+	Removes bool
+	Amounts Amounts
 }
 
 // Use is how a workload makes its operations of those of the store. What a store
@@ -155,7 +158,7 @@ func ByName(name string) (Workload, error) {
 
 func collectionOf(make func(CollectionOptions) Layered) func(Options) Layered {
 	return func(o Options) Layered {
-		return make(CollectionOptions{RegisterOptions: o.RegisterOptions, Blind: o.Blind})
+		return make(CollectionOptions{RegisterOptions: o.RegisterOptions, Blind: o.Blind, Removes: o.Removes, Amounts: o.Amounts})
 	}
 }
 

@@ -19,6 +19,7 @@ driver:
     initial-context: "0"
     swapped: succeeded
     base64: true # keys and values have the type bytes
+    # For a store's own sets, counters and session tokens, see "assay help requests".
 vars: {serializable: false}
 roles:
   etcd:

@@ -22,6 +22,12 @@ driver:
     local: GET /v1/local/{key}
     ready: /healthz
 
+    # The store's own data types, if it has any. "assay help requests" lists all keys.
+    # set: {add: 'PUT /set/{key}/{value}', remove: 'DELETE /set/{key}/{value}', read: 'GET /set/{key}'}
+    # counter: {add: 'POST /counter/{key} {value}', read: 'GET /counter/{key}'}
+    # absent: no such key # the reply for an absent key, if that is not 404
+    # session-header: Session # a token that each client sends back
+
     status:
       mismatch: [409] # cas found a different value; the default is 412
       # After a 202, a 429 or a 5xx, a change may take effect. List only codes that guarantee it does not.

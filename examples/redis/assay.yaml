@@ -14,6 +14,7 @@ driver:
   redis:
     topology: sentinel # without the role sentinel: replicas, or standalone
     # reads: own # read from each client's own node, not from the primary
+    # read: TABLE.GET users {key} # a server's own commands; see "assay help requests"
     # password: '{{env "REDIS_PASSWORD"}}'
 
 # --release selects the server's version, and --with NAME=VALUE sets a variable that is an option.

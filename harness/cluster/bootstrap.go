@@ -84,10 +84,10 @@ func (s *system) checkOneLeader(ctx context.Context, t Target) error {
 	return nil
 }
 
-// adviseOnOrder replaces a driver's advice if the node may need peers that are waiting for it.
+// adviseOnOrder adds to a driver's advice if the node may need peers that are waiting for it.
 func (s *system) adviseOnOrder(ctx context.Context, t Target) {
 	entry := replylog.From(ctx)
-	if entry == nil || entry.Advice == nil {
+	if entry == nil || entry.Option == "" {
 		return
 	}
 
@@ -99,14 +99,11 @@ func (s *system) adviseOnOrder(ctx context.Context, t Target) {
 		return
 	}
 
-	order := "The role starts its nodes in sequence, so the later ones have not started yet, and a read that needs a " +
-		"quorum cannot succeed. Remove sequential, or check a status page that a single node serves"
-	if entry.Driver == "http" {
-		order += ", under driver.http:\n    ready: /PATH"
-	}
-	if entry.Rejected {
+	const order = "The role is sequential, so its other nodes have not started yet, and a read that needs a quorum " +
+		"cannot succeed.\n  If the nodes can start together, remove sequential."
+	if entry.Rejected { // The request itself is the likelier cause.
 		entry.Advice = append(entry.Advice, order)
 	} else {
-		entry.Advice = []string{order}
+		entry.Advice = slices.Insert(entry.Advice, 0, order)
 	}
 }

@@ -33,8 +33,34 @@ var topics = map[string]topic{
 	"workloads": {"the client workloads for --workload", (*Program).workloadHelp},
 	"faults":    {"the faults and timings for --nemesis", (*Program).faultHelp},
 	"claims":    {"the claims for --claims", func(*Program) string { return "Claims for --claims:\n\n" + claimHelp() }},
+	"requests":  {"the requests of a subject file's driver", func(*Program) string { return requestTopic }},
 	"tuning":    {"further flags of run and hunt, for the load and the simulator", (*Program).tuningHelp},
 }
+
+const requestTopic = `The drivers http, redis and grpc have one table of requests. Only the notation differs:
+
+  http     PUT /kv/{key} {value}
+  redis    TABLE.PUT users {key} {value}
+  grpc     kv.Store/Put {"key": "{key}", "value": "{value}"}
+
+Requests:
+  read, write, delete, local    registers; "read: none" if the store has none
+  set                           add, remove, read and local of the store's own sets
+  counter                       add, read and local of its own counters; amounts: one, positive or any
+
+Placeholders:
+  {key}, {keyint}, {keyuuid}    the key as a text, an integer or a UUID
+  {value}                       the value, the element or the amount
+  {session}                     the token of session-header or session-field
+
+Replies:
+  value                         the field with a read's result; set and counter have their own
+  absent                        a pattern for the reply that a key has no value
+  unchanged, unknown            patterns for failures that had no effect, or may have had one
+  not-leader                    a pattern for the refusal of a follower
+
+"init --schema" describes every key.
+`
 
 const faultTopic = `Faults for --nemesis: "all", or a list of KIND[:VARIANT][:OPTION]...[@WHEN],
 such as kill:quick:majority,link:delay:50ms@5s. The command "faults" shows which

@@ -90,6 +90,8 @@ type Plan struct {
 	// WriteOnce is the share of the writes that go to keys of their own; 0: none, as in the plans of
 	// older versions. See workloads.WriteOnce.
 	WriteOnce float64 `json:"write_once,omitempty"`
+	// Conflicts makes clients at several nodes change each of those keys at once.
+	Conflicts bool `json:"conflicts,omitempty"`
 	// ColdKeys keeps one of the keys in use hot, and lets reads observe the writes to the others. The plans of
 	// older versions use all keys evenly. See workloads.Options.
 	ColdKeys bool `json:"cold_keys,omitempty"`

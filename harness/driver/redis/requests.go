@@ -96,7 +96,7 @@ func (d Driver) carry(
 ) (*request.Reply, error) {
 	q := d.fill(t, op, o)
 	if entry := replylog.From(ctx); entry != nil {
-		*entry = replylog.Entry{Driver: "redis", Request: q.String()}
+		*entry = replylog.Entry{Driver: "redis", Request: q.String(), OwnCommand: op == request.Delete && q.name != "DEL"}
 	}
 
 	answer, failure := cn.do(ctx, q)

@@ -51,13 +51,15 @@ func (t *Table) advise(e *replylog.Entry) {
 	if code, _, _ := strings.Cut(e.Status, " "); e.Driver == "http" && strings.HasPrefix(code, "4") {
 		absent += "    # or list " + code + " in status.absent"
 	}
-	advise("that is the reply for an absent key", absent)
+	if unavailable := strings.Contains(strings.ToLower(e.Status), "unavailable"); !unavailable {
+		advise("that is the reply for an absent key", absent)
+	}
 
 	if op == Read && slices.ContainsFunc(dataTypes[1:], t.declares) {
 		advise("the store has no plain keys", "read: none")
 	}
 	if e.Driver == "http" {
-		advise("a node cannot serve reads before the setup", "ready: /PATH    # a status page")
+		advise("a node cannot serve reads at its start", "ready: /PATH    # a status page")
 	}
 }
 

@@ -26,6 +26,7 @@
 //	repeat       In real time, steps occur half as often.
 //	full-length  The scenario is left out, not shortened, if the user has chosen too short a duration.
 //	walks        The scenario has this many runs with random steps; see walk.go.
+//	seeds        The first round has this many runs of the scenario.
 //	random       Its faults are drawn. A scenario without this key, steps or faults has those of its request.
 //	sites        A pattern. Each run is aimed at a matching site, whose name replaces a pattern that is only *.
 //	             In files=*, its file does.
@@ -37,8 +38,6 @@
 package catalogue
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -58,6 +57,7 @@ type Entry struct {
 
 	Steps  []Step
 	Walks  int
+	Seeds  int
 	Random bool
 	// Tracks has the rows of the key faults, or else the tracks. Composed means the latter.
 	Tracks   []Track
@@ -104,32 +104,6 @@ func (p Procedure) WithArticle() string {
 	return "a " + string(p)
 }
 
-// A Shape restricts a scenario to subjects of some size. The zero value allows all.
-type Shape string
-
-const (
-	singleNode Shape = "single-node"
-	multiNode  Shape = "cluster"
-)
-
-func (s Shape) validate() error {
-	if s != "" && s != singleNode && s != multiNode {
-		return fmt.Errorf("shape is %q: use %s or %s", s, singleNode, multiNode)
-	}
-	return nil
-}
-
-// Check returns an error if a subject with so many nodes has another shape.
-func (s Shape) Check(nodes int) error {
-	switch {
-	case s == singleNode && nodes > 1:
-		return errors.New("it is for a single node")
-	case s == multiNode && nodes == 1:
-		return errors.New("it needs several nodes")
-	}
-	return nil
-}
-
 // Aimed reports whether the scenario is aimed at some claims.
 func (e *Entry) Aimed() bool { return e.Claims != nil }
 
@@ -153,7 +127,7 @@ func (e *Entry) Checks(c checkers.Claim) bool {
 	switch {
 	case d.Always != "", slices.Contains(e.Claims, c):
 		return true
-	case e.Load["move-every"] != nil: // a promise about sessions may assume that a client stays at its node
+	case e.Load["move-every"] != nil && e.Shape != sessionTokens: // a promise about sessions may assume that a client stays at its node
 		return c == representative(c) || c == checkers.FreshReads
 	case e.Load["tail-delay"] != nil && d.Models == nil: // the network stays too slow for a time bound
 		return false

@@ -86,6 +86,7 @@ func (e *Entry) builtinFields() map[string]field {
 		"random":      {&e.Random, "true or false"},
 		"full-length": {&e.FullLength, "true or false"},
 		"walks":       {&e.Walks, "a number"},
+		"seeds":       {&e.Seeds, "a number"},
 		"sites":       {&e.Sites, "a pattern of sites"},
 		"during":      {&e.During, "a procedure"},
 		"formerly":    {&e.Formerly, "one word"},

@@ -72,6 +72,11 @@ first:
   - crash-after-changes
   - unsynced-action
   - interrupted-stops
+  - split-writes
+  - tied-clocks
+  - skewed-sides
+  - forgotten-clock
+  - moving-sessions
 
 # The scenarios that only later rounds have time for.
 later:

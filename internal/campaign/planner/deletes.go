@@ -18,7 +18,7 @@ const deleteShare = 0.2
 // WithDeletesFor adds deletes to a run if one of its claims cannot be decided without them, and if the clients and the
 // workload support them.
 func WithDeletesFor(s experiment.Spec, claims []checkers.Claim) experiment.Spec {
-	if !slices.Contains(claims, checkers.NoResurrections) || !s.Subject.Deletes || s.Deletes > 0 {
+	if !slices.Contains(claims, checkers.NoResurrections) || !(s.Subject.Deletes || s.RemovesElements()) || s.Deletes > 0 {
 		return s
 	}
 
@@ -39,6 +39,8 @@ func (p *prober) probeDeletes(s experiment.Spec) {
 
 	setting, _ := s.Subject.Setting(s.Setting) // the request is valid
 	switch {
+	case s.RemovesElements(): // The subject has declared them, and the client check tries one.
+		p.can.Deletes = true
 	case !s.Subject.Deletes:
 		p.lacks("deletes", "the subject does not declare them")
 	case setting.Deploy != nil || experiment.WorldNamed(s.World).StateMachines: // no driver has assumed them

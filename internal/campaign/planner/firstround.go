@@ -71,7 +71,7 @@ func (w *Space) fixedRuns(s slot, know knowledge) (runs []Run, obstacle error) {
 		}
 	default:
 		runs = plain
-		for walk := 1; walk < e.Walks; walk++ {
+		for walk := 1; walk < max(e.Walks, e.Seeds); walk++ {
 			add(s.seed+uint64(walk*seedsPerWalk), "")
 		}
 	}

@@ -114,7 +114,7 @@ func (a *fitter) checkSubject(e *catalogue.Entry) error {
 	case e.Named:
 		return nil
 	}
-	return e.Shape.Check(a.Spec.Nodes)
+	return e.Shape.Check(a.space.design)
 }
 
 // exposed returns the claims of the request that a scenario is aimed at.

@@ -99,7 +99,7 @@ func Explore(r Request) (*Sequence, error) {
 
 func newSequence(main *Space, entries []*catalogue.Entry) *Sequence {
 	q := &Sequence{Spaces: []*Space{main}}
-	q.assumed = Abilities{Deletes: main.Spec.Subject.Deletes, values: []string{string(valueform.Control)}}
+	q.assumed = Abilities{Deletes: main.Spec.Subject.Deletes || main.Spec.RemovesElements(), values: []string{string(valueform.Control)}}
 	q.random = &Scenario{Entry: main.random, spaces: []*Space{main}}
 	for _, e := range entries {
 		if main.includes(e) {

@@ -28,6 +28,7 @@ type Space struct {
 	// explores means that runs may go beyond what the subject declares; see [Explore].
 	explores bool
 	deployed subject.Deployed
+	design   catalogue.Design
 	random   *catalogue.Entry // has the values of the parameters
 	fixed    []string         // the pinned flags, and those that the subject rules out
 	options  options
@@ -48,6 +49,7 @@ func newSpace(r Request, explores bool) *Space {
 	w.Spec.N = w.Calm.N
 
 	w.deployed, _ = w.Calm.Deployed() // An invalid spec fails the first run.
+	w.design = w.deriveDesign()
 	w.fixed = slices.Concat(r.Pinned, w.ruledOut())
 	w.options = optionsOf(w.Calm, explores)
 	return w

@@ -40,6 +40,8 @@ type Entry struct {
 	// Rejected means that the reply blames the request, and Unsupported that the server has no such request at all.
 	Rejected    bool `json:",omitempty"`
 	Unsupported bool `json:",omitempty"`
+	// OwnCommand means that a delete uses another command than the protocol's standard one.
+	OwnCommand bool `json:",omitempty"`
 	// Tokenless means that the options describe a session token, and the reply has none.
 	Tokenless bool `json:",omitempty"`
 	// Advice lists the possible remedies for a failed readiness check.

@@ -150,6 +150,9 @@ func (a *attempt) checkRemoval(ctx context.Context) error {
 
 	removal := history.Op{F: a.Removal, Arg: a.value()}
 	r := a.invokeAt(ctx, a.node, removal)
+	if r.raw.Unsupported && a.Removal == history.Delete && !r.raw.OwnCommand {
+		return nil // Files of earlier releases may have this request from a template. The planner names the gap.
+	}
 	if r.err != nil {
 		if err := a.checkRejected(ctx, r, removal); errors.Is(err, ErrClient) {
 			return err

@@ -176,7 +176,11 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 		r.workload.Judge(&o)
 	}
 	if s.Deletes > 0 && !isStepped(r.schedule) { // Steps may end after a few writes.
-		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
+		deletion := history.Delete
+		if r.removesElements() {
+			deletion = history.Remove
+		}
+		o.Tested.Kinds = append(o.Tested.Kinds, deletion)
 	}
 	if s.Burst > 1 && s.Rate > 0 {
 		o.Tested.Interval = time.Duration(float64(time.Second) / s.Rate)

@@ -59,11 +59,12 @@ func (s *Spec) parameters() []parameter {
 			"operations after which the clients stop; 0: unlimited"},
 		{"reads", Tuning, 3, number(&s.Reads, 0, 0.95, "0: half"), "share of the operations that read (default: half)"},
 		{"deletes", Tuning, 4, number(&s.Deletes, 0, 0.4, ""),
-			"share of the operations that delete their key instead of writing it"},
+			"share of the operations that delete their key, or remove an element from a set"},
 		{"skew", Tuning, 5, number(&s.Skew, 0, 1, ""),
 			"share of the operations that go to one hot key; the rest is spread evenly"},
 		{"write-once", Tuning, 6, number(&s.WriteOnce, 0, 0.5, "").byDefault(defaultWriteOnce),
 			"share of the writes that go to keys which are written once and then left alone, up to 0.5"},
+		{"conflicts", Tuning, 18, plain(&s.Conflicts), "change each of those keys at three nodes at once"},
 		{"cold-keys", Tuning, 7, plain(&s.ColdKeys),
 			"keep one register hot, write the others less often, and read back slow writes " +
 				"(default: on clusters outside sim, unless keys, skew or a simulated rate are changed)"},

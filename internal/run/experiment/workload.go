@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/results/rundir"
+	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -35,8 +36,14 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate,
 			ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: extended.writeOnce(w)},
 		Speculate: s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
-		ColdKeys: s.ColdKeys,
+		ColdKeys: s.ColdKeys, Removes: d.removesElements(), Amounts: d.amounts(),
 	})
+	if s.Conflicts {
+		made.Generator = conflicts{
+			load: made.Generator, firstOnce: int32(keys + s.Keys), nodes: s.Nodes,
+			adds: made.Type == harness.TypeCounter, removes: d.removesElements() && s.Deletes > 0,
+		}
+	}
 	if forms, _ := valueform.Parse(s.Values); forms != nil { // checkLoad reports the error.
 		storeInForms(&made.Workload, forms, keys+s.Keys)
 	}
@@ -54,6 +61,34 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		made.Workload.Generator = &inTurn{load: made.Workload.Generator}
 	}
 	return made, nil
+}
+
+// RemovesElements reports whether the workload's deletes are removals from sets.
+func (s *Spec) RemovesElements() bool {
+	d, err := s.deploy()
+	return err == nil && d.removesElements()
+}
+
+func (d *deployment) removesElements() bool {
+	return d.deployed.Native && d.workload.Name == "set" && d.setting.SetRemovals
+}
+
+// amounts returns what the workload adds to a counter. Small amounts keep the sums of unknown additions few.
+func (d *deployment) amounts() workloads.Amounts {
+	switch {
+	case d.deployed.Native && d.setting.Amounts == subject.AmountsPositive:
+		return workloads.Amounts{Least: 1, Most: 9}
+	case d.deployed.Native && d.setting.Amounts == subject.AmountsAny:
+		return workloads.Amounts{Least: -5, Most: 9}
+	}
+	return workloads.Amounts{}
+}
+
+// tunable reports whether the workload heeds the shares of reads and of one hot key. A set or a counter does so where
+// the subject has described it as one of its own types.
+func (d *deployment) tunable() bool {
+	described := d.setting.SetRemovals || d.setting.Amounts != "" || slices.Contains(d.setting.Types, d.workload.Name)
+	return d.workload.Tunable || (d.deployed.Native && described && (d.workload.Name == "set" || d.workload.Name == "counter"))
 }
 
 // EmulationNote returns the sentence to show with the verdict if clients emulate the workload's data
@@ -156,7 +191,12 @@ func (d *deployment) checkLoad() error {
 		return fmt.Errorf("--reread starts at %v, after the end of the run: use an earlier time, or a longer --duration", reread.From)
 	case !w.Tunable && s.Reread != "":
 		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reread, or use the workload register", w.Name)
-	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
+	case !w.Tunable && d.tunable() && s.Deletes > 0 && !d.removesElements():
+		return fmt.Errorf("this subject's %s has no removals: omit --deletes, or declare set.remove for a set", w.Name)
+	case s.Conflicts && (s.WriteOnce == 0 || s.Values != "" || !(hasRegisters(w) || (d.tunable() && !w.Tunable))):
+		return errors.New("--conflicts needs keys that are written once with plain values, and the workload register, " +
+			"or the store's own set or counter")
+	case !d.tunable() && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
 		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, "+
 			"or use the workload register", w.Name)
 	case s.ColdKeys && !hasRegisters(w):

@@ -23,7 +23,7 @@
   situation: a wrong clock on an isolated leader
   doc: The leader's clock jumps back as it is cut off, so a lease that rests on that clock outlasts the election.
   exposes: [linearizable]
-  shape: cluster
+  shape: coordinated
   worlds: [program, real-time]
   optional: true
   steps:

@@ -4,7 +4,7 @@
   situation: reads from a leader that was replaced
   doc: The leader is cut off until the others serve, and its clients keep reading.
   exposes: everything
-  shape: cluster
+  shape: coordinated
   early: true
   steps:
     - inject partition:one:part=lead or pause:part=lead
@@ -59,7 +59,7 @@
   situation: a failover in which one node has the last writes
   doc: One half misses some writes, and returns as the others fail. Only one node can then hand those writes over.
   exposes: everything
-  shape: cluster
+  shape: coordinated
   steps:
     - inject kill:part=right or power:part=right or pause:part=right as behind
     - await 10-writes
@@ -78,7 +78,7 @@
   situation: the return of an isolated leader
   doc: A leader accepts writes that nobody else gets. It rejoins its successor, and is then restarted.
   exposes: everything
-  shape: cluster
+  shape: coordinated
   steps:
     - inject partition:one-way:part=lead or partition:one:part=lead
     - await 5-writes
@@ -134,7 +134,7 @@
   situation: a voter's restart during an election
   doc: A node votes for a new leader, and restarts before it has that leader's entries. The old leader then returns.
   exposes: everything
-  shape: cluster
+  shape: coordinated
   optional: true
   steps:
     - inject kill:part=right or power:part=right as behind
@@ -174,7 +174,7 @@
   situation: elections with several candidates
   doc: All nodes restart on slow links, so that several are candidates at once, and votes arrive in later terms.
   exposes: everything
-  shape: cluster
+  shape: coordinated
   worlds: [program, real-time]
   optional: true
   steps:
@@ -192,7 +192,7 @@
   situation: a failover after lost acknowledgements
   doc: The leader's writes arrive, and the replies do not. Its successor has them, and gets the repeated requests too.
   exposes: [linearizable, no-lost-write]
-  shape: cluster
+  shape: coordinated
   worlds: [program, real-time]
   optional: true
   steps:
