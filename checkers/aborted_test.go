@@ -18,7 +18,7 @@ func TestViolationsThatAnAbortWithdraws(t *testing.T) {
 	})
 	for phase, withdrawn := range map[string][]Claim{
 		history.PhaseBefore: ofLoad, history.PhaseFaults: ofLoad, history.PhaseRecovery: ofLoad,
-		harness.PhaseSettle: {NoLostWrites},
+		harness.PhaseSettle: {NoLostWrites, EventuallyCounted},
 	} {
 		in := accounted()
 		in.Account.Aborted, in.Account.Crashes = &harness.Abort{Phase: phase, At: 15e8}, []harness.Crash{{At: 1}}

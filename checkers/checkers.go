@@ -81,6 +81,9 @@ const (
 // docs/reference/claims.md lists the other codes.
 const Untested = verdict.Untested
 
+// NoEvidence is the [Code] of a result that is unknown because nothing in the run could have violated the claim.
+const NoEvidence = code.NoEvidence
+
 // Overloaded is the [Code] of a result that is unknown because the machine's load may explain a missed bound.
 const Overloaded = code.Overloaded
 
@@ -98,6 +101,7 @@ const (
 	MonotonicReads    = verdict.MonotonicReads
 	MonotonicWrites   = verdict.MonotonicWrites
 	WritesFollowReads = verdict.WritesFollowReads
+	ReplacesSeen      = verdict.ReplacesSeen
 	BoundedStaleness  = verdict.BoundedStaleness
 	NoPhantoms        = verdict.NoPhantoms
 	NoComebacks       = verdict.NoComebacks
@@ -152,6 +156,10 @@ const (
 
 	ModelWatch = verdict.ModelWatch
 )
+
+// Siblings is the data type of keys that have several values at a time. It is not one of [Models], but [ClaimsAbout]
+// and [Definition.About] accept it.
+const Siblings = "siblings"
 
 // The interpretations of a failed compare-and-set and of a read of nil; see [Options].
 const (

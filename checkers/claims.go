@@ -29,7 +29,7 @@ type Definition struct {
 	// Usual claims are checked by default, and a matrix has a table for each.
 	Usual bool
 	// Models lists the models that the claim applies to. Nil means that the claim is about the system, not
-	// about values, and needs a run manifest.
+	// about values, and needs a run manifest. The workloads and the manual take their claims from these lists.
 	Models []string
 	// Concurrent means that a single client cannot break the claim, so its result reports how many
 	// operations of different clients overlapped.
@@ -83,6 +83,8 @@ var (
 	registerModels = []string{ModelRegister, ModelCASRegister, ModelKV}
 	elementModels  = []string{ModelSet, ModelList}
 	valueModels    = slices.Concat(registerModels, elementModels)
+	counterModels  = append(verdict.EventualCounters(), ModelCounter)
+	sessionModels  = slices.Concat(valueModels, counterModels)
 	brokerModels   = []string{ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog}
 )
 
@@ -91,8 +93,8 @@ var siblingClaims = []Claim{Linearizable, FreshReads, NoLostWrites, ReadYourWrit
 	NoPhantoms, NoComebacks, NoResurrections}
 
 // durableModels are those in which lost writes can be found.
-var durableModels = slices.Concat(valueModels, brokerModels, verdict.EventualCounters(),
-	[]string{ModelCounter, ModelBank, ModelTxn, ModelMultiRegister, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister})
+var durableModels = slices.Concat(valueModels, brokerModels, counterModels,
+	[]string{ModelBank, ModelTxn, ModelMultiRegister, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister})
 
 // sequentialModels are those that have a sequential specification.
 var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool {
@@ -167,13 +169,13 @@ var registry = linked([]Definition{
 	},
 	{
 		Claim: ReadYourWrites, Meaning: "a session reads its own last write, or a newer one",
-		Source: "Terry et al. 1994", Models: valueModels,
+		Source: "Terry et al. 1994", Models: sessionModels,
 		Checker: func(o JudgeOptions) Checker { return weak.ReadYourWritesWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
 		Claim: MonotonicReads, Meaning: "a session never reads a value older than one it has already read",
-		Source: "Terry et al. 1994", Models: valueModels,
+		Source: "Terry et al. 1994", Models: sessionModels,
 		Checker: func(o JudgeOptions) Checker { return weak.MonotonicReadsWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
@@ -190,6 +192,13 @@ var registry = linked([]Definition{
 		Source:  "Terry et al. 1994", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.WritesFollowReadsWith(o.Sessions) },
 		Reading: readingOfSessions,
+	},
+	{
+		Claim:   ReplacesSeen,
+		Meaning: "a write replaces every write that its session had seen, whatever the clocks say",
+		Models:  registerModels, Replicas: true, ImpliedBy: []Claim{Linearizable},
+		Checker: func(o JudgeOptions) Checker { return weak.ReplacesSeenWith(o.Sessions.Options, o.Durability.Caches) },
+		Reading: readingOfSessions, evidence: reportedOps,
 	},
 	{
 		Claim: BoundedStaleness, Meaning: "no read returns a value that was replaced more than 500 ms earlier",
@@ -279,7 +288,7 @@ var registry = linked([]Definition{
 	{
 		Claim:   EventuallyCounted,
 		Meaning: "a counter is always a sum of additions, and eventually includes every acknowledged one",
-		Source:  "Shapiro et al. 2011", Models: verdict.EventualCounters(), Ending: true,
+		Source:  "Shapiro et al. 2011", Models: counterModels, Replicas: true, Ending: true,
 		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
 		evidence: eventual.Evidence,
 	},

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/txn"
+	"github.com/assay-chaos/assay/checkers/internal/weak"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
@@ -207,6 +208,11 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 		}
 		if r.Claim == Converges && system.UsesFinalReads(in) {
 			r.Minimal = minimal.FinalReads(in.History, r.Key, r.Ops)
+			continue
+		}
+		ofSessions := shown.Claim == ReadYourWrites || shown.Claim == MonotonicReads
+		if ofSessions && weak.OfCounters(in.History, o.understanding(shown.Claim)) {
+			r.Minimal = slices.Clone(r.Ops) // omitting an addition would change the bounds
 			continue
 		}
 		if r.Rule != "" && SeveralValues(in.History) {

@@ -108,18 +108,20 @@ func SortClaims(cs []Claim) []Claim {
 	return registered(func(d *Definition) bool { return slices.Contains(cs, d.Claim) })
 }
 
-// About reports whether the claim applies to a model.
+// About reports whether the claim applies to a model, or to [Siblings].
 func (d Definition) About(model string) bool {
 	if openmodel.Custom(model) && !d.custom {
 		return d.Models == nil || d.Claim == Linearizable
+	}
+	if model == Siblings && !d.custom && slices.Contains(siblingClaims, d.Claim) {
+		return true
 	}
 	return d.Models == nil || slices.Contains(d.Models, model) ||
 		d.Claim == Linearizable && openmodel.Named(model) != nil
 }
 
-func (d Definition) aboutSiblings() bool {
-	return d.Models == nil || d.custom || slices.Contains(siblingClaims, d.Claim)
-}
+// aboutSiblings leaves it to a user's checker to refuse a history of siblings.
+func (d Definition) aboutSiblings() bool { return d.custom || d.About(Siblings) }
 
 // everyClaim stands for several claims in a list.
 const everyClaim = "all"
@@ -177,6 +179,9 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 		}
 		if d.Claim == NoLostWrites && !hasEnding(in) && !system.UsesFinalReads(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
 			return false
+		}
+		if d.Claim == EventuallyCounted && o.Linearizable.Model == ModelCounter && !d.custom {
+			return hasEnding(in) || system.UsesFinalReads(in)
 		}
 		if d.Claim == Converges && system.UsesFinalReads(in) {
 			return system.HasSeveralFinalReaders(in.History)

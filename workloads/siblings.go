@@ -24,7 +24,8 @@ type SiblingsOptions struct {
 //
 // So what a write has replaced is in the history: what the last ok ReadAll of the
 // same process and key before it saw. The client has to do the same, or to replace
-// less. Each Delete is checked only with [harness.Account.WholeContexts].
+// less. Each Delete is checked only with [harness.Account.WholeContexts], and then also
+// against the values that the deleted ones had replaced.
 func Siblings(o SiblingsOptions) harness.Workload {
 	o.RegisterOptions.setDefaults()
 	o.BlindFraction = cmp.Or(o.BlindFraction, 0.25)

@@ -18,6 +18,7 @@ const (
 	MonotonicReads    Claim = "monotonic-reads"
 	MonotonicWrites   Claim = "monotonic-writes"
 	WritesFollowReads Claim = "writes-follow-reads"
+	ReplacesSeen      Claim = "replaces-seen"
 	BoundedStaleness  Claim = "bounded-staleness"
 	NoPhantoms        Claim = "no-phantom"
 	NoComebacks       Claim = "no-comeback"

@@ -171,19 +171,19 @@ func (o *Op) Saw() (Value, bool) {
 // for: to the leader, for example. Node stays what it was.
 func (o *Op) ServedBy(node int) { o.server = int16(node + 1) }
 
-// partialContext is the Out of a delete with [Op.PartialContext].
+// partialContext is the Out of a delete or a write with [Op.PartialContext].
 const partialContext = Nil + 4
 
-// SetPartialContext records that a delete of siblings covers less than its process has last read of the key. A client
-// calls it in Invoke when it sends an older context, or none. The checkers then allow those values to remain.
+// SetPartialContext records that a delete or a write of siblings covers less than its process has last read of the key.
+// A client calls it in Invoke when it sends an older context, or none. The checkers then allow those values to remain.
 func (o *Op) SetPartialContext() {
-	if o.F == Delete {
+	if o.F == Delete || o.F == Write {
 		o.Out = partialContext
 	}
 }
 
-// PartialContext reports whether an operation is a delete that was marked by [Op.SetPartialContext].
-func (o *Op) PartialContext() bool { return o.F == Delete && o.Out == partialContext }
+// PartialContext reports whether an operation was marked by [Op.SetPartialContext].
+func (o *Op) PartialContext() bool { return (o.F == Delete || o.F == Write) && o.Out == partialContext }
 
 // Served reports whether the system answered the operation: it is OK, or it is a compare-and-set that found
 // another value.

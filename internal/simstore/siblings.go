@@ -40,11 +40,11 @@ func (c *simSiblings) Invoke(ctx context.Context, key string, op *history.Op) er
 		if q.Context = c.context(key, op); q.Context == nil {
 			q.Context = replica.Context{} // it has seen nothing
 		}
-		if !covers(q.Context, c.seen[key]) {
-			op.SetPartialContext()
-		}
 	default:
 		return ErrOneValue
+	}
+	if !covers(q.Context, c.seen[key]) {
+		op.SetPartialContext()
 	}
 	p, err := c.ask(ctx, q)
 	switch {

@@ -59,15 +59,20 @@ func CheckCounters(opts verdict.Options) verdict.Checker {
 		if b.Time > 0 {
 			deadline = time.Now().Add(b.Time)
 		}
-		out := outcome{res: res}
+		out, end := outcome{res: res}, endingOf(in)
 		for _, k := range view.ByKey(h.Ops) {
 			c := &counter{h: h, opts: opts, deadline: deadline, key: k.Key}
 			if !c.collect(k) {
 				out.cannotHold(code.Unsuitable, "the sum of the additions to %s overflows", view.KeyText(h, k.Key))
 				continue
 			}
-			c.checkFinalReads(&out)
-			c.checkLaggingReads(&out)
+
+			if end == nil {
+				c.checkFinalReads(&out)
+			} else {
+				c.checkEnding(end, &out)
+			}
+			c.checkLaggingReads(&out, end != nil)
 		}
 		return out.result()
 	}
@@ -145,9 +150,9 @@ func (c *counter) explains(read int, base int64, sums *subsetSums) Answer {
 	return Impossible
 }
 
-// checkLaggingReads checks the reads that are not final.
-func (c *counter) checkLaggingReads(out *outcome) {
-	reads := slices.DeleteFunc(slices.Clone(c.reads), func(read int) bool { return c.h.Ops[read].Final() })
+// checkLaggingReads checks the reads that are not final, and with all also those that are marked as final.
+func (c *counter) checkLaggingReads(out *outcome, all bool) {
+	reads := slices.DeleteFunc(slices.Clone(c.reads), func(read int) bool { return !all && c.h.Ops[read].Final() })
 	slices.SortStableFunc(reads, func(a, b int) int { return cmp.Compare(c.h.Ops[a].Return, c.h.Ops[b].Return) })
 	sums, invoked := newSubsetSums(c.unit, c.deadline), 0
 	for _, read := range reads {

@@ -11,5 +11,7 @@
 // exactly, but if large, irregular additions give more than 65,536 separate ranges of sums, a read that
 // lags far behind is unknown. A grow-only counter rejects a history with a negative addition.
 //
-// [Window] decides the same sums for counters whose reads may not lag.
+// A run has its final reads and replicas beside the history, and those decide instead of marked reads.
+//
+// [CheckSessions] checks the session guarantees. [Window] decides the same sums for counters whose reads may not lag.
 package eventual

@@ -16,10 +16,13 @@ func init() {
 			deltas[1] = 1
 		}
 		reads := datatypeQueries(history.Read, history.Nil, 1, 2)
-		oracles := map[checkers.Claim]oracle{checkers.Counted: counterWrongRead(false)}
+		oracles := map[checkers.Claim]oracle{
+			checkers.Counted: counterWrongRead(false), checkers.EventuallyCounted: counterWrongRead(true),
+			checkers.ReadYourWrites: counterMissesOwnAdditions, checkers.MonotonicReads: counterGoesBack,
+		}
 		eventual := model != checkers.ModelCounter
 		if eventual {
-			oracles = map[checkers.Claim]oracle{checkers.EventuallyCounted: counterWrongRead(true)}
+			delete(oracles, checkers.Counted)
 			for _, read := range reads[1:] {
 				read.SetFinal()
 				reads = append(reads, read)
@@ -32,6 +35,73 @@ func init() {
 			object: func() datatypeObject { return &counterObject{deltas: deltas, eventual: eventual} },
 		}.register(oracles, counterLostWrite)
 	}
+
+	// A run has its final reads beside the history.
+	ended := families[len(families)-1]
+	ended.name = "counter of a run"
+	ended.oracles = map[checkers.Claim]oracle{checkers.EventuallyCounted: counterWrongEnding}
+	ended.vacuous = func(_ checkers.Claim, in checkers.Input) bool {
+		return len(datatypeOps(in, history.OK, history.Add)) == 0
+	}
+	families = append(families, ended)
+}
+
+func counterWrongEnding(in checkers.Input) bool {
+	ops := append(slices.Clone(in.History.Ops), history.Op{Call: history.Never - 1})
+	noSum := func(read int) bool {
+		return !slices.Contains(counterSums(ops, read, true), counterValue(ops[read].Out))
+	}
+	return !slices.Contains(counterSums(ops, len(ops)-1, false), counterValue(in.FinalReads[0][0].Value)) ||
+		slices.ContainsFunc(datatypeOps(in, history.OK, history.Read), noSum)
+}
+
+// counterFallsShort reports whether a read is nearer to the initial value than a known value, whichever additions
+// other than the known ones it includes.
+func counterFallsShort(in checkers.Input, read int, known history.Value, knownAdds []int) bool {
+	ops := slices.Clone(in.History.Ops)
+	for _, add := range knownAdds {
+		ops[add].Outcome = history.Fail
+	}
+
+	others, value := counterSums(ops, read, true), counterValue(ops[read].Out)
+	return (known > 0 && value < known+slices.Min(others)) || (known < 0 && value > known+slices.Max(others))
+}
+
+func counterMissesOwnAdditions(in checkers.Input) bool {
+	ops := in.History.Ops
+	return slices.ContainsFunc(datatypeOps(in, history.OK, history.Read), func(read int) bool {
+		own := datatypeFilter(datatypeOps(in, history.OK, history.Add), func(add int) bool { return ownEarlier(ops, add, read) })
+		sum := history.Value(0)
+		for _, add := range own {
+			sum += ops[add].Arg
+		}
+		return counterFallsShort(in, read, sum, own)
+	})
+}
+
+func counterGoesBack(in checkers.Input) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.Read)
+	return slices.ContainsFunc(reads, func(read int) bool {
+		return slices.ContainsFunc(reads, func(earlier int) bool {
+			return ownEarlier(ops, earlier, read) && counterFallsShort(in, read, counterValue(ops[earlier].Out), nil)
+		})
+	})
+}
+
+// counterSessionsUntested reports whether each read could have returned the initial value, or have included a
+// negative addition.
+func counterSessionsUntested(in checkers.Input, violated oracle) bool {
+	h := *in.History
+	for _, read := range datatypeOps(in, history.OK, history.Read) {
+		h.Ops = slices.Clone(in.History.Ops)
+		h.Ops[read].Out = history.Nil
+
+		sums := counterSums(h.Ops, read, true)
+		if slices.Min(sums) == 0 && violated(checkers.Input{History: &h}) {
+			return false
+		}
+	}
+	return true
 }
 
 func counterStates(values ...history.Value) (states []harness.Replica) {

@@ -12,6 +12,7 @@ type registers struct {
 	ops      []history.Op
 	initial  history.Value
 	sessions bool // only sessions order the writes
+	swaps    bool // a successful compare-and-set is also a read of the expected value
 	rewound  *int // a read that is taken to have observed the initial value
 }
 
@@ -46,7 +47,7 @@ func (g registers) acknowledged(i int) bool {
 
 func (g registers) isRead(i int) bool {
 	_, saw := g.ops[i].Saw()
-	return saw
+	return saw || (g.swaps && g.swapped(i))
 }
 
 func (g registers) sameKey(a, b int) bool { return g.ops[a].Key == g.ops[b].Key }
@@ -85,6 +86,9 @@ func (g registers) sources(r int) []int {
 	}
 	if value, saw := g.ops[r].Saw(); saw {
 		return g.writesOf(value, r)
+	}
+	if g.isRead(r) {
+		return slices.DeleteFunc(g.writesOf(g.ops[r].Arg, r), func(w int) bool { return w == r })
 	}
 	return nil
 }

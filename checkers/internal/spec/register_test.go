@@ -97,7 +97,7 @@ func (k registerKind) family() family {
 		},
 	}
 	for claim, violated := range registerRules {
-		f.oracles[claim] = func(in checkers.Input) bool { return violated(k.registers(in)) }
+		f.oracles[claim] = func(in checkers.Input) bool { return violated(k.registersFor(claim, in)) }
 	}
 	if k.options.Model != checkers.ModelCASRegister {
 		delete(f.oracles, checkers.NoDuplicates)
@@ -205,6 +205,16 @@ func (k registerKind) registers(in checkers.Input) registers {
 		}
 	}
 	return registers{ops: ops, initial: k.options.Begins()}
+}
+
+// registersFor returns the registers as a claim interprets them.
+func (k registerKind) registersFor(c checkers.Claim, in checkers.Input) registers {
+	g := k.registers(in)
+	g.swaps = slices.Contains([]checkers.Claim{
+		checkers.FreshReads, checkers.BoundedStaleness, checkers.NoPhantoms, checkers.NoComebacks,
+		checkers.NoResurrections, checkers.ReadYourWrites, checkers.MonotonicReads,
+	}, c)
+	return g
 }
 
 func (k registerKind) small(spaces []space) iter.Seq[checkers.Input] {

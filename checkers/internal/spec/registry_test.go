@@ -3,6 +3,7 @@ package spec
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -29,6 +30,14 @@ func TestEveryClaimHasAnOracleForEachModel(t *testing.T) {
 			})
 			assert.True(t, defined, "no family has an oracle of %s for the model %q", claim, model)
 		}
+	}
+	for _, claim := range checkers.ClaimsAbout(checkers.Siblings) {
+		d, _ := checkers.Define(claim)
+		defined := slices.ContainsFunc(families, func(f family) bool {
+			return strings.Contains(f.name, checkers.Siblings) && f.oracles[claim] != nil
+		})
+		// Siblings break linearizable as soon as a key has two values.
+		assert.True(t, defined || d.Models == nil || claim == checkers.Linearizable, "no family has an oracle of %s for siblings", claim)
 	}
 	assert.Subset(t, covered, checkers.Models(), "a model has no claim")
 }

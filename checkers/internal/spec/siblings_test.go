@@ -21,6 +21,7 @@ func init() {
 		object: func() datatypeObject { return &siblingObject{seen: map[int32]history.List{}} },
 	}
 	families = append(families, returningSiblings(d))
+	families = append(families, deletedReplacements(d)...)
 	d.register(map[checkers.Claim]oracle{
 		checkers.FreshReads:       siblingStaleRead,
 		checkers.NoPhantoms:       elementPhantom,
@@ -129,8 +130,54 @@ func siblingContext(in checkers.Input, op int) int {
 
 // siblingDeleted reports whether an operation deleted the only write of a value that a read can have seen.
 func siblingDeleted(in checkers.Input, v history.Value, read, op int) bool {
-	return in.History.Ops[op].F == history.Delete && slices.Contains(siblingRemovals(in, v), op) &&
-		len(datatypeSources(in, v, read)) == 1 && len(datatypeSources(in, v, siblingContext(in, op))) == 1
+	o, sources := in.History.Ops[op], datatypeSources(in, v, read)
+	return o.F == history.Delete && o.Outcome != history.Fail && len(sources) == 1 &&
+		siblingIncludes(in, siblingContext(in, op), sources[0])
+}
+
+// siblingIncludes reports whether a read certainly saw a write, or one that replaced it. A write certainly replaced the
+// values of the read directly before it in its session, unless some read shows both.
+func siblingIncludes(in checkers.Input, read, write int) bool {
+	if read < 0 {
+		return false
+	}
+
+	ops := in.History.Ops
+	return slices.ContainsFunc(datatypeOutput(in, read), func(v history.Value) bool {
+		sources := datatypeSources(in, v, read)
+		if len(sources) != 1 || sources[0] == write {
+			return len(sources) == 1
+		}
+
+		w, context := sources[0], siblingContext(in, sources[0])
+		intervenes := func(o history.Op) bool { return o.Process == ops[w].Process && o.F != history.ReadAll }
+		showsBoth := func(r int) bool {
+			return slices.Contains(datatypeOutput(in, r), v) && slices.Contains(datatypeOutput(in, r), ops[write].Arg)
+		}
+		return ops[w].F == history.Write && !slices.ContainsFunc(ops[context+1:w], intervenes) &&
+			!slices.ContainsFunc(datatypeOps(in, history.OK, history.ReadAll), showsBoth) &&
+			siblingIncludes(in, context, write)
+	})
+}
+
+// siblingReturnsInSession: a session knows of a value's only write, reads the key without it, and then with it.
+func siblingReturnsInSession(in checkers.Input) bool {
+	ops, reads := in.History.Ops, datatypeOps(in, history.OK, history.ReadAll)
+	for _, read := range reads {
+		for _, v := range datatypeOutput(in, read) {
+			sources := datatypeSources(in, v, read)
+			for _, gone := range reads {
+				knew := func(r int) bool {
+					return (r == gone || ownEarlier(ops, r, gone)) && siblingIncludes(in, r, sources[0])
+				}
+				missed := ownEarlier(ops, gone, read) && !slices.Contains(datatypeOutput(in, gone), v)
+				if missed && len(sources) == 1 && slices.ContainsFunc(reads, knew) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // siblingIgnoresDelete: a read has a deleted value, and the client of the delete had seen all other changes.
@@ -176,7 +223,7 @@ func siblingReadGoesBack(in checkers.Input) bool {
 			}
 		}
 	}
-	return false
+	return siblingReturnsInSession(in)
 }
 
 // siblingRemovals returns the operations that may have removed a value, because their session had last read it.
@@ -213,10 +260,11 @@ func siblingIsBack(in checkers.Input, f history.F, values history.List, read int
 			observed := func(w int) bool {
 				unfinished := func(source int) bool { return !precedes(ops, source, w) }
 				settled := !slices.ContainsFunc(sources, unfinished) && !slices.ContainsFunc(removals, inProgress)
-				return ops[w].F == f && precedes(ops, w, observer) && (settled || siblingDeleted(in, v, read, w))
+				removed := (settled && slices.Contains(removals, w)) || siblingDeleted(in, v, read, w)
+				return precedes(ops, w, observer) && removed
 			}
 			missed := precedes(ops, observer, read) && !slices.Contains(datatypeOutput(in, observer), v)
-			if missed && len(sources) > 0 && slices.ContainsFunc(removals, observed) {
+			if missed && len(sources) > 0 && slices.ContainsFunc(datatypeOps(in, history.OK, f), observed) {
 				return true
 			}
 		}
@@ -263,6 +311,48 @@ func returningSiblings(d datatype) family {
 		}
 	}
 	return f
+}
+
+// deletedReplacements are the families in which a value returns after its replacement was deleted, and any two
+// operations are replaced by others. Random histories rarely have such a chain.
+func deletedReplacements(d datatype) []family {
+	reads := datatypeQueries(history.ReadAll, 1, 2, history.Nil)
+	chain := []history.Op{
+		datatypeUpdate(history.Add, 1), reads[0], datatypeUpdate(history.Write, 2), reads[1],
+		datatypeUpdate(history.Delete, 0), reads[2], reads[0],
+	}
+	vary := func(r *rand.Rand, _ int) checkers.Input {
+		ops := slices.Clone(chain)
+		for range r.IntN(3) {
+			ops[r.IntN(len(ops))] = d.alphabet[r.IntN(len(d.alphabet))]
+		}
+		for k := range ops {
+			ops[k].Call, ops[k].Return = int64(k)*step, int64(k)*step+1
+		}
+		return d.input(ops, d.lists)
+	}
+
+	open := family{
+		name: "deleted replacements", randomSize: decidedSize, random: vary, small: func(func(checkers.Input) bool) {},
+		configure: func(o *checkers.JudgeOptions) { o.Staleness.Age = stalenessBound },
+		oracles: map[checkers.Claim]oracle{
+			checkers.FreshReads:       siblingStaleRead,
+			checkers.NoResurrections:  siblingReturns(history.Delete),
+			checkers.MonotonicReads:   siblingReadGoesBack,
+			checkers.ReadYourWrites:   siblingMisses(ownEarlier),
+			checkers.BoundedStaleness: siblingMisses(longBefore),
+		},
+	}
+
+	ended := open
+	ended.name += " with final reads"
+	ended.oracles = map[checkers.Claim]oracle{checkers.NoLostWrites: siblingLostWrite}
+	ended.random = func(r *rand.Rand, n int) checkers.Input {
+		in := vary(r, n)
+		in.FinalReads = [][]harness.Replica{{d.endings[r.IntN(len(d.endings))]}}
+		return in
+	}
+	return []family{open, ended}
 }
 
 func siblingLostWrite(in checkers.Input) bool {

@@ -42,6 +42,8 @@ func (f *family) nothingToCheck(c checkers.Claim, in checkers.Input) bool {
 		return f.vacuous(c, in) && !violated(in)
 	case violated(in):
 		return false
+	case strings.HasSuffix(f.options.Model, "counter") && (c == checkers.ReadYourWrites || c == checkers.MonotonicReads):
+		return counterSessionsUntested(in, violated)
 	case endingUnobserved(c, in), c == checkers.NoLostElements && mostMayBeRemoved(in):
 		return true
 	case c == checkers.NoComebacks && !siblingIsGone(in, history.Write),
@@ -110,7 +112,7 @@ func endingUnobserved(c checkers.Claim, in checkers.Input) bool {
 // vacuous is the rule for registers. A claim about the age of values has nothing to check if it would let each
 // read observe the initial value instead. A read of an unwritten value has no age.
 func (k registerKind) vacuous(c checkers.Claim, in checkers.Input) bool {
-	g := k.registers(in)
+	g := k.registersFor(c, in)
 	switch c {
 	case checkers.Linearizable, checkers.Sequential:
 		return !g.some(g.isRead) && !g.some(g.swapped)

@@ -117,7 +117,7 @@ func (c comebackRule) check(r *register, origin view.Retimed) (t tally) {
 	now := overwriteCursor{all: over}
 	_, firstConfirmed := over.of(&r.of(initially)[0])
 	for i := range r.places() {
-		from := r.sources(i)
+		from := r.observed(i)
 		if len(from) == 0 || r.op(i).Call <= firstConfirmed {
 			continue
 		}
@@ -152,7 +152,7 @@ func confirmations(r *register, origin view.Retimed) []int32 {
 		}
 	}
 	for i := range r.places() {
-		from := r.sources(i)
+		from := r.observed(i)
 		if len(from) > 1 {
 			from = from[:sort.Search(len(from), func(k int) bool {
 				return !from[k].initial() && origin.RecordedAfter(r.Index(int(from[k].place)), r.Index(int(i)))

@@ -2,6 +2,7 @@ package weak
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
@@ -12,41 +13,49 @@ import (
 
 // This file finds deletes of siblings that were ignored or lost.
 
-// contextless returns the deletes, by index into History.Ops, that may have covered less than their process had read.
+// contextless returns the deletes and writes, by index into History.Ops, that may have covered less than their process
+// had read.
 func contextless(in verdict.Input) map[int]bool {
 	h := in.History
 	if !view.SeveralValues(h) {
 		return nil
 	}
-	if in.Account == nil && len(h.Phases) == 0 { // Another tool has recorded the history.
-		return deletesWith(h, (*history.Op).PartialContext)
-	}
 	if undeclaredContexts(in) {
-		return deletesWith(h, func(*history.Op) bool { return true })
+		return changesWith(h, func(*history.Op) bool { return true })
 	}
-	return lackingContext(h)
+
+	lacking := changesWith(h, (*history.Op).PartialContext)
+	if len(lacking) > 0 { // A client that sends partial contexts need not mark those of its writes.
+		maps.Copy(lacking, changesWith(h, func(o *history.Op) bool { return o.F == history.Write }))
+	}
+
+	imported := in.Account == nil && len(h.Phases) == 0
+	if !imported {
+		maps.Copy(lacking, lackingContext(h))
+	}
+	return lacking
 }
 
-func deletesWith(h *history.History, selected func(*history.Op) bool) map[int]bool {
-	deletes := make(map[int]bool)
+func changesWith(h *history.History, selected func(*history.Op) bool) map[int]bool {
+	changes := make(map[int]bool)
 	for i := range h.Ops {
-		if o := &h.Ops[i]; o.F == history.Delete && selected(o) {
-			deletes[i] = true
+		if o := &h.Ops[i]; !o.F.ReadOnly() && selected(o) {
+			changes[i] = true
 		}
 	}
-	return deletes
+	return changes
 }
 
-// lackingContext returns the deletes of a run that are marked as partial, or whose client may have had no context. The
-// runner may replace a client, and thus its contexts, within a process: when it moves to another node, after a failure
-// or a redirected write, and when a fault ends.
+// lackingContext returns the deletes and writes of a run that are marked as partial, or whose client may have had no
+// context. The runner may replace a client, and thus its contexts, within a process: when it moves to another node,
+// after a failure or a redirected write, and when a fault ends.
 func lackingContext(h *history.History) map[int]bool {
 	type client struct {
 		node int16
 		read map[[2]int32]int64 // by key and server: when it was last read
 	}
 	clients := make(map[int32]*client) // by process
-	deletes := make(map[int]bool)
+	lacking := make(map[int]bool)
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		c := clients[o.Process]
@@ -65,17 +74,19 @@ func lackingContext(h *history.History) map[int]bool {
 		switch o.F {
 		case history.ReadAll:
 			c.read[copyOfKey] = now
-		case history.Delete:
+		case history.Delete, history.Write:
 			since, wasRead := c.read[copyOfKey]
 			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
-			deletes[i] = o.PartialContext() || !wasRead || slices.ContainsFunc(h.Faults, endedSince)
+			if o.PartialContext() || !wasRead || slices.ContainsFunc(h.Faults, endedSince) {
+				lacking[i] = true
+			}
 		}
 
 		if o.Outcome != history.OK || (server != int(o.Node) && !o.F.ReadOnly()) {
 			delete(clients, o.Process)
 		}
 	}
-	return deletes
+	return lacking
 }
 
 // removesSomething reports whether a delete was acknowledged, and its process had read a value.
@@ -83,12 +94,67 @@ func (c *causes) removesSomething(del int) bool {
 	return c.At(del).Outcome == history.OK && len(c.seenBy(c.context[del])) > 0
 }
 
-// certainlyDeletes reports whether an operation is an acknowledged delete whose client had read a write. A read does
-// not identify the write of a repeated value.
+// certainlyDeletes reports whether an operation is an acknowledged delete whose client had read a write, or one that
+// replaced it.
 func (c *causes) certainlyDeletes(op, write int) bool {
 	o := c.At(op)
 	return o.F == history.Delete && o.Outcome == history.OK && !c.contextless[c.Index(op)] &&
-		write >= 0 && c.previous[write] < 0 && slices.Contains(c.seenBy(c.context[op]), write)
+		c.lineage(c.context[op], write) != nil
+}
+
+// removal returns the operations that show that a write or a delete removed a write, as indices into History.Ops.
+func (c *causes) removal(op, write int) []int {
+	return append(c.lineage(c.context[op], write), c.Index(write), c.Index(c.context[op]), c.Index(op))
+}
+
+// lineage returns the operations by which a read certainly includes a write: it lists the value, or that of a write
+// which replaced it, directly or not. They are indices into History.Ops, and nil if there is no such certainty. A read
+// does not identify the write of a repeated value.
+func (c *causes) lineage(read, write int) []int {
+	if write < 0 || c.previous[write] >= 0 || len(c.replacers[c.At(write).Arg]) == 0 {
+		return nil
+	}
+
+	visited := make(map[int]bool)
+	var search func(read int) []int
+	search = func(read int) []int {
+		if read < 0 || c.At(read).Return < c.At(write).Call {
+			return nil
+		}
+		if slices.Contains(c.seenBy(read), write) {
+			return []int{c.Index(write), c.Index(read)}
+		}
+
+		for _, w := range c.seenBy(read) {
+			if w < 0 || visited[w] || c.previous[w] >= 0 {
+				continue
+			}
+			visited[w] = true
+			if ops := search(c.context[w]); ops != nil && c.usedContext(w) && !c.listedTogether(w, write) {
+				return append(ops, c.Index(w), c.Index(read))
+			}
+		}
+		return nil
+	}
+	return search(read)
+}
+
+// usedContext reports whether a write was sent with the context of its process's last read. After another change, a
+// client may have only the context of that change.
+func (c *causes) usedContext(write int) bool {
+	for op := c.context[write] + 1; op < write; op++ {
+		if c.At(op).Process == c.At(write).Process && !c.At(op).F.ReadOnly() {
+			return false
+		}
+	}
+	return !c.contextless[c.Index(write)]
+}
+
+// listedTogether reports whether some read has the values of two writes, which shows that neither replaced the other.
+func (c *causes) listedTogether(a, b int) bool {
+	return slices.ContainsFunc(c.reads, func(read int) bool {
+		return slices.Contains(c.listOf(read), c.At(a).Arg) && slices.Contains(c.listOf(read), c.At(b).Arg)
+	})
 }
 
 // conflicts reports whether a delete may have met a change that its client had not seen, by the time at which some
@@ -114,16 +180,16 @@ func (c *causes) conflicts(del int, visible []int, by int64) bool {
 func (c *causes) missedDelete(anomaly code.Code, read int, due func(write, read *history.Op) bool) *wrongListing {
 	visible := c.seenBy(read)
 	for i, value := range c.listOf(read) {
-		for _, del := range c.replacers[value] {
-			deleted := del < read && c.certainlyDeletes(del, visible[i]) && due(c.At(del), c.At(read))
+		for _, del := range c.deletes {
+			deleted := del < read && due(c.At(del), c.At(read)) && c.certainlyDeletes(del, visible[i])
 			if !deleted || c.conflicts(del, visible, c.At(read).Return) {
 				continue
 			}
 
 			text := c.h.ValueText(value)
 			return &wrongListing{
-				code: anomaly, ops: []int{c.Index(visible[i]), c.Index(c.context[del]), c.Index(del)},
-				rule: text + " remains, although a client had read and deleted it",
+				code: anomaly, ops: c.removal(del, visible[i]),
+				rule: text + " remains, although " + c.describeDeletion(del, visible[i]),
 				why:  fmt.Sprintf("%s saw %s, although %s had removed it", c.describe(read), text, c.describe(del)),
 			}
 		}
@@ -140,7 +206,7 @@ func (c *causes) checkDelete(del int, visible []int, l *keyLoss) {
 		}
 
 		value := c.At(write).Arg
-		proof := []int{c.Index(write), c.Index(c.context[del]), c.Index(del)}
+		proof := c.removal(del, write)
 		if observer := c.confirmation(write, del, history.Never); observer >= 0 {
 			proof = append(proof, c.Index(observer))
 		} else if c.conflicts(del, visible, history.Never) {
@@ -150,8 +216,16 @@ func (c *causes) checkDelete(del int, visible []int, l *keyLoss) {
 		l.miss(c.Index(del), func() string { return l.older(value) })
 		if l.missing == 1 {
 			l.proof = view.Sorted(proof...)
-			l.rule = c.h.ValueText(value) + " is there at the end, although a client had read and deleted it"
+			l.rule = c.h.ValueText(value) + " is there at the end, although " + c.describeDeletion(del, write)
 		}
 		return
 	}
+}
+
+// describeDeletion returns a clause that says how a delete covers a write.
+func (c *causes) describeDeletion(del, write int) string {
+	if slices.Contains(c.seenBy(c.context[del]), write) {
+		return "a client had read and deleted it"
+	}
+	return "a client had read and deleted the value that replaced it"
 }

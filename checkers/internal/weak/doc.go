@@ -7,8 +7,9 @@
 // # Sources
 //
 // An operation precedes another if it returned before the other was called, or earlier in the same process.
-// A write of unknown outcome precedes nothing. A delete is a write of the absent value, a successful
-// compare-and-set is a write, and a failed one that reports the current value is a read.
+// A write of unknown outcome precedes nothing. A delete is a write of the absent value. A successful
+// compare-and-set is a read of the expected value and a write, and a failed one that reports the current value is a read.
+// monotonic-writes, writes-follow-reads and monotonic-reads in [SessionOrder] use only the write of a successful one.
 //
 // The sources of a read are the writes of its value that did not fail and that it does not precede. The
 // initial value is a write that precedes everything. A claim is broken if no choice of sources satisfies it.
@@ -33,6 +34,9 @@
 // timed out or the reader is that session. writes-follow-reads is transitive. With deletes or repeated values, these
 // claims and sequential-per-key search among the sources, within the budget. A history of more than 12 operations is
 // unknown in the rare case that it depends on the order of several processes within one tick of the clock.
+//
+// replaces-seen orders two writes only if the session of one had seen the other (replacesseen.go). Package eventual has
+// the session guarantees of counters.
 //
 // # Staleness
 //

@@ -54,7 +54,7 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 			res.Verdict = verdict.Unknown
 			res.Code, res.Reason = code.NoEvidence, "every write acknowledged before the end of the faults was overwritten, so a loss would go undetected: use a higher --rate or --write-once"
 		}
-		if res.Checked > 0 && growing(in.History) && !opts.counts(in.History) {
+		if res.Checked > 0 && growing(in.History) && !OfCounters(in.History, opts.Options) {
 			if f := MeasureSets(in.History).StableLatency; f.N > 0 {
 				res.Figures = append(res.Figures, f)
 			}
@@ -234,7 +234,7 @@ func (d *durability) datatype(in verdict.Input) (datatype, string) {
 	}
 	t := datatype{noun: "write", keys: opsByKey, inspectable: true, minimizable: true}
 	switch {
-	case d.opts.counts(h):
+	case OfCounters(h, d.opts.Options):
 		return read("addition", (*durability).counter)
 	case view.SeveralValuesIn(h, slices.Concat(in.Replicas, in.FinalReads)):
 		t.judge = (*durability).siblings
@@ -247,11 +247,15 @@ func (d *durability) datatype(in verdict.Input) (datatype, string) {
 	return t, ""
 }
 
-// counts reports whether a history is of counters.
-func (o DurabilityOptions) counts(h *history.History) bool {
+// OfCounters reports whether a history is of counters.
+func OfCounters(h *history.History, opts verdict.Options) bool {
+	if h == nil {
+		return false
+	}
+
 	has := func(f history.F) bool { return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == f }) }
-	named := o.Model == verdict.ModelCounter || slices.Contains(verdict.EventualCounters(), o.Model)
-	return has(history.Add) && (named || has(history.Read))
+	named := opts.Model == verdict.ModelCounter || slices.Contains(verdict.EventualCounters(), opts.Model)
+	return named || (has(history.Add) && has(history.Read))
 }
 
 // keyLoss is what became of the acknowledged writes of one key.

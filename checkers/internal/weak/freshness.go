@@ -46,11 +46,11 @@ func staleReads(r *register, selected func(*history.Op) bool) (t tally, maxAge i
 	over := newOverwrites(r.acknowledgements())
 	now := overwriteCursor{all: over}
 	for i := range r.places() {
-		if !r.accesses[i].read || !selected(r.op(i)) {
+		if !r.observes(i) || !selected(r.op(i)) {
 			continue
 		}
 		t.checked++
-		from := r.sources(i)
+		from := r.observed(i)
 		if len(from) == 0 {
 			t.add(r.Key, func() (code.Code, []int, string) { return r.phantom(i) })
 			continue

@@ -110,13 +110,16 @@ func includesWrites(anomaly code.Code, due func(write, read *history.Op) bool) l
 	}
 }
 
-// includesEarlierReads is the rule that a listing accounts for the values that its session has read before.
+// includesEarlierReads is the rule that a listing accounts for the values that its session has read before, and
+// has none that the session has seen removed.
 func includesEarlierReads(c *causes, read int) (checked bool, _ *wrongListing) {
 	accounted := c.accounted(c.seenBy(read), c.At(read).Return)
+	var session []int
 	for _, earlier := range c.reads {
 		if earlier >= read || c.At(earlier).Process != c.At(read).Process {
 			continue
 		}
+		session = append(session, earlier)
 		for _, w := range c.seenBy(earlier) {
 			for w >= 0 && c.previous[w] >= 0 {
 				w = c.previous[w]
@@ -129,7 +132,7 @@ func includesEarlierReads(c *causes, read int) (checked bool, _ *wrongListing) {
 			}
 		}
 	}
-	return checked, nil
+	return checked, c.returnInSession(read, session)
 }
 
 func (c *causes) missing(anomaly code.Code, read, write int, which string) *wrongListing {

@@ -44,7 +44,7 @@ func monotonicReads(r *register) (t tally) {
 	positions := slices.Repeat([]position{{call: view.Beginning, advance: none}}, r.sessions)
 	advances := make([]advance, 0, r.Len()+1-len(r.writes))
 	for i := range r.places() {
-		from := r.sources(i)
+		from := r.observed(i)
 		if len(from) == 0 {
 			continue
 		}
@@ -74,7 +74,7 @@ func monotonicReads(r *register) (t tally) {
 // addRegression counts a read whose sources are all older than the write of advances[last].
 func (t *tally) addRegression(r *register, read int32, advances []advance, last int32) {
 	t.add(r.Key, func() (code.Code, []int, string) {
-		old, a := r.sources(read).newest().place, advances[last]
+		old, a := r.observed(read).newest().place, advances[last]
 		why := fmt.Sprintf("%s saw %s, although %s had seen %s, which is newer",
 			r.describe(read), r.describe(old), r.describe(a.read), r.describe(a.write))
 		if a.cause != none {

@@ -46,11 +46,11 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 // phantoms counts the reads of a register that have no source.
 func phantoms(in verdict.Input, r *register) (t tally) {
 	for i := range r.places() {
-		if !r.accesses[i].read {
+		if !r.observes(i) {
 			continue
 		}
 		t.checked++
-		if len(r.sources(i)) == 0 {
+		if len(r.observed(i)) == 0 {
 			t.add(r.Key, func() (code.Code, []int, string) { return r.phantom(i) })
 		}
 	}
@@ -60,11 +60,18 @@ func phantoms(in verdict.Input, r *register) (t tally) {
 
 // phantom describes a read without a source.
 func (r *register) phantom(read int32) (code.Code, []int, string) {
-	if later := r.of(r.accesses[read].value); len(later) > 0 {
-		why := fmt.Sprintf("%s saw a value before it was written by %s", r.describe(read), r.describe(later[0].place))
-		return code.FutureRead, r.proof(read, later[0].place), why
-	}
 	value, _ := r.op(read).Saw()
+	if swapped(r.op(read)) {
+		value = r.op(read).Arg
+	}
+
+	for _, later := range r.of(r.number(value)) {
+		if later.place != read {
+			why := fmt.Sprintf("%s saw a value before it was written by %s", r.describe(read), r.describe(later.place))
+			return code.FutureRead, r.proof(read, later.place), why
+		}
+	}
+
 	why := r.describe(read) + " saw a value that was never written" + view.FailedWriter(r.h, r.View, value)
 	return view.Unwritten(r.View, value), r.proof(read), why
 }

@@ -19,6 +19,7 @@ type register struct {
 	accesses []access // by place
 	sessions int
 	partial  map[int32]sources // by place: the sources that are not the first writes of their value
+	expected []sources         // by place: the sources of what a successful compare-and-set found; nil if there is none
 }
 
 // access describes how an operation used a register.
@@ -127,7 +128,20 @@ func (x *indexer) index(k view.KeyView) *register {
 		a.session, a.value = session.number, none
 		if value, saw := x.opts.Observes(o); saw {
 			a.read, a.value = true, r.number(value)
-			a.sources = int32(len(x.observable(r, int32(i))))
+			from, isCopy := x.observable(r, int32(i), a.value)
+			a.sources = int32(len(from))
+			if isCopy {
+				if r.partial == nil {
+					r.partial = make(map[int32]sources)
+				}
+				r.partial[int32(i)] = from
+			}
+		}
+		if swapped(o) {
+			if r.expected == nil {
+				r.expected = make([]sources, k.Len())
+			}
+			r.expected[i], _ = x.observable(r, int32(i), r.number(o.Arg))
 		}
 	}
 	for number := range int32(len(r.values)) {
@@ -142,16 +156,25 @@ func (x *indexer) index(k view.KeyView) *register {
 	return r
 }
 
-// observable returns the writes of a read's value that the read does not precede.
-func (x *indexer) observable(r *register, read int32) sources {
+// swapped reports whether an operation is a successful compare-and-set.
+func swapped(o *history.Op) bool { return o.F == history.CAS && o.Outcome == history.OK }
+
+// observable returns the other writes of a value that a read does not precede. The result is a copy unless these are
+// the first writes of the value.
+func (x *indexer) observable(r *register, read, value int32) (from sources, isCopy bool) {
 	const mostCopied = 64 // more would take quadratic space if all operations share one tick
-	o, all := r.op(read), r.of(r.accesses[read].value)
+	o, all := r.op(read), r.of(value)
 	follows := func(w write) bool {
+		if w.place == read { // A compare-and-set may store the value that it expects.
+			return true
+		}
 		return w.place > read && r.op(w.place).Process == o.Process &&
 			x.ties().Precedes(r.Index(int(read)), r.Index(int(w.place)))
 	}
-	from := all.calledBy(o.Return)
-	if len(from) == 0 && x.h.Recorded != nil {
+
+	from = all.calledBy(o.Return)
+	unwritten := len(from) == 0 || (len(from) == 1 && from[0].place == read)
+	if unwritten && x.h.Recorded != nil {
 		// Dividing a tick must not turn a read into a phantom, because most claims would then ignore it.
 		i := slices.IndexFunc(all, func(w write) bool { return r.op(w.place).Process != o.Process })
 		if i >= 0 && r.h.RecordedTime(all[i].call) <= r.h.RecordedTime(o.Return) {
@@ -161,15 +184,12 @@ func (x *indexer) observable(r *register, read int32) sources {
 	for len(from) > 0 && follows(from[len(from)-1]) {
 		from = from[:len(from)-1]
 	}
-	if n := len(from); n > 1 && n <= mostCopied && from[n-2].place > read && slices.ContainsFunc(from, follows) {
+	if n := len(from); n > 1 && n <= mostCopied && from[n-2].place >= read && slices.ContainsFunc(from, follows) {
 		from = slices.DeleteFunc(slices.Clone(from), follows)
 		from.findNewest()
-		if r.partial == nil {
-			r.partial = make(map[int32]sources)
-		}
-		r.partial[read] = from
+		return from, true
 	}
-	return from
+	return from, false
 }
 
 // places returns the number of operations.
@@ -191,6 +211,17 @@ func (r *register) sources(place int32) sources {
 		return r.partial[place]
 	}
 	return r.writes[r.start[a.value]:][:a.sources]
+}
+
+// observes reports whether an operation shows a value of the register: it is a read, or a successful compare-and-set.
+func (r *register) observes(place int32) bool { return r.accesses[place].read || swapped(r.op(place)) }
+
+// observed is [register.sources] for all operations that show a value.
+func (r *register) observed(place int32) sources {
+	if r.expected != nil && r.expected[place] != nil {
+		return r.expected[place]
+	}
+	return r.sources(place)
 }
 
 // session returns the session of an operation, or none for the initial value.

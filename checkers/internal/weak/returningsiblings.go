@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -15,7 +16,7 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 	}
 	for i, value := range c.listOf(read) {
 		source := c.seenBy(read)[i]
-		for _, w := range c.replacers[value] {
+		for _, w := range c.removers(value, source) {
 			if source < 0 || !removedBefore(w) {
 				continue
 			}
@@ -26,7 +27,7 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 
 			text := c.h.ValueText(value)
 			return true, &wrongListing{
-				code: rule.anomaly, ops: []int{c.Index(source), c.Index(c.context[w]), c.Index(w), c.Index(observer)},
+				code: rule.anomaly, ops: append(c.removal(w, source), c.Index(observer)),
 				rule: text + " is back, although it was removed and a read had confirmed that",
 				why: fmt.Sprintf("%s saw %s, although %s had removed it and %s had observed that",
 					c.describe(read), text, c.describe(w), c.describe(observer)),
@@ -45,6 +46,44 @@ func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wro
 		}
 	}
 	return false, nil
+}
+
+// removers returns the operations whose context has a value, and the deletes of the values that replaced its write.
+func (c *causes) removers(value history.Value, write int) []int {
+	all := slices.Clip(c.replacers[value])
+	for _, del := range c.deletes {
+		if c.certainlyDeletes(del, write) && !slices.Contains(all, del) {
+			all = append(all, del)
+		}
+	}
+	return all
+}
+
+// returnInSession returns the violation of a read that lists a value whose removal its session has observed, or nil.
+// earlier are the session's previous reads.
+func (c *causes) returnInSession(read int, earlier []int) *wrongListing {
+	for i, value := range c.listOf(read) {
+		gone := len(earlier) - 1
+		for gone >= 0 && slices.Contains(c.listOf(earlier[gone]), value) {
+			gone--
+		}
+
+		for _, knew := range slices.Backward(earlier[:gone+1]) {
+			ops := c.lineage(knew, c.seenBy(read)[i])
+			if ops == nil {
+				continue
+			}
+
+			text := c.h.ValueText(value)
+			return &wrongListing{
+				code: code.NonMonotonicRead, ops: append(ops, c.Index(earlier[gone])),
+				rule: text + " is back, although the same session had observed its removal",
+				why: fmt.Sprintf("%s saw %s, although its session had observed the removal of that value in %s",
+					c.describe(read), text, c.describe(earlier[gone])),
+			}
+		}
+	}
+	return nil
 }
 
 // allPrecede reports whether a write and the earlier ones of its value precede an operation.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -57,11 +58,10 @@ func ReadYourWritesWith(opts SessionOptions) verdict.Checker {
 func (o Order) readYourWrites(r *register) (t tally) {
 	lastWrite := slices.Repeat([]int32{none}, r.sessions)
 	for i := range r.places() {
+		from, own := r.observed(i), lastWrite[r.session(i)]
 		if r.acknowledged(i) {
 			lastWrite[r.session(i)] = i
-			continue
 		}
-		from, own := r.sources(i), lastWrite[r.session(i)]
 		if len(from) == 0 || own == none {
 			continue
 		}
@@ -78,11 +78,14 @@ func (o Order) readYourWrites(r *register) (t tally) {
 	return t
 }
 
-// sessionChecker returns the checker of a guarantee that applies to registers and to collections.
+// sessionChecker returns the checker of a guarantee that applies to registers, collections and counters.
 func sessionChecker(
 	c verdict.Claim, opts SessionOptions, check func(*registerIndex, verdict.Budget) verdict.Result,
 ) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
+		if OfCounters(in.History, opts.Options) {
+			return sessionsOfCounters(in.History, c, opts.Options)
+		}
 		if view.SeveralValues(in.History) && sessionsOverlap(in.History) == "" {
 			return checkListings(in, c, opts.Options, "none missing what its session knew", siblingSessionRules[c])
 		}
@@ -94,6 +97,16 @@ func sessionChecker(
 		}
 		return check(registersOf(in, opts.Options), b)
 	}
+}
+
+func sessionsOfCounters(h *history.History, c verdict.Claim, opts verdict.Options) verdict.Result {
+	if why := view.Malformed(h); why != "" {
+		return view.Unsuitable(c, why)
+	}
+	if why := sessionsOverlap(h); why != "" {
+		return view.Unsuitable(c, why)
+	}
+	return eventual.CheckSessions(h, c, opts)
 }
 
 var siblingSessionRules = map[verdict.Claim]listingRule{

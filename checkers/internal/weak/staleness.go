@@ -78,7 +78,7 @@ func lagsOf(r *register) []lag {
 	var lags []lag
 	anyStale := false
 	for i := range r.places() {
-		from := r.sources(i)
+		from := r.observed(i)
 		if len(from) == 0 {
 			continue
 		}

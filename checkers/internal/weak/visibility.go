@@ -181,7 +181,7 @@ func (opts *StalenessOptions) judge(r *register, lags []lag) (t tally) {
 		t.add(r.Key, func() (code.Code, []int, string) {
 			why := fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
 				r.describe(l.read), view.Span(l.age), textfmt.Plural(int(l.versions), "version"), r.describe(l.newer))
-			return code.StaleRead, r.proof(l.read, r.sources(l.read).newest().place, l.newer), why
+			return code.StaleRead, r.proof(l.read, r.observed(l.read).newest().place, l.newer), why
 		})
 	}
 	return t

@@ -5,11 +5,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// partialContextField is true in the completion of a delete with [history.Op.PartialContext].
+// partialContextField is true in the completion of an operation with [history.Op.PartialContext].
 const partialContextField = "partial-context?"
 
 func markPartialContext(o *history.Op, completion *foreign.Event) {
-	if o.F == history.Delete && completion.Whole.Get(partialContextField).Text == "true" {
+	if completion.Whole.Get(partialContextField).Text == "true" {
 		o.SetPartialContext()
 	}
 }
