@@ -14,7 +14,6 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
@@ -157,10 +156,7 @@ func TestRegenerate(t *testing.T) {
 }
 
 func datatypeRows(*testing.T) [][]string {
-	const siblings = "siblings"
-	types := []string{"cas-register", siblings, "set", "list", "counter", "bank", "queue", "log", "txn"}
-	h := &history.History{Ops: []history.Op{{F: history.Write}, {F: history.ReadAll}}}
-	ofSiblings := checkers.JudgeOptions{}.Judgeable(checkers.Input{History: h})
+	types := []string{"cas-register", checkers.Siblings, "set", "list", "counter", "bank", "queue", "log", "txn"}
 	rows := [][]string{append([]string{"claim"}, types...)}
 	for _, c := range checkers.ClaimsWhere(func(d checkers.Definition) bool {
 		return d.Models != nil && !checkers.IsLevel(d.Claim) && slices.ContainsFunc(types, d.About)
@@ -169,7 +165,7 @@ func datatypeRows(*testing.T) [][]string {
 		row := []string{codeList(c)}
 		for _, model := range types {
 			cell := ""
-			if d.About(model) || (model == siblings && slices.Contains(ofSiblings, c)) {
+			if d.About(model) {
 				cell = "yes"
 			}
 			row = append(row, cell)

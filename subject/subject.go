@@ -482,7 +482,29 @@ func (set *Setting) In(d Deployment) Deployed {
 	if set.Deploy != nil && out.Expect != nil {
 		out.Expect = completing(out.Expect)
 	}
+	if d.Workload != nil && out.Expect != nil {
+		out.Expect = exempting(out, d.Workload)
+	}
 	return out
+}
+
+// exempting returns the expectations of a deployment without the promises that do not extend to its workload.
+func exempting(d Deployed, w *workloads.Workload) func(checkers.Claim) Expectation {
+	use := workloads.UsePlain
+	if !d.Native {
+		use = w.UseOf(d.CAS)
+	}
+
+	return func(c checkers.Claim) Expectation {
+		x := d.Expect(c)
+		if !x.Holds || w.AimsAt(c) {
+			return x
+		}
+		if why := cmp.Or(use.Breaks(c), w.Exempts(c, use, d.Expect(checkers.Linearizable).Holds)); why != "" {
+			return Expectation{Reason: why, Unsaid: true}
+		}
+		return x
+	}
 }
 
 // Default configures the setting for a run of its default size, without faults.
@@ -522,7 +544,9 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	}
 	out.Claimed = slices.Clone(set.Claimed)
 	for _, p := range promises {
-		if p.Holds && !slices.Contains(out.Claimed, p.claim) {
+		// Nobody has stated a default promise, so it is checked only by the workloads that aim at it.
+		presumed := set.Promises == nil && d.Workload != nil && d.Workload.CanJudge(p.claim) && !d.Workload.AimsAt(p.claim)
+		if p.Holds && !presumed && !slices.Contains(out.Claimed, p.claim) {
 			out.Claimed = append(out.Claimed, p.claim)
 		}
 	}

@@ -27,6 +27,7 @@ func Open[I, O any](m *usermodel.Model[I, O], next func(r *gen.Rand, n int) I, p
 	draw := func(r *gen.Rand, n int) gen.Op { return m.Op(next(r, n)) }
 	w := Workload{
 		Name: m.Name(), Doc: fmt.Sprintf("operations of the model %s", m.Name()), Kinds: []history.F{history.Update},
+		Model:  m.Name(),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers}, Also: []checkers.Claim{checkers.Available},
 	}
 	kinds := kindsDrawn(draw)

@@ -36,6 +36,7 @@ func container(name, doc string, remove, insert history.F) Workload {
 // structure completes a workload with its load, and with a client that keeps each structure
 // under one key.
 func structure(load func(Options) harness.Workload, w Workload) Workload {
+	w.Model = w.Name
 	w.Use, w.Blind = UseChanged, UseBlind
 	w.Make = func(o Options) Layered {
 		client := func(kv KV) harness.Lister { return stored{kv: kv, model: w.Name, blind: o.Blind} }

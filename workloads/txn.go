@@ -13,7 +13,7 @@ var transactional = durable([]Workload{
 	isolated("txn-wr", "transactions that write and read registers", TxnWR, checkers.StrictSerializable),
 	isolated("txn-mixed", "transactions on both lists and registers", TxnMixed, checkers.StrictSerializable),
 	{Name: "txn-bank", Doc: "transactions that transfer money or read all accounts", NeedsTxn: true,
-		Kinds: []history.F{history.ReadAll, history.Transfer}, Judge: judgeBank,
+		Kinds: []history.F{history.ReadAll, history.Transfer}, Model: checkers.ModelBank, Judge: judgeBank,
 		Claims: []checkers.Claim{checkers.Recovers, checkers.Conserved}, Also: []checkers.Claim{checkers.Linearizable},
 		Make: func(o Options) Layered { return TxnBank(BankOptions{RegisterOptions: o.RegisterOptions}) }},
 	isolated("long-fork", "transactions that append to one list or read two", LongFork, checkers.SnapshotIsolation),
@@ -25,7 +25,7 @@ func isolated(name, doc string, make func(RegisterOptions) harness.Workload, lev
 	levels := checkers.ClaimsWhere(func(d checkers.Definition) bool { return checkers.IsLevel(d.Claim) })
 	return Workload{
 		Name: name, Doc: doc, NeedsTxn: true, Kinds: []history.F{history.Transact}, Judge: model(checkers.ModelTxn),
-		Claims: []checkers.Claim{level, checkers.Recovers}, Also: append(levels, checkers.Converges),
+		Model: checkers.ModelTxn, Claims: []checkers.Claim{level, checkers.Recovers}, Also: append(levels, checkers.Converges),
 		Make: func(o Options) Layered { return Layered{Workload: make(o.RegisterOptions)} },
 	}
 }

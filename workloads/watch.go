@@ -16,6 +16,7 @@ import (
 // watching are the workloads of stores with change feeds.
 var watching = []Workload{{
 	Name: checkers.ModelWatch, Doc: "writes with revisions, and watches that resume, lag and start ahead", NeedsWatch: true,
+	Model:  checkers.ModelWatch,
 	Kinds:  []history.F{history.Query, history.Update},
 	Claims: append([]checkers.Claim{checkers.Recovers}, checkers.FeedClaims()...),
 	Also:   []checkers.Claim{checkers.Converges},

@@ -20,8 +20,11 @@ type Workload struct {
 	Name, Doc string
 	// Kinds are the operations that every phase of an honest run has, a read first.
 	Kinds []history.F
+	// Model is the data type of the operations: one of checkers.Models, or checkers.Siblings. Every claim about
+	// that type or about the system can be checked. If it is empty, only Claims and Also can.
+	Model string
 	// Claims are judged unless others are asked for; nil: those of a register, as they
-	// are claimed of the store. Also are those that can be judged beside them.
+	// are claimed of the store. Also are judged beside them wherever a setting promises them, and in a matrix.
 	Claims, Also []checkers.Claim
 	// NeedsCAS says that it cannot do without compare-and-set.
 	NeedsCAS bool
@@ -105,15 +108,28 @@ func (w *Workload) Judgeable() []checkers.Claim {
 	if w.Claims == nil {
 		return checkers.ClaimsAbout(checkers.ModelRegister)
 	}
-	return checkers.SortClaims(slices.Concat(w.Claims, w.Also))
+
+	all := slices.Concat(w.Claims, w.Also)
+	if w.Model != "" {
+		all = append(all, checkers.ClaimsAbout(w.Model)...)
+	}
+	return checkers.SortClaims(all)
 }
 
 // CanJudge reports whether a claim is one of Judgeable, or one by which every run is judged.
 func (w *Workload) CanJudge(c checkers.Claim) bool {
 	d, _ := checkers.Define(c)
-	fresh, _ := checkers.Define(checkers.FreshReads)
-	implied := w.Name == "siblings" && slices.Contains(fresh.Implies, c) // Only a request by name checks these apart.
-	return d.Always != "" || implied || slices.Contains(w.Judgeable(), c)
+	return d.Always != "" || slices.Contains(w.Judgeable(), c)
+}
+
+// AimsAt reports whether the workload is designed to decide a claim. Its runs may have no evidence for the other claims
+// that it can judge: for example, a system need not be able to inspect a queue.
+func (w *Workload) AimsAt(c checkers.Claim) bool {
+	d, _ := checkers.Define(c)
+	if w.Claims == nil || (w.Model == checkers.Siblings && d.Models != nil) {
+		return w.CanJudge(c)
+	}
+	return d.Always != "" || slices.Contains(w.Claims, c) || slices.Contains(w.Also, c)
 }
 
 // defined are the workloads that were added to the built-in ones, by name.
@@ -186,7 +202,7 @@ func durable(all []Workload) []Workload {
 	for i := range all {
 		w := &all[i]
 		w.WritesOnce = true
-		if !w.CanJudge(checkers.NoLostWrites) {
+		if !w.AimsAt(checkers.NoLostWrites) {
 			w.Also = append(slices.Clip(w.Also), checkers.NoLostWrites)
 		}
 	}
@@ -205,47 +221,48 @@ var builtin = durable([]Workload{
 			options := CASRegisterOptions{RegisterOptions: o.RegisterOptions, Speculate: o.Speculate}
 			return Layered{Workload: newCASRegister(options, o.coldKeys())}
 		}},
-	{Name: "set", Doc: "adds to sets, and reads of whole sets",
+	{Name: "set", Doc: "adds to sets, and reads of whole sets", Model: checkers.ModelSet,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelSet),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements, checkers.Recovers},
 		Make:   collectionOf(Set), Use: UseChanged, Blind: UseBlind},
-	{Name: "counter", Doc: "increments and reads of counters",
+	{Name: "counter", Doc: "increments and reads of counters", Model: checkers.ModelCounter,
 		Kinds: []history.F{history.Read, history.Add}, Judge: model(checkers.ModelCounter),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.Counted},
 		Make:   collectionOf(Counter), Use: UseChanged, Blind: UseBlind},
-	{Name: "append", Doc: "appends to lists, and reads of whole lists",
+	{Name: "append", Doc: "appends to lists, and reads of whole lists", Model: checkers.ModelList,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements, checkers.Recovers},
 		Make:   collectionOf(Append), Use: UseChanged, Blind: UseBlind},
-	{Name: "bank", Doc: "transfers between accounts, and reads of all balances",
+	{Name: "bank", Doc: "transfers between accounts, and reads of all balances", Model: checkers.ModelBank,
 		Kinds:  []history.F{history.ReadAll, history.Transfer},
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.Conserved},
 		Judge:  judgeBank,
 		Make: func(o Options) Layered {
 			return Bank(BankOptions{RegisterOptions: o.RegisterOptions, Apart: o.Blind})
 		}, Use: UseChanged, Blind: UseSpread},
-	{Name: "feed", Doc: "authors post to timelines, which followers read", OpsPerKey: 40,
+	{Name: "feed", Doc: "authors post to timelines, which followers read", OpsPerKey: 40, Model: checkers.ModelSet,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelSet),
 		Claims: []checkers.Claim{checkers.NoLostWrites, checkers.Converges, checkers.Recovers},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.Available, checkers.MonotonicReads},
 		Make:   func(o Options) Layered { return Feed(FeedOptions{RegisterOptions: o.RegisterOptions}) },
 		Use:    UsePosted, Blind: UsePosted},
 	{Name: "balance", Doc: "an app shows balances from a cache, which opening the details refreshes",
+		Model:  checkers.ModelRegister,
 		Kinds:  []history.F{history.Read, history.Write},
 		Claims: []checkers.Claim{checkers.Converges, checkers.Recovers, checkers.ConvergesWhenRead},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.FreshReads},
 		Judge:  func(o *checkers.JudgeOptions) { o.Durability.Caches = true },
 		Make:   func(o Options) Layered { return Balance(BalanceOptions{RegisterOptions: o.RegisterOptions}) },
 		Use:    UseCached, Blind: UseCached},
-	{Name: "lock", Doc: "appends to lists under leased locks", NeedsCAS: true,
+	{Name: "lock", Doc: "appends to lists under leased locks", NeedsCAS: true, Model: checkers.ModelList,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements}, Also: []checkers.Claim{checkers.Recovers},
 		Make: lockOf(false), Use: UseLeased},
-	{Name: "lock-fenced", Doc: "appends under leased locks, with fencing tokens", NeedsCAS: true,
+	{Name: "lock-fenced", Doc: "appends under leased locks, with fencing tokens", NeedsCAS: true, Model: checkers.ModelList,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements}, Also: []checkers.Claim{checkers.Recovers},
 		Make: lockOf(true), Use: UseFenced},
-	{Name: "siblings", Doc: "reads of all siblings, and writes that replace them", Tunable: true,
+	{Name: "siblings", Doc: "reads of all siblings, and writes that replace them", Tunable: true, Model: checkers.Siblings,
 		Kinds:  []history.F{history.ReadAll, history.Write, history.Add},
 		Claims: []checkers.Claim{checkers.FreshReads, checkers.NoLostWrites, checkers.Converges, checkers.Recovers},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.Available},

@@ -131,7 +131,8 @@ func deploy(p Profile, d subject.Deployment, newSystem func(Profile) harness.Sys
 	}
 	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	if d.Workload != nil { // people expect of a quorum store whatever they build on it
-		out.Claimed = checkers.SortClaims(slices.Concat(out.Claimed, d.Workload.Claims))
+		aimed := slices.DeleteFunc(out.Claimed, func(c checkers.Claim) bool { return !d.Workload.AimsAt(c) })
+		out.Claimed = checkers.SortClaims(slices.Concat(aimed, d.Workload.Claims))
 	}
 	if d.Programs { // whole programs share their machine with others
 		out.RecoverWithin = max(out.RecoverWithin, 5*time.Second)

@@ -195,7 +195,7 @@ func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 		return x
 	}
 	switch claim {
-	case checkers.Linearizable, checkers.Counted, checkers.NoLostElements:
+	case checkers.Linearizable, checkers.Counted, checkers.EventuallyCounted, checkers.NoLostElements:
 		return s.linearizable(f)
 	case checkers.FreshReads:
 		return s.freshReads(f)

@@ -51,7 +51,11 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 
 	case of{workloads.UseLeased, checkers.Linearizable},
 		of{workloads.UseLeased, checkers.NoLostWrites},
-		of{workloads.UseLeased, checkers.NoLostElements}:
+		of{workloads.UseLeased, checkers.NoLostElements},
+		of{workloads.UseLeased, checkers.FreshReads},
+		of{workloads.UseLeased, checkers.BoundedStaleness},
+		of{workloads.UseLeased, checkers.ReadYourWrites},
+		of{workloads.UseLeased, checkers.MonotonicReads}:
 		switch {
 		case f.Pause:
 			return breaks("a write waits in a paused node until the lease expires, " +

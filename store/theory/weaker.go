@@ -20,6 +20,8 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 	case checkers.WritesFollowReads:
 		return s.ordered(f, "a session may read a write in flight and then write; "+
 			"a client that sees the second write may contact replicas that lack the first"), true
+	case checkers.ReplacesSeen:
+		return s.ordered(f, "a session may read a write in flight, and then replace it through replicas that lack it"), true
 	case checkers.ReadYourWrites:
 		return s.afterAcknowledgement(f,
 			"a session's own write was acknowledged, so this is a special case of no-stale-read"), true

@@ -41,7 +41,7 @@ func (c *Config) addComparisons(rows []row) {
 		stated := c.stated(&r.spec)
 		for _, claim := range all {
 			d, _ := checkers.Define(claim)
-			if d.Always == "" && r.spec.CanJudge(claim) && !slices.Contains(stated, claim) {
+			if d.Always == "" && r.spec.AimsAt(claim) && !slices.Contains(stated, claim) {
 				r.compared = append(r.compared, claim)
 			}
 		}

@@ -115,7 +115,7 @@ func (p *priceRun) side(h *history.History, nodes int, selected func(*history.Op
 	s := results.Side{Nodes: nodes}
 	s.Reads = checkers.AvailabilityOf(h, func(o *history.Op) bool { return selected(o) && o.F.ReadOnly() })
 	s.Writes = checkers.AvailabilityOf(h, func(o *history.Op) bool { return selected(o) && !o.F.ReadOnly() })
-	if p.spec.CanJudge(checkers.FreshReads) {
+	if p.spec.AimsAt(checkers.FreshReads) {
 		s.Stale, s.StaleOf = stale(h, selected)
 		s.Unacknowledged = unacknowledged(h, selected)
 	}

@@ -58,7 +58,7 @@ func (c *Config) priceSpec(r *row) experiment.Spec {
 		s.Rate = load.rate
 	}
 	// Other workloads have no stale reads to count, and one that holds a lease cannot wait for its turn.
-	s.InTurn = s.CanJudge(checkers.FreshReads)
+	s.InTurn = s.AimsAt(checkers.FreshReads)
 	if s.InTurn && !slices.Contains(c.Pinned, "clients") {
 		s.Clients = load.clients
 	}

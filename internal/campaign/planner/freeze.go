@@ -50,7 +50,8 @@ func (w *Space) mayFreeze(e *catalogue.Entry) bool {
 // progresses. Scenarios with frozen faults then check that claim.
 func (w *Space) impliesProgress() bool {
 	unsaid := w.deployed.Expect(checkers.Progresses).Unsaid
-	return w.Spec.Claims == nil && !w.Spec.Promised && survivesAFault(w.deployed) && unsaid
+	byDefault := w.Spec.Claims == nil && !w.Spec.Promised && w.Spec.AimsAt(checkers.Progresses)
+	return byDefault && survivesAFault(w.deployed) && unsaid
 }
 
 // freeze freezes the faults of a run, if its scenario or the requested claims need that.

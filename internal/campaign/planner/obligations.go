@@ -205,7 +205,7 @@ func Require(l *ledger.Ledger, scope ledger.Scope, s experiment.Spec, need ledge
 
 // needFor lowers the need for a claim that only some runs can decide, unless the user has named it.
 func needFor(c checkers.Claim, s *experiment.Spec, need ledger.Need) ledger.Need {
-	if d, _ := checkers.Define(c); d.Incidental && s.Claims == nil {
+	if s.Incidental(c) {
 		return ledger.Incidental
 	}
 	return need

@@ -9,12 +9,31 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/workloads"
 )
 
 // CanJudge reports whether a claim can be checked on the spec's workload.
 func (s *Spec) CanJudge(c checkers.Claim) bool {
 	w, err := s.workloadNamed(s.Workload)
 	return err == nil && w.CanJudge(c)
+}
+
+// AimsAt reports whether the spec's workload is designed to decide a claim.
+func (s *Spec) AimsAt(c checkers.Claim) bool {
+	w, err := s.workloadNamed(s.Workload)
+	return err == nil && w.AimsAt(c)
+}
+
+// Incidental reports whether the spec's runs may lack evidence for a claim. That applies to a claim that nobody named,
+// if only some runs can decide it, or if it is for another workload of the subject to decide.
+func (s *Spec) Incidental(c checkers.Claim) bool {
+	if s.Claims != nil {
+		return false
+	}
+
+	d, _ := checkers.Define(c)
+	aims := func(w workloads.Workload) bool { return w.AimsAt(c) }
+	return d.Incidental || (!s.AimsAt(c) && slices.ContainsFunc(s.Subject.Offers(), aims))
 }
 
 // Judged returns the claims that a matrix checks on the spec's workload, in table order.
@@ -29,15 +48,18 @@ func (s *Spec) Judged() []checkers.Claim {
 func (d *deployment) matrixClaims() []checkers.Claim {
 	all := checkers.UsualClaims()
 	if d.workload.Claims != nil {
-		all = d.workload.Judgeable()
+		all = slices.Concat(d.workload.Claims, d.workload.Also)
 	}
 	all = checkers.SortClaims(append(all, d.claimedOfSetting()...))
 	return slices.DeleteFunc(all, func(c checkers.Claim) bool { return d.deployed.Expect(c).Unsaid })
 }
 
-// claimedOfSetting returns what people claim of the setting, as far as the workload can check it.
+// claimedOfSetting returns what people claim of the setting, if the workload aims at it or can check it as a promise.
 func (d *deployment) claimedOfSetting() []checkers.Claim {
-	return slices.DeleteFunc(slices.Clone(d.deployed.Claimed), func(c checkers.Claim) bool { return !d.workload.CanJudge(c) })
+	return slices.DeleteFunc(slices.Clone(d.deployed.Claimed), func(c checkers.Claim) bool {
+		checkablePromise := d.workload.CanJudge(c) && d.deployed.Expect(c).Holds
+		return !d.workload.AimsAt(c) && !checkablePromise
+	})
 }
 
 // Claimed returns the claims to check. Unless Claims is set, these are what the setting promises
@@ -58,13 +80,13 @@ func (d *deployment) selectClaims() []checkers.Claim {
 		return append(d.watchedClaims(), checkers.NoCrash)
 	}
 	candidates := d.matrixClaims()
-	if d.workload.CanJudge(checkers.ServesBySide) && d.hasPredictableSides() {
+	if d.workload.AimsAt(checkers.ServesBySide) && d.hasPredictableSides() {
 		candidates = append(candidates, checkers.ServesBySide)
 	}
 	// A disk that hangs leaves its node running, so the others may wait for it however long it hangs.
 	if d.given.Freeze || slices.ContainsFunc(d.faults, func(f nemesis.Spec) bool { return f.Traits().Any(harness.HangsDisk) }) {
 		candidates = append(candidates, checkers.ClaimsWhere(func(c checkers.Definition) bool {
-			return c.Stillness != nil && d.workload.CanJudge(c.Claim)
+			return c.Stillness != nil && d.workload.AimsAt(c.Claim)
 		})...)
 	}
 	if d.given.scripted() {
@@ -74,8 +96,8 @@ func (d *deployment) selectClaims() []checkers.Claim {
 	switch {
 	case d.given.Promised:
 	case d.workload.Claims != nil:
-		uncheckable := func(c checkers.Claim) bool { return !d.workload.CanJudge(c) }
-		claimed := slices.DeleteFunc(slices.Clone(d.setting.Claimed), uncheckable)
+		offTarget := func(c checkers.Claim) bool { return !d.workload.AimsAt(c) }
+		claimed := slices.DeleteFunc(slices.Clone(d.setting.Claimed), offTarget)
 		selected = slices.Concat(selected, d.workload.Claims, claimed)
 	default:
 		selected = append(selected, d.claimedOfSetting()...)

@@ -253,6 +253,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		},
 		Claims:   record.Claims,
 		Unasked:  r.spec.Claims == nil,
+		Optional: func(c checkers.Claim) bool { return !r.workload.AimsAt(c) && r.spec.Incidental(c) },
 		Judge:    judge,
 		Budget:   r.spec.Budget,
 		Dir:      o.Dir,

@@ -37,7 +37,9 @@ type Options struct {
 	// Unasked means that the claims are defaults. An incidental claim is then omitted if the run has
 	// no evidence about it.
 	Unasked bool
-	Judge   checkers.JudgeOptions
+	// Optional, if not nil, selects further claims that are omitted in that way.
+	Optional func(checkers.Claim) bool
+	Judge    checkers.JudgeOptions
 	// Budget bounds each check. The zero value is two minutes and 4 GiB. A negative Time is unlimited.
 	Budget checkers.Budget
 	// Dir receives the run's files. If it is nil, nothing is saved.
@@ -441,6 +443,29 @@ func (t *trial) recall(out *Outcome) error {
 	return nil
 }
 
+// dropOptional omits the optional claims that have no evidence, unless no other claim would decide the run.
+func (t *trial) dropOptional(out *Outcome) {
+	idle := func(r checkers.Result) bool {
+		return r.Code == checkers.NoEvidence && t.opts.Optional != nil && t.opts.Optional(r.Claim)
+	}
+	decides := func(r checkers.Result) bool {
+		d, _ := checkers.Define(r.Claim)
+		return d.Always == "" && !r.Informational && !idle(r)
+	}
+	if !slices.ContainsFunc(out.Results, decides) {
+		return
+	}
+
+	var dropped []checkers.Claim
+	for _, r := range out.Results {
+		if idle(r) {
+			dropped = append(dropped, r.Claim)
+		}
+	}
+	out.Results = slices.DeleteFunc(out.Results, idle)
+	t.removeClaims(dropped)
+}
+
 // judge checks the claims.
 func (t *trial) judge(out *Outcome, runErr error) {
 	run := out.Run
@@ -458,6 +483,7 @@ func (t *trial) judge(out *Outcome, runErr error) {
 		var dropped []checkers.Claim
 		out.Results, dropped = checkers.DropIncidental(out.Results)
 		t.removeClaims(dropped)
+		t.dropOptional(out)
 	}
 	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{}) // it may withdraw a violation
 	t.judgeSuspended(out, in, b)

@@ -92,7 +92,10 @@ func TestPlantedAnomaliesBreakClaims(t *testing.T) {
 func testWorkload(t *testing.T, w workloads.Workload, deletes bool) (unbroken claims) {
 	healthy := record(t, w, deletes)
 	checkable := slices.DeleteFunc(w.Judgeable(), func(c checkers.Claim) bool {
-		return w.Name == "siblings" && c == checkers.Linearizable // healthy siblings break it
+		if w.Name == "siblings" { // Healthy siblings break linearizable, and package spec covers the weaker claims.
+			return c == checkers.Linearizable || !slices.Contains(slices.Concat(w.Claims, w.Also), c)
+		}
+		return !w.AimsAt(c)
 	})
 	for _, r := range healthy.check(checkable) {
 		want := checkers.Held

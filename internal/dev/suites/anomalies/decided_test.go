@@ -41,7 +41,7 @@ func TestOrdinaryRunsAreDecided(t *testing.T) {
 			s.Claims = slices.DeleteFunc(checkers.Claims(), func(claim checkers.Claim) bool {
 				d, _ := checkers.Define(claim)
 				needsSwaps := claim == checkers.NoDuplicates && s.Workload == "register"
-				return d.Models == nil || needsSwaps || !s.CanJudge(claim)
+				return d.Models == nil || needsSwaps || !s.AimsAt(claim)
 			})
 			runs, unknown := testsize.Pick(2, 100), map[checkers.Claim][]string{}
 			for seed := range runs {

@@ -57,6 +57,7 @@ func registerAnomalies(deletes bool) []anomaly {
 		{"very stale read", claims{checkers.BoundedStaleness}, at(updates, readOld(time.Second))},
 		{"writes seen out of order", claims{checkers.MonotonicWrites}, at(updates, missEarlierWrite)},
 		{"write seen without its cause", claims{checkers.WritesFollowReads}, at(updates, missCause)},
+		{"own write not replaced", claims{checkers.ReplacesSeen}, at(updates, readOwnReplaced)},
 		{"two swaps of one value", claims{checkers.NoDuplicates}, at(updates, swapTwice)},
 	}
 	addStaleReads := func(name string, kind func(overwrite) bool) {
@@ -115,6 +116,12 @@ func readOld(delay time.Duration) func(*run, overwrite) bool {
 
 func missOwnWrite(r *run, w overwrite) bool {
 	r.insert(w.Return, w.Process, read(w.Key, w.old))
+	return true
+}
+
+func readOwnReplaced(r *run, w overwrite) bool {
+	write := func(v history.Value) op { return op{F: history.Write, Key: w.Key, Arg: v, Out: history.Nil} }
+	r.insert(w.Return, outsider, write(unwritten), write(unwritten+1), read(w.Key, unwritten))
 	return true
 }
 
