@@ -66,6 +66,8 @@ func probesOf(h *history.History, w *Workload) []*keyProbe {
 			if o.Outcome == history.OK && !counts && (p.latest == nil || o.Return >= p.latest.Return) {
 				p.latest = o
 			}
+		case history.Remove:
+			note(keyProbe{key: o.Key, f: read}).latest = nil // It may have removed what the latest change added.
 		case history.Transfer:
 			note(keyProbe{key: o.Key, f: history.ReadAll, ordered: true})
 		case history.Send:

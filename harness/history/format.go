@@ -64,7 +64,7 @@ import (
 // no numbers of chunks, so that a chunk could be missing without a trace; it is still
 // read. Version 3 added the events untimed and guessed, and only files with one of them
 // have it, so that earlier releases read all others. Release 6 wrote untimed in version 2.
-// Version 4 added the event expiring in the same way.
+// Version 4 added the event expiring in the same way, and version 5 the function [Remove].
 const (
 	// Magic begins every file.
 	Magic = "\x89assay\r\n"
@@ -107,6 +107,7 @@ const (
 	timedVersion    = 2
 	untimedVersion  = 3
 	expiringVersion = 4
+	removeVersion   = 5
 )
 
 // appendHeader appends the file's header.

@@ -35,6 +35,9 @@ func Decode(r io.Reader) (*History, error) {
 			if cr.version == expiringVersion && len(h.Expiring) == 0 && h.Cut == nil {
 				return nil, errors.New("read history: the header is damaged: it has version 4, but no value expires")
 			}
+			if cr.version == removeVersion && !h.HasRemoves() && h.Cut == nil {
+				return nil, errors.New("read history: the header is damaged: it has version 5, but no element is removed")
+			}
 			return h, nil
 		case err != nil:
 			return nil, fmt.Errorf("read history: %w", err)

@@ -33,6 +33,7 @@ type Recorder struct {
 	errors    map[string]uint16
 	tables    History // the tables and faults so far, to validate against
 	numbers   bool    // the values so far are numbers
+	removes   bool    // a remove has been recorded
 	counts    Counts
 	latest    int64 // the greatest time seen
 	closed    bool
@@ -182,6 +183,10 @@ func (r *Recorder) Invoke(op Op) (id int) {
 	if err := r.tables.validInvoke(&op); err != nil {
 		r.misuse("client %d invokes %v: %v", op.Process, op.F, err)
 		return -1
+	}
+	if op.F == Remove && !r.removes {
+		r.removes = true
+		r.rewriteHeader(removeVersion)
 	}
 	id = r.enc.next
 	r.enc.invoke(&op)
@@ -471,6 +476,21 @@ func (r *Recorder) misuse(format string, args ...any) {
 func (r *Recorder) spill() {
 	if len(r.enc.buf) >= r.chunkSize {
 		r.seal()
+	}
+}
+
+// rewriteHeader changes the version of the file, so that earlier releases ask for an upgrade. A writer that cannot seek,
+// such as a pipe, keeps its version. This release still reads such a file, and earlier ones report it as truncated.
+func (r *Recorder) rewriteHeader(version uint32) {
+	file, ok := r.w.(interface {
+		io.Seeker
+		io.WriterAt
+	})
+	if !ok || r.werr != nil {
+		return
+	}
+	if end, err := file.Seek(0, io.SeekCurrent); err == nil {
+		_, _ = file.WriteAt(appendHeader(nil, version), end-r.offset)
 	}
 }
 

@@ -9,6 +9,20 @@ func (f F) Inserts() bool { return f == Enqueue || f == Push }
 // Removes reports whether the function takes Op.Out out of a container.
 func (f F) Removes() bool { return f == Dequeue || f == Pop }
 
+// HasRemoves reports whether the history has a [Remove], so that it is one of sets that may shrink.
+// The history may be nil.
+func (h *History) HasRemoves() bool {
+	if h == nil {
+		return false
+	}
+	for i := range h.Ops {
+		if h.Ops[i].F == Remove {
+			return true
+		}
+	}
+	return false
+}
+
 // ReturnsList reports whether Op.Out is an index into History.Lists.
 func (f F) ReturnsList() bool { return f == ReadAll || f == Poll }
 
@@ -35,7 +49,7 @@ func (h *History) Polled(o *Op) (r Records, end bool) {
 	return r, Value(r.Len()) < o.Limit()
 }
 
-// validArguments validates the arguments of an operation on a container, a log or a max-register.
+// validArguments validates the arguments of an operation on a container, a log or a max-register, or of a remove.
 func (h *History) validArguments(o *Op) error {
 	switch {
 	case o.F == Raise && len(h.Texts) > 0:

@@ -73,7 +73,7 @@ func (h *History) validInvoke(o *Op) error {
 	}
 	switch o.F {
 	case Read, ReadAll, Delete, Acquire, Release, Dequeue, Pop, Generate:
-	case Enqueue, Push, Send, Poll, Raise:
+	case Enqueue, Push, Send, Poll, Raise, Remove:
 		return h.validArguments(o)
 	case Update, Query:
 		return h.validOpen(o.Arg, o.Arg2)
@@ -162,7 +162,7 @@ func (h *History) numeric(o *Op) bool {
 		return false
 	}
 	switch o.F {
-	case Write, Add, CAS, Transfer, Enqueue, Push, Send, Poll, Raise:
+	case Write, Add, Remove, CAS, Transfer, Enqueue, Push, Send, Poll, Raise:
 		return true
 	case Read, Dequeue, Pop, Generate:
 		return o.Out != Nil

@@ -169,6 +169,9 @@ func Encode(w io.Writer, h *History) error {
 	if len(h.Expiring) > 0 {
 		version = expiringVersion
 	}
+	if h.HasRemoves() {
+		version = removeVersion
+	}
 	// A bufio.Writer keeps its first error, and the final Flush returns it.
 	b.Write(appendHeader(nil, version))
 	var e encoder

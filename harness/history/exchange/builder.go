@@ -46,6 +46,8 @@ type builder struct {
 	expiries expiries
 	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
+	// deletesValue means that a delete has an argument, which may be an element of a set.
+	deletesValue bool
 	// lists maps each read that returned a collection to its list. collections maps the keys of those reads to the
 	// first collection read.
 	lists       map[int]history.Value
@@ -111,7 +113,9 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 	} else if err != io.EOF {
 		return nil, events.Line(), err
 	}
-	ends := []func() (int, error){b.endBatches, b.refuseScans, b.settleReads, b.oneKind, b.refuseBatches, b.requireValues}
+	ends := []func() (int, error){
+		b.endBatches, b.settleDeletes, b.refuseScans, b.settleReads, b.oneKind, b.refuseBatches, b.requireValues,
+	}
 	for _, end := range ends {
 		if line, err := end(); err != nil {
 			return nil, line, err
@@ -288,12 +292,12 @@ func (b *builder) emit(p *pending, done bool) error {
 	return nil
 }
 
-// growing marks the keys with adds or transfers as collections, unless a read of the key returned a single value.
+// growing marks the keys with adds, removes or transfers as collections, unless a read of the key returned a single value.
 func (b *builder) growing() {
 	single := make(map[int32]bool)
 	for i := range b.h.Ops {
 		switch o := &b.h.Ops[i]; {
-		case o.F == history.Add || o.F == history.Transfer:
+		case o.F == history.Add || o.F == history.Remove || o.F == history.Transfer:
 			b.collections[o.Key] = foreign.Datum{}
 		case o.F == history.Read && o.Out != history.Nil:
 			single[o.Key] = true
@@ -309,13 +313,13 @@ var functions = map[string]history.F{
 	"write": history.Write, "put": history.Write, "w": history.Write,
 	"cas": history.CAS, "delete": history.Delete, "append": history.Append, "txn": history.Transact,
 	"acquire": history.Acquire, "release": history.Release,
-	"add": history.Add, "read-all": history.ReadAll, "transfer": history.Transfer, "broadcast": history.Add,
+	"add": history.Add, "remove": history.Remove, "read-all": history.ReadAll, "transfer": history.Transfer, "broadcast": history.Add,
 	"enqueue": history.Enqueue, "dequeue": history.Dequeue, "push": history.Push, "pop": history.Pop,
 	"send": history.Send, "poll": history.Poll, "generate": history.Generate, "raise": history.Raise,
 }
 
 // functionNames lists them for messages.
-const functionNames = "read, write, cas, delete, append, get, put, txn, acquire, release, add, read-all, transfer, " +
+const functionNames = "read, write, cas, delete, append, get, put, txn, acquire, release, add, remove, read-all, transfer, " +
 	"broadcast, enqueue, dequeue, drain, push, pop, send, poll, generate and raise"
 
 // function returns what an event does: by the shape of its value if that is a
@@ -395,7 +399,10 @@ func (b *builder) arguments(p *pending, e *foreign.Event) (err error) {
 	switch p.op.F {
 	case history.Write, history.Add, history.Enqueue, history.Push:
 		p.op.Arg, err = b.written(e.Value)
+	case history.Remove:
+		p.op.Arg, err = b.element(e.Value)
 	case history.Delete:
+		b.deletesValue = b.deletesValue || !e.Value.IsNil()
 		if b.nilWrite == 0 && functions[p.f] == history.Write {
 			b.nilWrite = p.line
 		}
@@ -561,7 +568,8 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 		return acknowledgedAt(e.Value, p.asked)
 	case history.Poll:
 		return b.records(e.Value)
-	case history.Write, history.CAS, history.Append, history.Add, history.Transfer, history.Enqueue, history.Push, history.Raise:
+	case history.Write, history.CAS, history.Append, history.Add, history.Remove, history.Transfer,
+		history.Enqueue, history.Push, history.Raise:
 		return history.Nil, b.echo(e, p)
 	}
 	return history.Nil, nil

@@ -84,7 +84,8 @@ func (x *exporter) of(o *history.Op, returned bool) foreign.Datum {
 		return x.value(o.Out)
 	case o.F == history.ReadAll && returned && o.Out != history.Nil:
 		return x.list(x.h.Lists[o.Out])
-	case o.F == history.Write || o.F == history.Append || o.F == history.Add || o.F.Inserts() || o.F == history.Raise:
+	case o.F == history.Write || o.F == history.Append || o.F == history.Add || o.F == history.Remove ||
+		o.F.Inserts() || o.F == history.Raise:
 		return x.value(o.Arg)
 	case o.F == history.CAS:
 		return list(x.value(o.Arg), x.value(o.Arg2))

@@ -60,7 +60,7 @@ func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 	_, scalar := first.Scalar()
 	keyed, certain := !first.IsNil(), false
 	switch functions[e.F] {
-	case history.Write, history.Add, history.Enqueue, history.Push:
+	case history.Write, history.Add, history.Remove, history.Enqueue, history.Push:
 	case history.CAS:
 		keyed = scalar && second.Kind == foreign.KindList
 	case history.Read, history.Dequeue, history.Pop, history.Generate:

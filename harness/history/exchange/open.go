@@ -51,6 +51,8 @@ func (b *builder) openText(s string) history.Value {
 // function returns what an event does.
 func (b *builder) function(e *foreign.Event) (history.F, error) {
 	switch {
+	case b.how.DeletesElements && functions[e.F] == history.Delete:
+		return history.Remove, nil
 	case b.h.Model == "":
 		return function(e)
 	case e.Query:

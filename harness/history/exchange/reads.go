@@ -77,7 +77,7 @@ func (b *builder) census() (c census) {
 		switch o := &b.h.Ops[i]; o.F {
 		case history.Write, history.CAS, history.Append:
 			earlier(&c.ofRegister, b.collections[o.Key])
-		case history.Add:
+		case history.Add, history.Remove:
 			if c.adds = true; b.collections[o.Key].Kind == foreign.KindMap {
 				earlier(&c.ofAdded, b.collections[o.Key])
 			}

@@ -17,7 +17,7 @@ type Format struct {
 
 // The formats.
 var (
-	History      = Format{"binary history", "version", 1, 4}
+	History      = Format{"binary history", "version", 1, 5}
 	HistoryHash  = Format{"history hash", "history_hash_version", 1, 2}
 	HistoryLines = Format{"JSON-lines history", "version", 1, 3}
 

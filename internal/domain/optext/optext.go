@@ -36,6 +36,8 @@ func formsOf(h *history.History, o *history.Op) forms {
 		return forms{"read of all: " + h.ListText(h.Lists[o.Out], h.ValueText), "read " + seen, "read", "r " + textfmt.Clip(seen, 12)}
 	case history.Add:
 		return with("add", "added", "add", "+", o.Arg)
+	case history.Remove:
+		return with("removal", "removed", "remove", "−", o.Arg)
 	case history.Enqueue:
 		return with(name, "enqueued", name, "enq", o.Arg)
 	case history.Dequeue:

@@ -188,6 +188,9 @@ type Reading struct {
 	Opaque      bool          // a collection that a read returns is one value
 	Numeric     bool          // values are numbers, and anything else that is read is garbage
 	Ignored     *[]string     // see exchange.Importer
+
+	// DeletesElements means that a delete removes its argument from a set.
+	DeletesElements bool
 }
 
 // Again is the error that restarts an import with different options.
