@@ -32,6 +32,7 @@
 //	internal/kafka     logs with transactions and consumers
 //	internal/feed      watches and revisions
 //	internal/eventual  eventually consistent counters
+//	internal/sets      sets whose elements are removed
 //	internal/weak      session guarantees, staleness and durability
 //	internal/txn       isolation levels
 //	internal/system    convergence, availability and crashes
@@ -115,6 +116,7 @@ const (
 	Invariants        = verdict.Invariants
 	Assertions        = verdict.Assertions
 	NoLostElements    = verdict.NoLostElements
+	AddWins           = verdict.AddWins
 	Counted           = verdict.Counted
 	Conserved         = verdict.Conserved
 	ConsistentLog     = verdict.ConsistentLog

@@ -218,8 +218,9 @@ var registry = linked([]Definition{
 	},
 	{
 		Claim: NoResurrections, Meaning: "a value never reappears after its deletion was observed",
-		Models:  registerModels,
+		Models:  slices.Concat(registerModels, []string{ModelSet}),
 		Checker: func(o JudgeOptions) Checker { return weak.NoResurrectionsWith(o.Values) },
+		suits:   mayDelete,
 	},
 	{
 		Claim:   NoDuplicates,
@@ -272,6 +273,7 @@ var registry = linked([]Definition{
 		Source: "Jepsen's set-full", Models: slices.Concat(elementModels, brokerModels), Ending: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoLostElementsWith(o.Values) },
 	},
+	addWinsClaim,
 	{
 		Claim: Counted, Meaning: "a counter includes every acknowledged addition, and none that cannot have happened",
 		Source: "Jepsen's counter", Models: []string{ModelCounter}, Concurrent: true,

@@ -69,6 +69,9 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 	}
 	fresh := sync.OnceValue(func() weak.Losses { return o.losses(in, true) })
 	for i := range results {
+		if results[i].Code == code.Unsuitable && SeveralValues(in.History) {
+			continue // The claim does not apply to siblings.
+		}
 		switch r := &results[i]; {
 		case o.beside(r.Claim) != "", r.CrossCheck.Disagreed > 0:
 		case r.Verdict == Broken && r.Isolation != nil:
@@ -83,7 +86,7 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 			}
 			applyLosses(in, r, losses)
 		case r.Claim == NoLostElements && !isCustom(r.Claim):
-			applyLosses(in, r, o.losses(in, false))
+			applyLosses(in, r, o.losses(weak.LastingAdds(in, o.Values), false))
 		}
 	}
 }

@@ -134,7 +134,6 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	opts.requireDurability(in, results)
 	for i := range results {
-		explainRemoval(in.History, &results[i])
 		ensureCode(&results[i])
 		results[i].Informational = slices.Contains(opts.Informational, results[i].Claim)
 	}
@@ -192,6 +191,10 @@ func Overall(results []Result) Verdict {
 func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions) {
 	for i := range results {
 		r := &results[i]
+		if r.Verdict == Broken && describesElement(in, r) {
+			r.Minimal = elementSteps(in, r)
+			continue
+		}
 		shown := *r
 		shown.Claim = cmp.Or(r.By, r.Claim)
 		check := o.checker(shown.Claim)

@@ -223,7 +223,7 @@ func (o JudgeOptions) checker(c Claim) Checker {
 	case !known:
 		return nil
 	case comparesIntervals(d):
-		return o.withProgramOrder(d.Checker(o))
+		return o.withProgramOrder(o.withRemoves(d))
 	}
 	return d.Checker(o)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -35,9 +34,6 @@ func Suits(h *history.History, opts Options) error {
 		}
 		if o.F.Open() && h.Model != ModelWatch && openmodel.Named(h.Model) == nil {
 			return openmodel.Missing(h.Model)
-		}
-		if why := unsupportedRemoval(h); why != "" {
-			return errors.New(why)
 		}
 		return fmt.Errorf("wrong model: operation %d is %s, which is not in the model %s%s",
 			i, withArticle(o.F), m.Name, adviseModel(h, opts))
@@ -71,27 +67,4 @@ func adviseModel(h *history.History, opts Options) string {
 		return ""
 	}
 	return "; try --model " + opts.Model
-}
-
-// unsupportedRemoval describes the first delete of a history whose other changes are all adds, or returns "".
-func unsupportedRemoval(h *history.History) string {
-	first := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.F == history.Delete })
-	adds := func(o history.Op) bool { return o.F == history.Add }
-	other := func(o history.Op) bool { return o.F != history.Add && o.F != history.Delete && !o.F.ReadOnly() }
-	if first < 0 || !slices.ContainsFunc(h.Ops, adds) || slices.ContainsFunc(h.Ops, other) {
-		return ""
-	}
-	return fmt.Sprintf("operation %d is a delete, but sets, lists and counters have only adds and reads: "+
-		"assay cannot check removals from them", first)
-}
-
-// explainRemoval corrects the reason of a claim about values that a delete has made unsuitable. The checker takes
-// such a history for one of registers, and would name an add.
-func explainRemoval(h *history.History, r *Result) {
-	if d, _ := Define(r.Claim); h == nil || r.Code != code.Unsuitable || d.Models == nil || d.custom {
-		return
-	}
-	if why := unsupportedRemoval(h); why != "" {
-		r.Reason = why
-	}
 }

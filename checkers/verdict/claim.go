@@ -33,6 +33,7 @@ const (
 	Assertions        Claim = "assertions"
 
 	NoLostElements Claim = "no-lost-element"
+	AddWins        Claim = "add-wins"
 	Counted        Claim = "counted"
 	Conserved      Claim = "conserved"
 

@@ -135,7 +135,7 @@ const (
 	ModelKV            = "kv"             // strings: get (read), put (write), append, delete; absent reads as ""
 	ModelMultiRegister = "multi-register" // transactions over several registers
 	ModelMutex         = "mutex"          // acquire, release
-	ModelSet           = "set"            // add, and read-all, which sees the elements in any order
+	ModelSet           = "set"            // add, remove, and read-all, which sees the elements in any order
 	ModelList          = "list"           // add at the end, and read-all, which sees the elements in their order
 	ModelCounter       = "counter"        // add, and read; it counts from 0, or from Options.Initial
 	ModelBank          = "bank"           // transfer, and read-all, which sees the balances

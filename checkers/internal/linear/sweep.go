@@ -294,6 +294,16 @@ func (s *sweep) away(c *config) int {
 
 func (s *sweep) owes(c *config, i int) bool { return c.has(int(s.open[i].at)) }
 
+// needed reports whether a step of unknown outcome, of class k, may help an observation that is still owed.
+func (s *sweep) needed(c *config, k int32) bool {
+	if s.m.Shows == nil {
+		return true
+	}
+	return slices.ContainsFunc(s.open, func(o slot) bool {
+		return s.looks[s.kind[o.step]] && c.has(int(o.at)) && s.m.Shows(&s.steps[o.step], &s.kinds[k])
+	})
+}
+
 // expand tries everything that may come next on the way to the step x.
 func (s *sweep) expand(c *config, x int, to func(c *config, settled bool)) {
 	last := s.kind[s.open[x].step]
@@ -324,7 +334,7 @@ func (s *sweep) expand(c *config, x int, to func(c *config, settled bool)) {
 		}
 	}
 	for _, k := range s.leading(c.state) {
-		if s.tried[k] == 0 && c.count(k) < s.avail[k] {
+		if s.tried[k] == 0 && c.count(k) < s.avail[k] && s.needed(c, k) {
 			n := c.clone()
 			n.use(k)
 			s.noteHiding(n, ^k, k)

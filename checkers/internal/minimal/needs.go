@@ -140,6 +140,8 @@ type grounds struct {
 	overwrittenToo bool
 	// monitored says, by key, what the operations of a model with a monitor rest on.
 	monitored map[int32]monitor.Needs
+	// sets is nil unless the history has removes.
+	sets *setGrounds
 }
 
 // newGrounds reads the operations at the given places (ascending).
@@ -148,6 +150,9 @@ func newGrounds(h *history.History, ops []int32, opts verdict.Options) *grounds 
 	if m, ok := monitor.For(cmp.Or(opts.Model, models.GuessModel(h))); ok {
 		g.ask(m, ops)
 		return g
+	}
+	if h.HasRemoves() {
+		g.sets = newSetGrounds(h, ops)
 	}
 	g.texts = len(h.Texts) > 0 && (opts.Model == "" || opts.Model == verdict.ModelKV)
 	for _, i := range ops {
@@ -190,6 +195,9 @@ func (g *grounds) ask(m monitor.Monitor, ops []int32) {
 func (g *grounds) within(op int32, set opSet) []need {
 	if needs, ok := g.monitored[g.h.Ops[op].Key]; ok {
 		return []need{{op: op, ops: needs(op, set)}}
+	}
+	if o := &g.h.Ops[op]; g.sets != nil && o.F == history.ReadAll && o.Outcome == history.OK {
+		return []need{{op: op, ops: g.sets.needs(op, set)}}
 	}
 	return g.of(op)
 }

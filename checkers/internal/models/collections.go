@@ -9,8 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// The models of values that grow: sets, lists, counters, and banks, whose
-// balances move.
+// The models of sets, lists, counters and banks.
 
 // gathered is the state of a set (ascending), a list, or the balances of a bank.
 // Set any: of a set or a list these are the elements known to be in it, of a list
@@ -128,12 +127,18 @@ func unreadLists(steps []Step) func(state any) bool {
 	}
 }
 
-func setModel() *Model {
-	m := collectionModel(verdict.ModelSet, empty, isAdd, func(g gathered, s *Step) (bool, gathered) {
+func changesElement(_ *Step, o *history.Op) bool { return o.F == history.Add || o.F == history.Remove }
+
+// setModel makes the set. Its updates commute unless the history has removes.
+func setModel(removes bool) *Model {
+	m := collectionModel(verdict.ModelSet, empty, changesElement, func(g gathered, s *Step) (bool, gathered) {
 		if s.F != history.Read {
 			at, found := slices.BinarySearch(g.all, s.Arg)
-			if !found {
+			if s.F == history.Add && !found {
 				g.all = slices.Insert(slices.Clone(g.all), at, s.Arg)
+			}
+			if s.F == history.Remove && found {
+				g.all = slices.Delete(slices.Clone(g.all), at, at+1)
 			}
 			return true, g
 		}
@@ -148,7 +153,14 @@ func setModel() *Model {
 		s.list = AsSet(s.list)
 		return s, ok, err
 	}
-	m.Commutes = true
+	m.Commutes = !removes
+	if removes {
+		m.Hides = func(x, u *Step) bool { return x.F != history.Read && u.F != history.Read && x.Arg == u.Arg }
+		m.Shows = func(read, u *Step) bool {
+			_, listed := slices.BinarySearch(read.list, u.Arg)
+			return listed == (u.F == history.Add)
+		}
+	}
 	return m
 }
 

@@ -55,6 +55,9 @@ type Model struct {
 	// Keeps says that a step leaves more than it brought, although it asks
 	// nothing of the state: then it matters what came right before it.
 	Keeps func(x *Step) bool
+	// Shows says that an observation has the result of u. It is for models in which a step of unknown outcome can
+	// always be postponed until right before such an observation, or be left out.
+	Shows func(observation, u *Step) bool
 	// Away says how far a state is from the one that a step saw.
 	Away func(state any, s *Step) int
 	// Blank says of a state whether nobody sees it, nor what is made of it.
@@ -250,7 +253,7 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	case verdict.ModelMutex:
 		return mutexModel(), nil
 	case verdict.ModelSet:
-		return setModel(), nil
+		return setModel(h.HasRemoves()), nil
 	case verdict.ModelList:
 		return listModel(), nil
 	case verdict.ModelCounter:
@@ -277,6 +280,9 @@ func GuessModel(h *history.History) string {
 	}
 	if name := guessStructure(h); name != "" {
 		return name
+	}
+	if h.HasRemoves() {
+		return verdict.ModelSet
 	}
 	if len(h.Texts) > 0 {
 		return guessOfTexts(h)

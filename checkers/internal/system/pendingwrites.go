@@ -50,7 +50,7 @@ func (k *finalState) mayCollect(from, to history.List, open []pendingWrite) bool
 	added := make(map[history.Value]bool)
 	replaceable := make(map[history.Value]bool)
 	for _, w := range open {
-		added[w.value] = true
+		added[w.value] = added[w.value] || w.f != history.Remove
 		for _, v := range w.replaces {
 			replaceable[v] = true
 		}
@@ -58,6 +58,10 @@ func (k *finalState) mayCollect(from, to history.List, open []pendingWrite) bool
 
 	kept := slices.Clone(from)
 	for _, w := range open {
+		if w.f == history.Remove {
+			kept = slices.DeleteFunc(kept, func(v history.Value) bool { return v == w.value && !slices.Contains(to, v) })
+			continue
+		}
 		if w.f != history.Add && !k.siblings {
 			return true
 		}

@@ -53,6 +53,7 @@
 //
 //	register         only older values are found
 //	set, list, feed  no answer has the element or, in a list, a copy for each addition
+//	set with removes see package sets
 //	siblings         no answer has the value or one that replaced it; for a delete, all have a deleted value
 //	transactions     as for lists and registers, with one transaction per key
 //	counter          no subset of unknown additions, with the acknowledged ones, gives the value

@@ -234,6 +234,8 @@ func (d *durability) datatype(in verdict.Input) (datatype, string) {
 	}
 	t := datatype{noun: "write", keys: opsByKey, inspectable: true, minimizable: true}
 	switch {
+	case h.HasRemoves():
+		return d.setsWithRemoves(in)
 	case OfCounters(h, d.opts.Options):
 		return read("addition", (*durability).counter)
 	case view.SeveralValuesIn(h, slices.Concat(in.Replicas, in.FinalReads)):

@@ -347,7 +347,7 @@ func (c *clauses) txn(o *history.Op) string {
 	return ""
 }
 
-// all describes a read of a collection that lacks an earlier element, or has one that was never added.
+// all describes a read of a collection that lacks an earlier element, or has one that was removed or never added.
 func (c *clauses) all(o *history.Op) string {
 	list := c.list(o)
 	transfers := func(p history.Op) bool { return p.F == history.Transfer && p.Key == o.Key }
@@ -373,8 +373,16 @@ func (c *clauses) all(o *history.Op) string {
 			return fmt.Sprintf(", although no operation had added %s", optext.Value(c.h, v))
 		}
 	}
+	removed := c.latest(o, func(p *history.Op) bool {
+		return p.F == history.Remove && p.Outcome == history.OK && slices.Contains(list, p.Arg) && !c.mayBeUndone(p, o)
+	})
+	if removed != nil {
+		return fmt.Sprintf(", although %s had been removed %s earlier",
+			optext.Value(c.h, removed.Arg), elapsed(c.h, o.Call-removed.Return))
+	}
+
 	missing := c.latest(o, func(p *history.Op) bool {
-		return p.F == history.Add && p.Outcome == history.OK && !slices.Contains(list, p.Arg)
+		return p.F == history.Add && p.Outcome == history.OK && !slices.Contains(list, p.Arg) && !c.mayBeUndone(p, o)
 	})
 	if missing == nil {
 		return ""

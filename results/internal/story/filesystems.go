@@ -14,7 +14,7 @@ import (
 
 const (
 	unsyncedNote = "Those bytes had not been synced. If the store had acknowledged them, a sync is missing before its reply."
-	orderedNote = "Journaling file systems such as ext4 and XFS can lose a directory change " +
+	orderedNote  = "Journaling file systems such as ext4 and XFS can lose a directory change " +
 		"until a sync commits their journal."
 	reorderedNote = "POSIX allows what power:reorder lost, but ext4 and XFS normally keep directory changes in order. " +
 		"Sync the directory after each creation, rename or removal. If the store needs only those file systems, " +

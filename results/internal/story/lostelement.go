@@ -11,6 +11,13 @@ import (
 // lostInsertion returns the first operation of a counterexample whose element is missing from a later read, drain or
 // poll of it, or -1. A long counterexample has many other elements, and a read shows only its first few.
 func (c *clauses) lostInsertion(r *checkers.Result) int {
+	// The other violations of a set with removes are about one element, which may also have returned.
+	if r.Claim != checkers.Linearizable && c.h.HasRemoves() {
+		if at := slices.IndexFunc(c.ops, func(i int) bool { return c.h.Ops[i].F == history.Add }); at >= 0 {
+			return c.ops[at]
+		}
+	}
+
 	if r.Claim != checkers.NoLostElements && r.Claim != checkers.Linearizable {
 		return -1
 	}
@@ -48,6 +55,16 @@ func (c *clauses) misses(reader, insertion int) bool {
 		return p.F.Removes() && p.Outcome == history.OK && p.Out == insert.Arg
 	}
 	return insert.F.Inserts() && !slices.ContainsFunc(c.ops, returnsIt)
+}
+
+// mayBeUndone reports whether the counterexample has an opposite update that may lie between an add or a remove, and a read.
+func (c *clauses) mayBeUndone(update, read *history.Op) bool {
+	return slices.ContainsFunc(c.ops, func(i int) bool {
+		p := &c.h.Ops[i]
+		opposite := (p.F == history.Add || p.F == history.Remove) && p.F != update.F
+		between := p.Outcome != history.Fail && !c.precedes(i, update) && p.Call <= read.Return
+		return opposite && between && p.Key == update.Key && p.Arg == update.Arg
+	})
 }
 
 // presenceOf returns the clause that says whether an operation saw a lost element, or "".
