@@ -151,7 +151,7 @@ var registry = linked([]Definition{
 		Checker: func(o JudgeOptions) Checker { return system.ConvergesWith(o.Values) },
 	},
 	{
-		Claim: Available, Meaning: "operations succeed in every phase, including during faults",
+		Claim: Available, Meaning: "every running node serves in every phase, including during faults",
 		Source: "Gilbert and Lynch 2002", Usual: true, Symptom: 6,
 		Checker: func(o JudgeOptions) Checker { return system.AvailableWith(o.Availability) },
 	},

@@ -55,4 +55,12 @@ type Sample struct {
 	Unread int   `json:"unread"` // nodes that could not be read
 	// Uncompared means that no key was read from two replicas, so Differ is not a measurement.
 	Uncompared bool `json:"uncompared,omitempty"`
+	// Since is the time of the earliest sample from which some key has differed in every complete one. It is 0 if no
+	// key differs, if the sample is not complete, and in earlier releases' files.
+	Since int64 `json:"since,omitempty"`
+	// Took is how long before At the reading began, if that was measured.
+	Took time.Duration `json:"took_ns,omitempty"`
 }
+
+// Complete reports whether all replicas were read and compared.
+func (s Sample) Complete() bool { return s.Unread == 0 && !s.Uncompared }

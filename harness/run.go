@@ -52,6 +52,9 @@ type Options struct {
 	// 0 disables sampling. In real time the clients do not wait for a sample, and the interval grows
 	// if reading is slow. Sampling has no effect on a simulated store that is read instantly.
 	Sample time.Duration
+	// SampleFrom, if positive, is the time of the first sample on the history's clock. Later samples read only the
+	// keys that still differ, which suits a store that is costly to read.
+	SampleFrom time.Duration
 	// LeaseMargin is added to a fault's planned length to form its lease, so that the lease expires
 	// only if the run is gone. 0 means 10 s.
 	LeaseMargin time.Duration

@@ -87,7 +87,7 @@ func (se *settler) watch(ctx context.Context, from int64) (last [][]Replica, set
 			return nil, -1, ctx.Err()
 		}
 		last = replicas
-		se.sampler.add(sampleOf(replicas, se.now()))
+		se.sampler.add(compare(se.keys(), replicas, se.now()))
 		unsettled := -1 // a key that must change before the wait can end
 		if err != nil {
 			settled = -1

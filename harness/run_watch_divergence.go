@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -31,6 +32,9 @@ type sampler struct {
 	used    []bool // by key: an operation has named it; nil if the load is not sampled
 	due     int64  // the time of the next sample
 	samples []Sample
+	// since has the keys that differed in the last complete sample, and the time from which each has differed.
+	// It is nil before the first such sample.
+	since map[string]int64
 
 	// The reading in progress in a real world, or nil.
 	pending chan reading
@@ -40,13 +44,14 @@ type sampler struct {
 // reading is the result of one attempt to sample.
 type reading struct {
 	Sample
-	cost time.Duration // the response time of the fastest node
-	err  error
+	differing []string
+	err       error
 }
 
 func (s *sampler) begin() {
 	if s.opts.Sample > 0 {
-		s.used, s.due = make([]bool, len(s.keys())), int64(s.opts.Sample)
+		s.used = make([]bool, len(s.keys()))
+		s.due = int64(cmp.Or(s.opts.SampleFrom, s.opts.Sample))
 	}
 }
 
@@ -64,7 +69,18 @@ func (s *sampler) noteKeys(key int32, txn history.Txn) {
 	}
 }
 
-func (s *sampler) add(x Sample) { s.samples = append(s.samples, x) }
+// add records a reading, and for how long its keys have differed.
+func (s *sampler) add(x reading) {
+	if x.Complete() {
+		since := make(map[string]int64, len(x.differing))
+		for _, key := range x.differing {
+			since[key] = cmp.Or(s.since[key], x.At)
+			x.Since = min(cmp.Or(x.Since, x.At), since[key])
+		}
+		s.since = since
+	}
+	s.samples = append(s.samples, x.Sample)
+}
 
 // accept records a reading, and postpones the next one according to its cost.
 func (s *sampler) accept(x reading) {
@@ -72,8 +88,10 @@ func (s *sampler) accept(x reading) {
 		s.due = history.Never
 		return
 	}
-	s.add(x.Sample)
-	s.due = max(s.due, x.At+int64(min(samplePause*x.cost, maxSamplePause)))
+	s.add(x)
+	if !s.world.Cooperative() {
+		s.due = max(s.due, x.At+int64(min(samplePause*x.Took, maxSamplePause)))
+	}
 }
 
 // stop abandons the reading in progress.
@@ -97,12 +115,7 @@ func (s *sampler) sampleIfDue(ctx context.Context, now int64) error {
 		return nil
 	}
 	s.due = now + int64(s.opts.Sample)
-	var keys []string
-	for key, used := range s.used {
-		if used {
-			keys = append(keys, s.keys()[key])
-		}
-	}
+	keys := s.keysToRead()
 	if keys == nil {
 		return nil
 	}
@@ -116,18 +129,47 @@ func (s *sampler) sampleIfDue(ctx context.Context, now int64) error {
 	return nil
 }
 
+func (s *sampler) keysToRead() (keys []string) {
+	all := s.opts.SampleFrom == 0 || s.since == nil
+	for key, used := range s.used {
+		name := s.keys()[key]
+		if _, differs := s.since[name]; used && (all || differs) {
+			keys = append(keys, name)
+		}
+	}
+	return keys
+}
+
+// sampleSimulated takes a sample in virtual time. The load waits for it.
 func (s *sampler) sampleSimulated(ctx context.Context, keys []string) error {
-	look := func(ctx context.Context) error {
-		replicas, err := s.replicas.readAll(keys, func(node int) ([]Replica, error) {
-			return s.replicas.inspectNode(ctx, node, keys)
-		})
-		s.accept(reading{Sample: sampleOf(replicas, s.now()), err: err})
-		return ctx.Err()
+	began := s.now()
+	record := func(read func(node int) ([]Replica, error)) {
+		replicas, err := s.replicas.readAll(keys, read)
+		x := compare(keys, replicas, s.now())
+		x.Took = time.Duration(x.At - began)
+		x.err = err
+		s.accept(x)
 	}
+
 	if w, ok := s.world.(Observed); ok {
-		return w.Observe(ctx, look)
+		return w.Observe(ctx, func(ctx context.Context) error {
+			record(func(node int) ([]Replica, error) { return s.replicas.inspectNode(ctx, node, keys) })
+			return ctx.Err()
+		})
 	}
-	return s.world.Await(ctx, look)
+
+	// Requests take time, which limits the resolution, so all nodes are read at once.
+	return s.world.Await(ctx, func(ctx context.Context) error {
+		nodes := s.roster.serving()
+		rows := make(map[int][]Replica, len(nodes))
+		errs := make(map[int]error, len(nodes))
+		err := s.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+			rows[nodes[i]], errs[nodes[i]] = s.replicas.inspectNode(ctx, nodes[i], keys) // Tasks run one at a time.
+			return nil
+		})
+		record(func(node int) ([]Replica, error) { return rows[node], errs[node] })
+		return cmp.Or(err, ctx.Err())
+	})
 }
 
 // readConcurrently samples all members at once, in real time.
@@ -147,12 +189,15 @@ func (s *sampler) readConcurrently(ctx context.Context, keys []string) reading {
 	})
 	at := firstResponse() // now, if there was none
 	s.replicas.ownership.infer(replicas, s.test.Replicas)
-	return reading{sampleOf(replicas, at), time.Duration(at - began), err}
+	x := compare(keys, replicas, at)
+	x.Took = time.Duration(at - began)
+	x.err = err
+	return x
 }
 
-// sampleOf compares replicas, which are indexed by node and key. The row of an unread node is nil.
-func sampleOf(replicas [][]Replica, at int64) Sample {
-	s, keys := Sample{At: at, Uncompared: true}, 0
+// compare compares replicas, which are indexed by node and key. The row of an unread node is nil.
+func compare(names []string, replicas [][]Replica, at int64) reading {
+	s, keys := reading{Sample: Sample{At: at, Uncompared: true}}, 0
 	for _, row := range replicas {
 		if keys = max(keys, len(row)); row == nil {
 			s.Unread++
@@ -164,6 +209,7 @@ func sampleOf(replicas [][]Replica, at int64) Sample {
 	for key := range keys {
 		if !agreeOn(replicas, key) {
 			s.Differ++
+			s.differing = append(s.differing, names[key])
 		}
 		if s.Uncompared {
 			holds := func(row []Replica) bool { return row != nil && !row[key].Elsewhere }

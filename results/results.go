@@ -268,6 +268,7 @@ type (
 	Prices       = table.Prices
 	Setup        = table.Setup
 	Cost         = table.Cost
+	Lag          = table.Lag
 	PriceRow     = table.PriceRow
 	Price        = table.Price
 	Split        = table.Split

@@ -21,6 +21,16 @@ type Figure struct {
 	Max       float64    `json:"max"`
 }
 
+// The names of the figures that reports look for. Their unit is milliseconds.
+const (
+	// OutOfDateFor is the age of the stale reads of registers.
+	OutOfDateFor = "out of date for"
+	// StableAfter is how long reads missed the elements that every node showed in the end.
+	StableAfter = "stable after"
+	// MissingAfter is a lower bound of that time for the elements that a node's last read lacked.
+	MissingAfter = "still missing after at least"
+)
+
 // Quantile is one quantile of a [Figure].
 type Quantile struct {
 	Q     float64 `json:"q"` // 0.5: the median

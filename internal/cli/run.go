@@ -181,7 +181,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	}
 	say.update(fmt.Sprintf("starting %s", textfmt.Plural(s.Nodes, "node")))
 	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again,
-		Logf: say.line, Building: say.doing, FailFast: true})
+		Logf: say.line, Building: say.doing, FailFast: true, Agreement: true})
 	say.end()
 	run := campaign.Classify(ctx, &s, out, err, nil)
 	interrupted, broken := errors.Is(err, context.Canceled) && ctx.Err() != nil, run.Status() == tally.Broken

@@ -95,6 +95,9 @@ type Plan struct {
 	// ColdKeys keeps one of the keys in use hot, and lets reads observe the writes to the others. The plans of
 	// older versions use all keys evenly. See workloads.Options.
 	ColdKeys bool `json:"cold_keys,omitempty"`
+	// LateReads adds reads of keys that the load has left, which show how long a replica lags. It has no flag: a run
+	// sets it if it measures staleness. The plans of older versions have no such reads.
+	LateReads bool `json:"late_reads,omitempty"`
 	// Speculate makes compare-and-sets expect values that are not acknowledged yet; see
 	// workloads.CASRegisterOptions.
 	Speculate bool `json:"speculate,omitempty"`
@@ -280,8 +283,29 @@ type Verdicts struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Severity is nil if no node was faulty, or the setting does not say what it survives.
 	Severity *Severity `json:"severity,omitempty"`
+	// Agreement is nil if the run had no fault, or if its replicas were not compared while the clients ran.
+	Agreement *Agreement `json:"agreement,omitempty"`
 	// Descriptions has the violations of a saved run in words. Earlier releases stored none.
 	Descriptions map[checkers.Claim]Description `json:"descriptions,omitempty"`
+}
+
+// Agreement is how long the replicas took to agree after the last fault of a run was healed. They agree once each
+// key that differed then has been seen with equal replicas, so later writes in progress do not count.
+type Agreement struct {
+	// Fault is the kind of that fault.
+	Fault string `json:"fault"`
+	// Agreed is false if the replicas differed at the end of the run.
+	Agreed bool `json:"agreed"`
+	// After is the time from the healing to the first comparison that found agreement, or else to the last one.
+	After time.Duration `json:"after_ns"`
+	// Resolution is how much sooner than After the replicas may have agreed.
+	Resolution time.Duration `json:"resolution_ns,omitempty"`
+	// MostKeys is the greatest number of keys that differed in one comparison, and KeysLeft the number in the last.
+	MostKeys int `json:"most_keys"`
+	KeysLeft int `json:"keys_left,omitempty"`
+	// Replayed means that a second execution measured it, because reading a simulated program changes its run. That
+	// execution was the same until the fault was healed, and compared the replicas only from then on.
+	Replayed bool `json:"replayed,omitempty"`
 }
 
 // Description is a violation as every report shows it.

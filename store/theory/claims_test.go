@@ -97,6 +97,9 @@ func TestMoreNodesThanReplicas(t *testing.T) {
 					require.Contains(t, []string{"read-repair-only", "one-one"}, p.Name)
 					want = subject.Expectation{Reason: "one replica is enough, but a coordinator that is not a replica may be partitioned from all 3"}
 				}
+				if c == checkers.Available && (f.Kill || f.Pause) && max(s.R, s.W) == 1 {
+					want = subject.Expectation{Reason: "a running node cannot serve a key while all of its replicas are stopped"}
+				}
 				require.Equal(t, want, theory.Expect(more, c, f), "%s %s %+v", p.Name, c, f)
 			}
 		}

@@ -408,15 +408,18 @@ func (s Setting) converges(f Faults) subject.Expectation {
 }
 
 func (s Setting) available(f Faults) subject.Expectation {
+	stopped := f.Kill || f.Pause // A request to a stopped node does not count, but one that needs it does.
 	switch {
-	case f.Kill:
-		return breaks("the clients of a node that is down are not served until it restarts")
+	case stopped && max(s.R, s.W) > 1:
+		return breaks("a running node cannot serve requests while fewer than %d replicas run", max(s.R, s.W))
+	case stopped && (s.Nodes > s.N || f.Join):
+		return breaks("a running node cannot serve a key while all of its replicas are stopped")
+	case stopped && f.Bitflip:
+		return breaks("a replica that has lost a record refuses requests for it, and the others may be stopped")
 	case f.Replace:
 		return breaks("the clients of a replaced node are refused until they move to a different node")
 	case f.Leave:
 		return breaks("the clients of a node that has left are refused until they move to a different node")
-	case f.Pause:
-		return breaks("the clients of a paused node wait indefinitely")
 	case f.Clients:
 		return breaks("a client that does not reach its node in time is not served")
 	case f.Partition && f.Join:
@@ -452,7 +455,7 @@ func (s Setting) available(f Faults) subject.Expectation {
 	case f.Partition && s.Nodes > s.N:
 		return breaks("one replica is enough, but a coordinator that is not a replica may be partitioned from all %d",
 			s.N)
-	case f.Partition:
+	case f.Partition, stopped:
 		return holds("one replica is enough, and every coordinator is a replica")
 	}
 	return holds("all replicas are reachable")

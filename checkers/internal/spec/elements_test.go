@@ -3,6 +3,9 @@ package spec
 import (
 	"math/rand/v2"
 	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -31,6 +34,54 @@ func init() {
 			checkers.NoLostElements:   e.lostElement,
 		}, e.lostWrite)
 	}
+}
+
+// With final states, an element is lost if a read after the end of the history would lose it, given the most copies
+// that any state has. What the last ordinary read returned is irrelevant.
+func TestFinalStatesDecideLostElements(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for _, model := range []string{checkers.ModelSet, checkers.ModelList} {
+		e := elementRules{isList: model == checkers.ModelList}
+		d := datatype{object: func() datatypeObject { return &elementObject{elementRules: e} }}
+		o := checkers.JudgeOptions{Values: checkers.Options{Model: model}}
+		o.Linearizable = o.Values
+
+		seen := map[checkers.Verdict]int{}
+		staleButKept := 0
+		for range 3000 {
+			in := d.random(r, 3+r.IntN(7))
+			lagging := d.random(r, 3).FinalReads[0]
+			if !e.isList && r.IntN(2) == 0 { // Lists that differ may still be merged, which leaves them undecided.
+				in.Replicas = [][]harness.Replica{lagging}
+			}
+
+			got := checkers.Check(in, []checkers.Claim{checkers.NoLostElements}, checkers.Budget{}, o)[0]
+			require.Equal(t, e.lostAtEnd(in), got.Verdict == checkers.Broken, "%s\n%s", got.Reason, describe(in))
+			seen[got.Verdict]++
+			if got.Verdict == checkers.Held && e.lostElement(in) {
+				staleButKept++
+			}
+		}
+		require.Greater(t, seen[checkers.Broken], 100, model)
+		require.Greater(t, seen[checkers.Held], 1000, model)
+		require.NotZero(t, staleButKept, model)
+	}
+}
+
+// lostAtEnd appends a read that returns the elements of all final states, and applies the rule for a last read.
+func (e elementRules) lostAtEnd(in checkers.Input) bool {
+	var all history.List
+	for _, row := range slices.Concat(in.Replicas, in.FinalReads) {
+		all = append(all, row[0].Values...)
+	}
+
+	h := *in.History
+	h.Lists = append(slices.Clone(h.Lists), all)
+	h.Ops = append(slices.Clone(h.Ops), history.Op{
+		F: history.ReadAll, Outcome: history.OK, Process: 99, Call: 1000 * step, Return: 1001 * step,
+		Out: history.Value(len(h.Lists) - 1),
+	})
+	return e.missingFrom(checkers.Input{History: &h}, len(h.Ops)-1)
 }
 
 type elementObject struct {

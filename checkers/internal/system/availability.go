@@ -205,7 +205,7 @@ type AvailabilityOptions struct {
 }
 
 // AvailableWith judges whether operations succeed in every phase as often as
-// expected.
+// expected. A request that was not served does not count if a fault had stopped its node.
 func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 	if opts.Default == 0 {
 		opts.Default = 0.95
@@ -220,7 +220,8 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 		}
 		text, few := "", ""
 		phases := phasesOf(in.History)
-		for i, row := range AvailabilityByPhase(in.History, false) {
+		running := atRunningNodes(in)
+		for i, row := range AvailabilityByPhase(running, false) {
 			want, given := opts.MinRatio[row.Phase]
 			if !given {
 				want = opts.Default
@@ -261,6 +262,9 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 		default:
 			res.Verdict = verdict.Held
 			res.Reason = "ok by phase: " + text
+			if excused := len(in.History.Ops) - len(running.Ops); excused > 0 {
+				res.Reason += "; without " + textfmt.Plural(excused, "request") + " to stopped nodes"
+			}
 		}
 		return res
 	})

@@ -55,9 +55,8 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 			res.Code, res.Reason = code.NoEvidence, "every write acknowledged before the end of the faults was overwritten, so a loss would go undetected: use a higher --rate or --write-once"
 		}
 		if res.Checked > 0 && growing(in.History) && !OfCounters(in.History, opts.Options) {
-			if f := MeasureSets(in.History).StableLatency; f.N > 0 {
-				res.Figures = append(res.Figures, f)
-			}
+			elements := gather(setsOf(in, false))
+			res.Figures = append(res.Figures, elements.figures()...)
 			res.Visibility = visibilityOfElements(in.History)
 		}
 		return res

@@ -30,7 +30,8 @@ import (
 //   - stale: stable, but missed by a read that was called after it was known.
 //
 // Unlike in the original, an element is also lost if it was known before any reader's last final read,
-// and that read lacks it.
+// and that read lacks it. If a run has final states, they alone decide what is lost; see finalelements.go.
+// An element that is not lost is missing, and not stable, if the last read at some node lacks it.
 //
 // The original visits every element for each read. Here each read is visited
 // once, from the last to the first: an element that all of the latest k reads saw
@@ -42,11 +43,15 @@ import (
 // SetElements counts what became of the elements of all sets.
 type SetElements struct {
 	Stable, Lost, NeverRead int
+	// Missing are not known to be lost, but the last read at some node lacks them.
+	Missing int
 	// Stale are those of Stable that a read missed after they were known.
 	Stale int
 	// StableLatency is of the stable elements, LostLatency of the lost ones, in
 	// milliseconds.
 	StableLatency, LostLatency verdict.Figure
+	// MissingLatency is how long after it was known the last read at some node lacked an element.
+	MissingLatency verdict.Figure
 }
 
 // elementFate is one element.
@@ -118,13 +123,10 @@ func elementsOf(k view.KeyView, isList bool, lastRead int64) (all []elementFate,
 	return all, first
 }
 
-// fates follows the elements of one set or list through some reads, the latest first.
-func fates(h *history.History, k view.KeyView, reads []int, isList bool) []elementFate {
-	lastRead := history.Never
-	if len(reads) > 0 {
-		lastRead = h.Ops[reads[0]].Call
-	}
-	all, first := elementsOf(k, isList, lastRead)
+// fates follows the elements of one set or list through some reads, the latest first. decidedAt is when the read
+// or the final states that decide about losses began.
+func fates(h *history.History, k view.KeyView, reads []int, isList bool, decidedAt int64) []elementFate {
+	all, first := elementsOf(k, isList, decidedAt)
 	type cursor struct{ read, next int32 } // the next copy of a value that a read has not listed
 	cursors := slices.Repeat([]cursor{{read: -1}}, len(all))
 	for n, read := range reads {
@@ -172,7 +174,11 @@ func fates(h *history.History, k view.KeyView, reads []int, isList bool) []eleme
 // It also returns the reads up to the deciding one.
 func decidingFates(h *history.History, k view.KeyView, isList bool) ([]elementFate, []int) {
 	reads := setReads(h, k)
-	all := fates(h, k, reads, isList)
+	if reads == nil {
+		return fates(h, k, nil, isList, history.Never), nil
+	}
+
+	all := fates(h, k, reads, isList, h.Ops[reads[0]].Call)
 	finals := lastFinalReads(h, reads)
 	if len(finals) == 0 || anyLost(h, all, reads) {
 		return all, reads
@@ -182,7 +188,7 @@ func decidingFates(h *history.History, k view.KeyView, isList bool) ([]elementFa
 		if !slices.ContainsFunc(all, mayBeMissing) {
 			continue
 		}
-		earlier := fates(h, k, reads[n:], isList)
+		earlier := fates(h, k, reads[n:], isList, h.Ops[reads[n]].Call)
 		if anyLost(h, earlier, reads[n:]) {
 			return earlier, reads[n:]
 		}
@@ -214,46 +220,62 @@ func (f *elementFate) lost(h *history.History, reads []int) bool {
 	return !f.stable() && f.missed >= 0 && f.known != history.Never && f.known < h.Ops[reads[f.missed]].Call
 }
 
-// latency is how long after it was known the last read came that missed it, or
-// for a lost one the last that saw it.
-func (f *elementFate) latency(h *history.History, reads []int) int64 {
-	last := f.missed
-	if !f.stable() {
-		last = f.seen
-	}
-	if last < 0 || f.known == history.Never {
+// sinceKnown returns how long after the element was known read n was called, or 0 if n is -1.
+func (f *elementFate) sinceKnown(h *history.History, reads []int, n int32) int64 {
+	if n < 0 || f.known == history.Never {
 		return 0
 	}
-	return max(h.Ops[reads[last]].Call-f.known, 0)
+	return max(h.Ops[reads[n]].Call-f.known, 0)
 }
 
 // setFates is one key's answer.
 type setFates struct {
 	SetElements
 	tally
-	stable, lost []int64 // latencies
-	unchecked    []int   // the acknowledged additions among NeverRead
+	stable, lost, missing []int64 // latencies
+	unchecked             []int   // the acknowledged additions among NeverRead
+	doubtful              []int   // the additions among Missing that may be lost
+	lostWrites            int     // the acknowledged additions that the final states lack
 }
 
-func fatesOf(h *history.History, k view.KeyView, isList bool) setFates {
+func fatesOf(in verdict.Input, k view.KeyView, isList bool) setFates {
+	h := in.History
+	var all []elementFate
+	var reads []int
+	end := finalElementsOf(in, k.Key, isList)
+	if end == nil {
+		all, reads = decidingFates(h, k, isList)
+	} else {
+		reads = setReads(h, k)
+		all = fates(h, k, reads, isList, history.Never)
+	}
+
 	var s setFates
-	all, reads := decidingFates(h, k, isList)
+	lastReads := lastReadsByNode(h, reads)
 	for e := range all {
 		f := &all[e]
-		switch late := f.latency(h, reads); {
+		missed, isMissing := f.stillMissing(h, lastReads)
+		if isMissing {
+			s.missing = append(s.missing, missed)
+		}
+
+		switch found := f.presence(in, reads, end); {
+		case found == gone:
+			s.addLoss(h, k.Key, f, all, reads, end)
+		case found == doubtful:
+			s.Missing++
+			s.doubtful = append(s.doubtful, f.add)
+		case isMissing:
+			s.Missing++
 		case f.stable():
+			late := f.sinceKnown(h, reads, f.missed)
 			s.Stable++
 			s.stable = append(s.stable, late)
 			if late > 0 {
 				s.Stale++
 			}
-		case f.lost(h, reads):
-			s.Lost++
-			s.lost = append(s.lost, late)
-			s.add(k.Key, func() (code.Code, []int, string) {
-				proof, why := f.describe(h, all, reads)
-				return code.LostWrite, proof, why
-			})
+		case found == kept: // Only the final states show it, so its latency is unknown.
+			s.Stable++
 		default:
 			s.NeverRead++
 			if h.Ops[f.add].Outcome == history.OK {
@@ -261,8 +283,74 @@ func fatesOf(h *history.History, k view.KeyView, isList bool) setFates {
 			}
 		}
 	}
-	s.checked = s.Stable + s.Lost
+	s.checked = s.Stable + s.Lost + s.Missing
 	return s
+}
+
+// presence returns what became of an element. end may be nil.
+func (f *elementFate) presence(in verdict.Input, reads []int, end *finalElements) presence {
+	h := in.History
+	switch {
+	case f.known == history.Never:
+		return unobserved
+	case end != nil:
+		return end.match(f.value)
+	case f.stable():
+		return kept
+	case !f.lost(h, reads):
+		return unobserved
+	case in.Account != nil && !h.Ops[reads[f.missed]].Final():
+		return doubtful // The run has not read the key at its end.
+	}
+	return gone
+}
+
+func (s *setFates) addLoss(
+	h *history.History, key int32, f *elementFate, all []elementFate, reads []int, end *finalElements,
+) {
+	s.Lost++
+	s.lost = append(s.lost, f.sinceKnown(h, reads, f.seen))
+	if end != nil && h.Ops[f.add].Outcome == history.OK {
+		s.lostWrites++
+	}
+
+	s.add(key, func() (_ code.Code, proof []int, why string) {
+		if end != nil {
+			proof, why = end.describe(h, f, all)
+		} else {
+			proof, why = f.describe(h, all, reads)
+		}
+		return code.LostWrite, proof, why
+	})
+}
+
+// A lastRead is the last read of a key at one node.
+type lastRead struct {
+	call   int64
+	copies map[history.Value]int
+}
+
+// lastReadsByNode returns those reads, the latest first.
+func lastReadsByNode(h *history.History, reads []int) (last []lastRead) {
+	var nodes []int16
+	for _, read := range reads {
+		if o := &h.Ops[read]; !slices.Contains(nodes, o.Node) {
+			list, _ := seenList(h, o)
+			nodes = append(nodes, o.Node)
+			last = append(last, lastRead{o.Call, copiesIn(list)})
+		}
+	}
+	return last
+}
+
+// stillMissing reports whether the last read at some node lacks a known element, and how long after it was known.
+func (f *elementFate) stillMissing(h *history.History, last []lastRead) (after int64, missing bool) {
+	for _, read := range last {
+		if f.known < read.call && read.copies[f.value] == 0 {
+			return h.RecordedTime(read.call) - h.RecordedTime(f.known), true
+		}
+	}
+	return 0, false
 }
 
 // describe returns the counterexample of a lost element, which includes the other copies of its value.
@@ -292,24 +380,42 @@ func (f *elementFate) describe(h *history.History, all []elementFate, reads []in
 }
 
 // MeasureSets counts what became of the elements of all sets in a history.
-func MeasureSets(h *history.History) SetElements { return gather(setsOf(h, false)).SetElements }
+func MeasureSets(h *history.History) SetElements {
+	return gather(setsOf(verdict.Input{History: h}, false)).SetElements
+}
 
-func setsOf(h *history.History, isList bool) []setFates {
-	keys := view.ByKey(h.Ops)
-	return parallel.Map(len(keys), view.Shares, func(i int) setFates { return fatesOf(h, keys[i], isList) })
+func setsOf(in verdict.Input, isList bool) []setFates {
+	keys := view.ByKey(in.History.Ops)
+	return parallel.Map(len(keys), view.Shares, func(i int) setFates { return fatesOf(in, keys[i], isList) })
 }
 
 func gather(found []setFates) setFates {
 	var all setFates
 	for i := range found {
 		f := &found[i]
-		all.Stable, all.Lost, all.NeverRead, all.Stale = all.Stable+f.Stable, all.Lost+f.Lost, all.NeverRead+f.NeverRead, all.Stale+f.Stale
-		all.stable, all.lost = append(all.stable, f.stable...), append(all.lost, f.lost...)
+		all.Stable += f.Stable
+		all.Lost += f.Lost
+		all.NeverRead += f.NeverRead
+		all.Missing += f.Missing
+		all.Stale += f.Stale
+		all.lostWrites += f.lostWrites
+
+		all.stable = append(all.stable, f.stable...)
+		all.lost = append(all.lost, f.lost...)
+		all.missing = append(all.missing, f.missing...)
+		all.doubtful = append(all.doubtful, f.doubtful...)
 		all.unchecked = append(all.unchecked, f.unchecked...)
 	}
-	all.StableLatency = verdict.FigureOf("stable after", "ms", all.stable, 1e6)
+	all.StableLatency = verdict.FigureOf(verdict.StableAfter, "ms", all.stable, 1e6)
+	all.MissingLatency = verdict.FigureOf(verdict.MissingAfter, "ms", all.missing, 1e6)
 	all.LostLatency = verdict.FigureOf("lost after", "ms", all.lost, 1e6)
 	return all
+}
+
+// figures returns the latencies that were measured.
+func (s *SetElements) figures() []verdict.Figure {
+	all := []verdict.Figure{s.StableLatency, s.LostLatency, s.MissingLatency}
+	return slices.DeleteFunc(all, func(f verdict.Figure) bool { return f.N == 0 })
 }
 
 // CheckSets judges whether no element of a set is lost once it is known to be
@@ -337,13 +443,14 @@ func checkElements(in verdict.Input, opts verdict.Options, b verdict.Budget) ver
 		}
 		return view.Unsuitable(verdict.NoLostElements, why)
 	}
-	found := setsOf(withoutUnrecordedReads(h, opts), opts.Model == verdict.ModelList)
+	in.History = withoutUnrecordedReads(h, opts)
+	found := setsOf(in, opts.Model == verdict.ModelList)
 	tallies := make([]tally, len(found))
 	for i := range found {
 		tallies[i] = found[i].tally
 	}
 	all := gather(found)
-	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others initially missed by a read", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale)),
+	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others initially missed by a read", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale+all.Missing)),
 		"no read began after an element was acknowledged or observed")
 	imported := len(h.Phases) == 0 && in.FinalReads == nil && in.Replicas == nil
 	if res.Verdict == verdict.Held && imported && len(all.unchecked) > 0 {
@@ -352,10 +459,13 @@ func checkElements(in verdict.Input, opts verdict.Options, b verdict.Budget) ver
 			"end with a read of every key",
 			textfmt.Plural(len(all.unchecked), "acknowledged addition"), view.Describe(h, all.unchecked[0]))
 	}
-	for _, f := range []verdict.Figure{all.StableLatency, all.LostLatency} {
-		if f.N > 0 {
-			res.Figures = append(res.Figures, f)
-		}
+	if res.Verdict == verdict.Held && len(all.doubtful) > 0 {
+		res.Verdict = verdict.Unknown
+		res.Code = code.NoEvidence
+		res.Reason = fmt.Sprintf("%s missing, first that of %s, but the final reads are incomplete or differ, "+
+			"so a node may only be lagging", countedAre(len(all.doubtful), "element"), view.Describe(h, all.doubtful[0]))
 	}
+	res.Lost = all.lostWrites
+	res.Figures = all.figures()
 	return res
 }

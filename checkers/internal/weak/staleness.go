@@ -58,7 +58,7 @@ func stalenessOf(lags [][]lag) Staleness {
 	return Staleness{
 		Reads: len(versions), Stale: verdict.RateOf(len(age), len(versions), "read"),
 		Versions: verdict.FigureOf("versions behind", "versions", versions, 1),
-		Age:      verdict.FigureOf("out of date for", "ms", age, 1e6),
+		Age:      verdict.FigureOf(verdict.OutOfDateFor, "ms", age, 1e6),
 	}
 }
 

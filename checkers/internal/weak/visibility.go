@@ -119,8 +119,9 @@ type StalenessOptions struct {
 }
 
 // BoundedStalenessWith checks bounded-staleness: no acknowledged write follows all sources of a read and
-// returned more than the bound before the read was called. The result has the distributions of k-
-// and Δ-staleness and the curve of t-visibility, whatever the verdict.
+// returned more than the bound before the read was called. The claim is unknown if no read could have broken it,
+// whatever it had returned. The result has the distributions of k- and Δ-staleness and the curve of
+// t-visibility, whatever the verdict.
 func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 	if opts.Age == 0 {
 		opts.Age = 500 * time.Millisecond
@@ -138,7 +139,11 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			overdue := func(write, read *history.Op) bool {
 				return h.RecordedTime(read.Call)-h.RecordedTime(write.Return) > int64(opts.Age)
 			}
-			return checkListings(in, verdict.BoundedStaleness, opts.Options, held, includesWrites(code.StaleRead, overdue))
+			res := checkListings(in, verdict.BoundedStaleness, opts.Options, held, includesWrites(code.StaleRead, overdue))
+			if res.Verdict == verdict.Unknown && res.Checked == 0 && res.Code == code.NoEvidence {
+				res.Reason = opts.untested()
+			}
+			return res
 		}
 		index := registersOf(in, opts.Options)
 		lags := allLags(index)
@@ -154,6 +159,12 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			held += fmt.Sprintf("; %s stale", textfmt.Plural(s.Stale.Broken, "read"))
 		}
 		res := together(index.h, verdict.BoundedStaleness, tallies, "read", held, "the history has no ok reads")
+		// Without durations, the claim has held because no read was stale at all.
+		if res.Verdict == verdict.Held && view.UnknownDurations(h) == "" && !opts.testedBy(index, lags) {
+			res.Verdict = verdict.Unknown
+			res.Code = code.NoEvidence
+			res.Reason = opts.untested()
+		}
 		if s.Reads > 0 {
 			res.Figures = append(res.Figures, s.Versions)
 		}
@@ -167,6 +178,29 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 		res.Visibility = visibilityOf(index, lags, model)
 		return res
 	}
+}
+
+// testedBy reports whether some read would have exceeded a bound if it had returned the initial value.
+func (opts *StalenessOptions) testedBy(index *registerIndex, lags [][]lag) bool {
+	for k, reads := range lags {
+		acked := index.keys[k].acknowledgementsByReturn()
+		if len(reads) == 0 || len(acked) == 0 {
+			continue
+		}
+
+		last := reads[len(reads)-1].call
+		tooOld := index.h.RecordedTime(last)-index.h.RecordedTime(acked[0].since) > int64(opts.Age)
+		tooFarBehind := opts.Versions > 0 && len(acked) > opts.Versions && acked[opts.Versions].since < last
+		if tooOld || tooFarBehind {
+			return true
+		}
+	}
+	return false
+}
+
+func (opts *StalenessOptions) untested() string {
+	return fmt.Sprintf("no read began more than %s after a write of its key, so none could have exceeded that bound",
+		view.Span(int64(opts.Age)))
 }
 
 func (opts *StalenessOptions) judge(r *register, lags []lag) (t tally) {

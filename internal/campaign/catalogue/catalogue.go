@@ -129,7 +129,7 @@ func (e *Entry) Checks(c checkers.Claim) bool {
 		return true
 	case e.Load["move-every"] != nil && e.Shape != sessionTokens: // a promise about sessions may assume that a client stays at its node
 		return c == representative(c) || c == checkers.FreshReads
-	case e.Load["tail-delay"] != nil && d.Models == nil: // the network stays too slow for a time bound
+	case e.Load["tail-delay"] != nil && (d.Models == nil || c == checkers.BoundedStaleness): // the network stays too slow for a time bound
 		return false
 	}
 	return AppliesToAnyLoad(c)
@@ -138,13 +138,11 @@ func (e *Entry) Checks(c checkers.Claim) bool {
 // AppliesToAnyLoad reports whether the promise of a claim also covers runs without the ordinary load.
 func AppliesToAnyLoad(c checkers.Claim) bool { return representative(c) != "" }
 
-// representative returns the claim that stands for c in the catalogue. There is none for a claim about a rate or a
-// delay during faults, because its promise assumes the ordinary load.
+// representative returns the claim that stands for c in the catalogue. There is none for a claim about the
+// rate of service during faults, because its promise assumes the ordinary load.
 func representative(c checkers.Claim) checkers.Claim {
 	d, _ := checkers.Define(c)
 	switch {
-	case c == checkers.BoundedStaleness:
-		return ""
 	case c == checkers.Recovers, d.Always != "":
 		return checkers.Recovers
 	case d.Models != nil && d.Ending:

@@ -56,6 +56,10 @@ func (c *Config) enterCosts(m *results.Matrix, rows []row, runs [][]priceRun) (f
 			}
 			continue
 		}
+		if at := slices.IndexFunc(own, func(p priceRun) bool { return p.kind == lagging }); at >= 0 {
+			m.Setups[i].Lag = own[at].lag
+			own = slices.Delete(slices.Clone(own), at, at+1)
+		}
 		m.Setups[i].Cost = costOf(own)
 		t.Rows = append(t.Rows, priceRow(rows[i].label, own))
 		s := &own[0].spec

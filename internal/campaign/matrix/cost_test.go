@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -78,7 +79,8 @@ func TestCostRunLoadsNodesEquallyAndReplays(t *testing.T) {
 	rows, err := c.rows()
 	require.NoError(t, err)
 	runs := c.priceRuns(&rows[0])
-	out, err := runs[len(runs)-1].run(t.Context(), nil)
+	cut := slices.IndexFunc(runs, func(p priceRun) bool { return p.kind == split })
+	out, err := runs[cut].run(t.Context(), nil)
 	require.NoError(t, err)
 	for i, o := range out.Run.History.Ops[:1000] {
 		require.EqualValues(t, i%3, o.Node)

@@ -26,6 +26,7 @@ type priceRun struct {
 	rest, cutOff results.Side
 	// read and write are latencies in nanoseconds, and served is a share.
 	read, write, served estimate
+	lag                 results.Lag
 }
 
 // priceRuns returns the measurements to make for a setting. It omits faults that do not apply.
@@ -45,16 +46,24 @@ func (c *Config) priceRuns(r *row) (runs []priceRun) {
 			runs = append(runs, p)
 		}
 	}
+
+	if lag, ok := c.lagRun(r, &s); ok {
+		runs = append(runs, lag)
+	}
 	return runs
 }
 
 // run executes the measurement, and returns what experiment.Execute did.
 func (p *priceRun) run(ctx context.Context, dir *results.Dir) (*trial.Outcome, error) {
-	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{Dir: dir})
+	out, runErr := experiment.Execute(ctx, p.spec, experiment.Options{Dir: dir, Agreement: p.kind == lagging})
 	err := runErr
 	if err == nil {
-		err = p.measure(out.Run.History)
 		p.idle = slices.ContainsFunc(out.Run.Account.Planned, func(f harness.PlannedFault) bool { return f.Idle })
+		if p.kind == lagging {
+			p.measureLag(out)
+		} else {
+			err = p.measure(out.Run.History)
+		}
 	}
 	p.done = ctx.Err() == nil
 	p.err = nil // The run may be a repetition.

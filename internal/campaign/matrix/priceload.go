@@ -52,6 +52,7 @@ func (c *Config) priceSpec(r *row) experiment.Spec {
 	}
 	s.Nemesis, s.Keys, s.ColdKeys, s.WriteOnce, s.Deletes = "", load.keys, false, 0, 0
 	s.Claims, s.Checker, s.Budget = c.priceClaims(r), checkers.AssayEngine, priceBudget
+	s.SetLateReads(false) // They would change the mix of reads and writes.
 
 	chosenRate := slices.Contains(c.Pinned, "rate") || s.SettingDefaults().Rate > 0
 	if !chosenRate || s.Rate == 0 || s.Rate > load.rate {

@@ -26,7 +26,6 @@ func TestAimedRunsSaveCounterexamples(t *testing.T) {
 		aimedAt("majority-query-tag", checkers.Linearizable, "none"),
 		aimedAt("write-one-read-all", checkers.FreshReads, "partition,replace"),
 		aimedAt("read-repair-only", checkers.Converges, "pause"),
-		aimedAt("one-one", checkers.Available, "pause"),
 		aimedAt("causal-siblings", checkers.Available, "none"),
 	} {
 		c.Out = t.TempDir()
@@ -43,7 +42,7 @@ func TestAimedRunsSaveCounterexamples(t *testing.T) {
 }
 
 func TestAimedRunsKeepPinnedFlagsAndReportCrashes(t *testing.T) {
-	c := aimedAt("one-one", checkers.Available, "pause")
+	c := aimedAt("abd", checkers.Available, "pause")
 	c.Runs, c.Pinned = 1, []string{"rate"}
 	var rates []float64
 	c.execute = func(ctx context.Context, s experiment.Spec, o experiment.Options) (*trial.Outcome, error) {

@@ -27,6 +27,7 @@ const (
 	healthy situationKind = iota
 	nodeDown
 	split
+	lagging // one node is cut off under the ordinary load, which shows its staleness and its repair
 )
 
 // priceColumns name the cells of a results.PriceRow. The sides are those of the split with the largest minority.

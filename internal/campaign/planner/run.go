@@ -153,11 +153,12 @@ func (r *Run) counts(out *trial.Outcome) func(checkers.Claim) bool {
 }
 
 // needNotDecide selects the claims that an aimed run may leave unknown. A light load may not reach every node within the
-// bound of recovers, and one on a single key may overwrite every write. That says nothing about the other claims.
+// bound of recovers, one on a single key may overwrite every write, and a short one may end within the bound of staleness.
+// That says nothing about the other claims.
 func (r *Run) needNotDecide(c checkers.Claim) bool {
 	overwritten := c == checkers.NoLostWrites && !r.Entry.Exposes(c)
 	withoutDeletes := c == checkers.NoResurrections && r.Spec.Deletes == 0
-	return c == checkers.Recovers || overwritten || withoutDeletes
+	return c == checkers.Recovers || c == checkers.BoundedStaleness || overwritten || withoutDeletes
 }
 
 // Reached reports whether a run of a scenario has met all its conditions, and its essential faults took effect.

@@ -37,3 +37,25 @@ func TestDivergenceAgreesWithVerdicts(t *testing.T) {
 		require.Equal(t, final.Violations, samples[len(samples)-1].Differ, setting)
 	}
 }
+
+func TestAgreementFollowsTheRepairInterval(t *testing.T) {
+	const repairInterval = 200 * time.Millisecond // of the reference store's anti-entropy
+
+	s := isolated("one-one", checkers.Converges)
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{Agreement: true})
+	require.NoError(t, err)
+	require.Equal(t, execute1(t, s).Hash, out.Hash, "measuring changes nothing")
+
+	// In each interval a node compares itself with one of its two peers.
+	a := out.Agreement()
+	require.True(t, a.Agreed)
+	require.Less(t, a.After-a.Resolution, 2*repairInterval)
+	require.Greater(t, a.After, a.Resolution, "the keys differed at the first comparison")
+	require.InDelta(t, s.Duration()/200, a.Resolution, float64(10*time.Millisecond))
+	require.Greater(t, a.MostKeys, 10)
+
+	out, err = experiment.Execute(t.Context(), isolated("read-repair-only", checkers.Converges), experiment.Options{Agreement: true})
+	require.NoError(t, err)
+	require.False(t, out.Agreement().Agreed)
+	require.Equal(t, out.Result(checkers.Converges).Violations, out.Agreement().KeysLeft)
+}

@@ -58,6 +58,9 @@ type Options struct {
 	FailFast bool
 	// FailFastOnAll ends those waits once every claim of the run is certainly broken, if one of them is promised.
 	FailFastOnAll bool
+	// Agreement requests [trial.Outcome.Agreement] even if the run is not saved. In the program world that takes a
+	// second execution.
+	Agreement bool
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -92,6 +95,8 @@ type Options struct {
 	// For Twice: the host calls to record, and a function that receives the world.
 	record  *instrument.Record
 	started func(harness.World)
+	// sampleFrom is set for the second execution that Agreement needs.
+	sampleFrom time.Duration
 	// player is set by ExecuteScript.
 	player *player
 	// localCommand is trial.Options.Local.
@@ -127,6 +132,9 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	if err == nil {
 		err = cmp.Or(r.misdirected(ctx, out, &o), redact.New(r.spec.Subject.Secrets).Error(r.crashedInCheck(out)))
 	}
+	if err == nil && o.Agreement && r.world.Compiled {
+		err = r.replayForAgreement(ctx, out, &o)
+	}
 	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err
 	}
@@ -148,12 +156,38 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	return out, out.AddTrace(o.Dir, again)
 }
 
+// replayForAgreement measures how soon simulated programs agree after the last fault. Requests to a program change its
+// run, so a replay sends them, and only from then on.
+func (r *Run) replayForAgreement(ctx context.Context, out *trial.Outcome, o *Options) error {
+	last := trial.LastHealed(out.Run.History)
+	if last == nil || out.Run.Replicas == nil || r.spec.Nodes < 2 || r.spec.scripted() {
+		return nil
+	}
+
+	spec := r.spec
+	spec.KeepLoad()
+	spec.Claims = []checkers.Claim{checkers.NoCrash}
+	replay, err := Execute(ctx, spec, Options{Clients: o.Clients, Counted: o.Counted, sampleFrom: time.Duration(last.End)})
+	if err != nil {
+		return ctx.Err() // The verdict does not depend on the replay, so its failure only leaves the figure out.
+	}
+
+	// A fault may last longer in one execution, if its length is learned from earlier runs.
+	if again := trial.LastHealed(replay.Run.History); again == nil || again.End != last.End {
+		return nil
+	}
+	return out.AddAgreement(o.Dir, replay)
+}
+
 // sampleInterval returns how often the replicas are compared during the load, or 0 for never.
 func (r *Run) sampleInterval(o *Options) time.Duration {
 	const samples = 200
 	switch every := r.spec.Duration() / samples; {
-	case o.Dir == nil: // only the page shows the samples
-	case r.world.StateMachines && r.spec.InSeries: // a matrix saves hundreds of runs
+	case o.sampleFrom > 0:
+		return every
+	case o.Dir == nil && !o.Agreement: // only reports show the samples
+		return 0
+	case r.world.StateMachines && r.spec.InSeries && !o.Agreement: // a matrix saves hundreds of runs
 		return 4 * every
 	case r.world.StateMachines:
 		return every
@@ -269,6 +303,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Secrets:  r.spec.Subject.Secrets,
 		Logs:     start.logs,
 
+		SampleFrom:      o.sampleFrom,
 		Suspensions:     r.suspensions,
 		Preflight:       preflight,
 		StopOnViolation: r.spec.StopOnViolation,

@@ -75,6 +75,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	s.stored = true
+	s.fixedLoad = true
 	s.RejectMasked = t.RejectMasked
 	s.OptionalActions = t.OptionalActions
 	s.unpaced = !t.PaceStuck && s.needsPacing()

@@ -48,7 +48,10 @@ func (s *Spec) Resolve() (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Run{deployment: d, spec: d.given.withWaitsOf(&d.deployed), schedule: schedule, claims: claims,
+
+	spec := d.given.withWaitsOf(&d.deployed)
+	spec.LateReads = d.hasLateReads()
+	return &Run{deployment: d, spec: spec, schedule: schedule, claims: claims,
 		informational: d.informationalAmong(claims)}, nil
 }
 

@@ -152,7 +152,7 @@ func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 func (s *Spec) Told() bool {
 	usual := *s
 	usual.SetDuration(s.Duration())
-	if s.fixedPhases || s.InTurn || s.scripted() || len(s.Forks) > 0 ||
+	if s.fixedPhases || s.InTurn || s.scripted() || len(s.Forks) > 0 || !s.hasDefaultLateReads() ||
 		usual.Before != s.Before || usual.Recovery != s.Recovery {
 		return false
 	}

@@ -81,6 +81,7 @@ func (k *shrinker) begin(s Spec) (err error) {
 		s.UntilExcepted = stored.Test.UntilExcepted
 	}
 	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
+	s.KeepLoad()
 	s.Claims = []checkers.Claim{claim}
 	adopt := func(_ int, f *failing) (proceed bool) {
 		if f == nil {

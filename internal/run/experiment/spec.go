@@ -61,6 +61,8 @@ type Spec struct {
 	fixedPhases bool
 	// stored marks the spec of a stored run, and its variations.
 	stored bool
+	// fixedLoad means that LateReads does not follow from the claims.
+	fixedLoad bool
 	// unpaced marks a stored plan without PaceStuck, which must keep its history.
 	unpaced bool
 	// shortWaits marks a stored plan without FullWaits, for the same reason.

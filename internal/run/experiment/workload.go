@@ -54,6 +54,9 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		made = workloads.Layered{Workload: made.Workload}
 	}
 	made.Workload.Name = w.Name // a stored run looks up its workload by this name
+	if d.hasLateReads() {
+		made.Workload.Generator = &lateReads{load: made.Workload.Generator, read: w.Kinds[0], gap: firstLateGap}
+	}
 	if s.MaxOps > 0 {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}

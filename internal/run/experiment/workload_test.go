@@ -91,7 +91,9 @@ func TestWorkloadsBreakWithoutCAS(t *testing.T) {
 func TestBalanceIsACache(t *testing.T) {
 	for _, faults := range []string{"", "all"} {
 		for seed := range uint64(5) {
-			out := execute1(t, of(t, "balance", faults, seed))
+			s := of(t, "balance", faults, seed)
+			s.Claims = []checkers.Claim{checkers.Converges, checkers.ConvergesWhenRead}
+			out := execute1(t, s)
 			require.Equal(t, checkers.Broken, out.Result(checkers.Converges).Verdict)
 			r := out.Result(checkers.ConvergesWhenRead)
 			require.Equal(t, checkers.Held, r.Verdict, r.Reason)

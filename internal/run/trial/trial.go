@@ -65,6 +65,8 @@ type Options struct {
 	// Sample is the interval at which the replicas are compared while the clients run; see
 	// harness.Options.
 	Sample time.Duration
+	// SampleFrom is when the first of those comparisons is due; see harness.Options.
+	SampleFrom time.Duration
 	// Reach asks for [Outcome.Reached].
 	Reach bool
 	// Known is the outcome of an earlier execution of the same simulated test. Its results are reused,
@@ -398,8 +400,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 		return nil, err
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress,
-		Preflight: t.opts.Preflight,
-		Sample:    t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
+		Preflight: t.opts.Preflight, SampleFrom: t.opts.SampleFrom,
+		Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs, Violated: t.violated(w),
 		Unrecovered: t.unrecovered(w), Failed: t.failed(w)})
 	if t.opts.Reach && run != nil {
@@ -495,6 +497,7 @@ func (t *trial) judge(out *Outcome, runErr error) {
 	out.report.Test = t.record
 	out.Verdict = checkers.Overall(out.Results)
 	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped, Severity: severity}
+	v.Agreement = agreementOf(run)
 	if runErr != nil {
 		v.Error = t.why(runErr)
 	}

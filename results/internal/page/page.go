@@ -79,6 +79,7 @@ type pageModel struct {
 	Claims       []claimRow
 	Promiser     string // of some claim; "": nobody says what is promised
 	Violations   []violationView
+	Shrunk       bool
 	Explanation  *explanation
 	Overview     *pictures.Overview
 	Reach        *pictures.Strips
@@ -167,6 +168,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		Command:     run.Test.ReplayCommand(),
 		Facts:       testFacts(run),
 		Versions:    story.Versions(run),
+		Shrunk:      run.Test.Small,
 		Logs:        run.Logs,
 		Assay:       run.Test.Assay.String(),
 	}
@@ -456,7 +458,7 @@ func nodeList(nodes []int) string {
 
 // lead returns the sentences below the title.
 func lead(run *rundir.Run) []string {
-	lines := story.Incomplete(run)
+	lines := append(story.Incomplete(run), story.Findings(run)...)
 	if s := story.Expectation(run); s != "" {
 		lines = append(lines, s)
 	}

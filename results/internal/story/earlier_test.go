@@ -79,7 +79,7 @@ func TestALostWriteIsFollowedByItsFault(t *testing.T) {
 		Replicas: &rundir.Replicas{Reads: [][]harness.Replica{{{}}, nil, {{}}, {{Elsewhere: true}}}},
 	}
 	telling := Tell(run, &checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Lost: 1, Ops: []int{0}}, 8, 2)
-	require.Equal(t, []string{"power #0, 0.010–0.020 s"}, telling.Later)
+	require.Equal(t, Step{Op: noOp, When: "0.010–0.020 s", Text: "power #0", Number: 2}, telling.Sequence[1])
 	require.Contains(t, ViolationStory(run, telling.Result, 80), "not as verified causes")
 	require.Equal(t, "At the end clients read nothing.", telling.Ending)
 }

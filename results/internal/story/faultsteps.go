@@ -25,13 +25,16 @@ func (t *Telling) addFaults(run *rundir.Run, ops []int, most, decimals int) {
 		t.number(run, t.faults)
 		return
 	}
-	t.number(run, nil)
+	t.faults = restartsDuring(run, t.Result, ops)
+	t.number(run, t.faults)
 
 	lastStep := history.Never
 	if len(ops) > 0 {
 		from, to := extent(h, ops)
 		lastStep = to
-		t.Meanwhile, t.faults = t.inForce(run, from, to, most, decimals)
+		var active []*history.Fault
+		t.Meanwhile, active = t.inForce(run, from, to, most, decimals)
+		t.faults = append(t.faults, active...)
 	} else {
 		decimals = clockDecimals
 	}

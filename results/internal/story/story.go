@@ -43,6 +43,9 @@ func Story(run *rundir.Run) string { return In(run, textfmt.Width) }
 func In(run *rundir.Run, width int) string {
 	b := text{width: width}
 	b.wrap(strings.ToUpper(VerdictText(run))+"  ", "  ", textfmt.Printable(Title(&run.Test)))
+	for _, line := range Findings(run) {
+		b.wrap("", "  ", line)
+	}
 	b.WriteString("\n")
 	for _, line := range Facts(run) {
 		b.wrap("", "  ", line)
@@ -501,9 +504,10 @@ func storyClaims(b *text, run *rundir.Run) {
 		for _, f := range r.Figures {
 			b.wrap(indent, indent+"  ", textfmt.Printable(f.String()))
 		}
-		if len(r.Visibility) > 0 {
-			b.wrap(indent, indent, "visibility by time since the acknowledgement:")
+		if r.Claim != checkers.BoundedStaleness || len(r.Visibility) == 0 { // The command check -v prints the others.
+			continue
 		}
+		b.wrap(indent, indent, "visibility by time since the acknowledgement:")
 		for _, v := range r.Visibility {
 			b.wrap(indent+"  ", indent+"  ", v.String())
 		}

@@ -22,8 +22,8 @@ type Telling struct {
 	// Key is the offending key's name; HasKey is false if there is none.
 	Key    string
 	HasKey bool
-	// Steps are the operations. Sequence has them too, in order with all faults of a shrunk run, which then has no
-	// Meanwhile, Earlier or Later.
+	// Steps are the operations. Sequence has them too, in order with the restarts that bear on a lost or returning
+	// value, or with all faults of a shrunk run, which then has no Meanwhile, Earlier or Later.
 	Steps, Sequence []Step
 	More            int // operations that the told ones rest on, and that are not told
 	// Meanwhile are the faults in force between the first and the last step.
@@ -115,14 +115,15 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	ops := t.selectOps(h, all, lost, mostSteps)
 	why.told = ops
 	t.More = len(all) - len(ops)
+	shown := withLastDelete(run, r, ops)
 
 	var times []int64
-	for _, i := range ops {
+	for _, i := range shown {
 		times = append(times, h.Ops[i].Call, h.Ops[i].Return)
 	}
 	decimals := DecimalsFor(times)
 	withKeys := onSeveralKeys(h, ops)
-	for _, i := range ops {
+	for _, i := range shown {
 		s := tellStep(h, i, decimals, withKeys)
 		if r.Claim == checkers.NoLostElements {
 			s.Text += drainResult(h, i)
@@ -284,7 +285,7 @@ func (t *Telling) inForce(run *rundir.Run, from, to int64, most, decimals int) (
 	h := run.History
 	var all []*history.Fault
 	for i := range h.Faults {
-		if f := &h.Faults[i]; f.Start <= to && f.End >= from {
+		if f := &h.Faults[i]; f.Start <= to && f.End >= from && !slices.Contains(t.faults, f) {
 			all = append(all, f)
 		}
 	}

@@ -69,10 +69,18 @@ func (m *Matrix) urgent(link func(path string) string) []report.Block {
 func (v *overview) table() report.Table {
 	rows := make([][]string, 1+len(v.rows))
 	for _, c := range slices.Concat(v.names, v.claims, v.costs) {
-		rows[0] = append(rows[0], c.above+c.head)
+		rows[0] = append(rows[0], c.title())
 		for i := range v.rows {
 			rows[1+i] = append(rows[1+i], c.cells[i].text)
 		}
 	}
 	return report.Table{Rows: rows, Names: len(v.names) + len(v.claims)}
+}
+
+// title returns the heading of a column in one line.
+func (c *column) title() string {
+	if c.right && c.above != "" { // These are words, and the others are the parts of a formula.
+		return c.above + " " + c.head
+	}
+	return c.above + c.head
 }

@@ -35,6 +35,7 @@ type matrixModel struct {
 	Bands        []*heatBand
 	Cells        []*matrixCell // all that were tried
 	Prices       *matrixPrices
+	Lags         *lagPlot
 }
 
 type legendEntry struct {
@@ -94,6 +95,7 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 	if m.Prices != nil {
 		p.Prices = m.pricePage()
 	}
+	p.Lags = m.lagPlot()
 	part := func(name string) report.Block { return report.Embedded{HTML: matrixTemplate.Lookup(name), Data: &p} }
 	title, about := titleParts(m.Title)
 	verdict := m.verdict()
@@ -114,6 +116,7 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 			report.Titled(title, report.Paragraph{Text: m.aboutRows(), Soft: true}, part("legend"), part("heat"),
 				report.Paragraph{Text: about, Soft: true}),
 			part("prices"),
+			part("lags"),
 			report.Section{Title: "How the settings work", Class: "glossary", Blocks: []report.Block{m.glossaryTable()}},
 			report.Section{Title: "Evidence for the promises, and its gaps", Folded: true,
 				Blocks: []report.Block{m.evidence(), report.List{Items: report.Items(gaps...)}}},

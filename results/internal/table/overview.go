@@ -67,6 +67,11 @@ func (m *Matrix) overview(o TableOptions, brief bool) *overview {
 		v.costs = costColumns(setups)
 		v.figures = costLegend(setups)
 	}
+	if cut := partitionLength(setups); cut != "" {
+		v.costs = append(v.costs, lagColumns(setups)...)
+		v.figures = append(v.figures, "max stale: the oldest read while one node was cut off for "+cut,
+			"agree after: the time from then until the replicas agreed")
+	}
 	if !brief {
 		v.figures = append(v.figures, xslices.Map(m.costNotes(), func(note costNote) string {
 			return o.clean(fmt.Sprintf("%s of %s: %s", note.Figure, strings.Join(m.names(note.Rows), ", "), note.Text))

@@ -25,6 +25,7 @@ type Setup struct {
 	// Detail distinguishes setups of the same setting and sizes, as in "on 5 nodes".
 	Detail string `json:"detail,omitempty"`
 	Cost   Cost   `json:"cost,omitzero"`
+	Lag    Lag    `json:"lag,omitzero"`
 	// Workload is set if the matrix has several. Costs are compared only within one.
 	Workload string `json:"workload,omitempty"`
 	// Zones is the value of --zones in all runs of the setup, or "".

@@ -40,8 +40,8 @@ func TestSamplesInRealTime(t *testing.T) {
 				during := 0
 				for _, s := range r.Samples {
 					if s.At < r.History.End() {
-						during, s.At = during+1, 0
-						require.Equal(t, c.want, s)
+						during++
+						require.Equal(t, c.want, harness.Sample{Differ: s.Differ, Unread: s.Unread, Uncompared: s.Uncompared})
 					}
 				}
 				require.GreaterOrEqual(t, during, c.least)
