@@ -74,6 +74,9 @@ type Subject = subject.Subject
 //	CAS           bool           // its clients support compare-and-set
 //	SpuriousCAS   bool           // a compare-and-set may fail although the value matches
 //	Native        []string       // the workloads whose operations its clients implement directly
+//	Types         []string       // a workload for each of its data types; a test that names none runs them all
+//	SetRemovals   bool           // its native sets have removals
+//	Amounts       string         // what its native counters can add: "one", "positive" or "any"
 //	Unfelt        string         // the faults that do not apply to it, such as "clock"
 //	Survives      func(int) int  // how many faulty nodes a cluster tolerates, such as Minority
 //	Promises      []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
@@ -104,6 +107,7 @@ type Setting = subject.Setting
 //	Except  string         // the faults under which it is not promised, such as "clock,kill"
 //	Because string         // the reason, in one sentence
 //	If      string         // the quorums for which it is promised, such as "r + w > n"
+//	Types   string         // the data types that it covers, such as "set,counter"; "": all
 type Promise = subject.Promise
 
 // Minority is the Survives function of a [Setting] that serves while a majority of its nodes is healthy.

@@ -111,6 +111,7 @@ type test struct {
 
 	acceptances   acceptances
 	severalWorlds bool
+	workloads     []string     // all that the test runs
 	ranCases      bool         // with an earlier workload
 	announced     *atomic.Bool // a violation has been printed
 
@@ -132,8 +133,9 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		t.Skipf("this test of %s needs containers: go test -tags chaos, or -assay.world=local", s.Name)
 	}
 	k.readAcceptances()
+	k.workloads = k.workloadsFor(workload)
 	for _, world := range worlds {
-		for i, workload := range k.workloadsFor(workload) {
+		for i, workload := range k.workloads {
 			k.began = budgetclock.Now()
 			k.allowance = new(planner.Allowance)
 			k.ranCases = i > 0

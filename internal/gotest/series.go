@@ -86,6 +86,7 @@ func (k *test) runAll() {
 	}
 
 	planner.ExpectDefaults(l, k.base, k.defaultFaults)
+	planner.DelegateClaims(l, k.base, k.workloads)
 	if !request.AnyFault && !nemesis.IsAll(k.defaultFaults) {
 		planner.ExpectUnchosen(l, k.base, "partition", "kill", "power", "pause", "link", "disk", "clock")
 	}

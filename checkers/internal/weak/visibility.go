@@ -164,6 +164,7 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			res.Verdict = verdict.Unknown
 			res.Code = code.NoEvidence
 			res.Reason = opts.untested()
+			res.Checked = 0
 		}
 		if s.Reads > 0 {
 			res.Figures = append(res.Figures, s.Versions)

@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -11,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // DefaultFaults returns the list from which a spec's faults are selected, or "" if the user named each of them.
@@ -119,6 +121,39 @@ func ExpectUncheckable(l *ledger.Ledger, scope ledger.Scope, s experiment.Spec) 
 		if !s.CanJudge(promise.Claim) {
 			l.Plan(ledger.Part(scope, ledger.Claim, string(promise.Claim)),
 				ledger.Plan{Obstacle: "the workload " + load.Name + " cannot check that"})
+		}
+	}
+
+	if s.CanJudge(checkers.ReplacesSeen) && excusesClockBugs(setting.Promises) {
+		l.Plan(ledger.Part(scope, ledger.Feature, "the order of writes under clock faults"), ledger.Plan{
+			Obstacle: "the promises except clock (a store with hybrid or vector clocks can promise replaces-seen)",
+		})
+	}
+}
+
+// excusesClockBugs reports whether an eventually consistent store promises nothing about its writes under clock faults.
+// Only its author knows whether it orders them by the wall clock, so assay cannot assume replaces-seen.
+func excusesClockBugs(promises []subject.Promise) bool {
+	promised := func(c checkers.Claim) bool {
+		return slices.ContainsFunc(promises, func(p subject.Promise) bool { return p.Claim == c })
+	}
+	excepted := slices.ContainsFunc(promises, func(p subject.Promise) bool {
+		return p.Claim == checkers.NoLostWrites && strings.Contains(p.Except, "clock")
+	})
+	return excepted && promised(checkers.Converges) && !promised(checkers.ReplacesSeen) && !promised(checkers.Linearizable)
+}
+
+// DelegateClaims enters that the promises which a spec's workload cannot check are left to other workloads of the same
+// campaign, as far as those can check them.
+func DelegateClaims(l *ledger.Ledger, s experiment.Spec, workloads []string) {
+	setting, _ := s.Subject.Setting(s.Setting) // The spec is valid.
+	for _, name := range workloads {
+		other := s
+		other.Workload = name
+		for _, promise := range setting.Promises {
+			if !s.CanJudge(promise.Claim) && other.CanJudge(promise.Claim) {
+				l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Claim, string(promise.Claim)), ledger.Plan{Delegated: true})
+			}
 		}
 	}
 }

@@ -18,7 +18,11 @@ const deleteShare = 0.2
 // WithDeletesFor adds deletes to a run if one of its claims cannot be decided without them, and if the clients and the
 // workload support them.
 func WithDeletesFor(s experiment.Spec, claims []checkers.Claim) experiment.Spec {
-	if !slices.Contains(claims, checkers.NoResurrections) || !(s.Subject.Deletes || s.RemovesElements()) || s.Deletes > 0 {
+	needed := slices.Contains(claims, checkers.NoResurrections) || slices.Contains(claims, checkers.AddWins)
+	if !needed || s.Deletes > 0 {
+		return s
+	}
+	if !s.Subject.Deletes && !s.RemovesElements() {
 		return s
 	}
 

@@ -33,7 +33,9 @@ var habitGroups = []habitGroup{
 	group("requests", "", behavior.AccessLog),
 	group("values", "", behavior.SmallValues, behavior.RefusesBinary, behavior.SavesAsText),
 	group("empty", "", behavior.RefusesEmpty, behavior.EmptyMeansDelete),
-	group("absent", behavior.HTTP, behavior.AbsentIsEmpty, behavior.AbsentIsNoContent),
+	group("absent", behavior.HTTP, behavior.AbsentIsEmpty, behavior.AbsentIsNoContent, behavior.AbsentIsError),
+	group("lists", behavior.HTTP, behavior.ListsInField, behavior.ListsAsLines),
+	weakerReads,
 	unknownRequests,
 	group("deletes", behavior.HTTP, behavior.DeleteNeedsKey),
 	passiveFollowers,
@@ -52,6 +54,9 @@ var unknownRequests = group("unknown", behavior.HTTP,
 var passiveFollowers = group("followers", "",
 	behavior.Redirects, behavior.RedirectsWithoutScheme, behavior.RefusesAsFollower)
 
+// With one of these habits, the server is only eventually consistent.
+var weakerReads = group("consistency", behavior.HTTP, behavior.ReadsOwnCopy, behavior.SessionTokens)
+
 // A line is an entry of a subject file.
 type line struct {
 	path  string // of keys, joined by slashes; DRIVER stands for the driver's name
@@ -63,6 +68,7 @@ func (l line) key() string { return l.path[strings.LastIndex(l.path, "/")+1:] }
 // neededLines has the line that a habit may need. The first report without that line has to show it.
 var neededLines = map[behavior.Habit]line{
 	behavior.RefusesAsFollower:      {"driver/DRIVER/not-leader", "this replica is passive"},
+	behavior.AbsentIsError:          {"driver/DRIVER/absent", "nothing is stored there"},
 	behavior.ReadOnlyAfterDiskError: {"restart-after-disk-error", true},
 	behavior.LockFile:               {"not-sites", []string{"server.pid"}},
 	behavior.IgnoresClock:           {"not-applicable", []string{"clock"}},

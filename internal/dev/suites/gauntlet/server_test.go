@@ -59,6 +59,15 @@ func TestServerPassesWithHabitsThatHaveFailed(t *testing.T) {
 	}
 }
 
+func TestServerPassesWithWeakerReads(t *testing.T) {
+	needFull(t)
+	for _, dataType := range []string{"register", "set", "counter"} {
+		c := registers(behavior.SessionTokens, behavior.ListsAsLines)
+		c.Type = dataType
+		testCorrect(t, "program", c)
+	}
+}
+
 func TestServerIsShownTheLineThatAHabitNeeds(t *testing.T) {
 	needFull(t)
 	for _, h := range slices.Sorted(maps.Keys(neededLines)) {

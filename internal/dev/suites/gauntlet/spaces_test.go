@@ -24,6 +24,8 @@ var serverTypes = []dataType{
 	{behavior.HTTP, "register", []string{"read", "write", "delete"}},
 	{behavior.HTTP, "cas-register", []string{"read", "write", "delete", "cas"}},
 	{behavior.HTTP, "siblings", []string{"read", "write", "delete"}},
+	{behavior.HTTP, "set", []string{"read-all", "add"}},
+	{behavior.HTTP, "counter", []string{"read", "add"}},
 	{behavior.Redis, "register", []string{"read", "write", "delete"}},
 	{behavior.Redis, "set", []string{"read-all", "add"}},
 	{behavior.Redis, "append", []string{"read-all", "add"}},
@@ -144,6 +146,8 @@ func conflict(a, b string) bool {
 		return name != "register" // Other workloads write only numbers.
 	case slices.Contains(unknownRequests.habits, habit) && op == "delete":
 		return true
+	case slices.Contains(weakerReads.habits, habit) && (op != "" || name == "cas-register" || name == "siblings"):
+		return true // The server's notice of a contradiction, and those workloads, assume fresh reads.
 	}
 	return !suits(habit, behavior.Protocol(protocol))
 }

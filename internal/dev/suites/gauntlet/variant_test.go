@@ -118,6 +118,14 @@ func insert(m mapping, path string, value any) {
 }
 
 func (v variant) promisedClaims() (claims []checkers.Claim) {
+	eventual := []checkers.Claim{checkers.NoLostWrites, checkers.Converges, checkers.Recovers}
+	if v.Has(behavior.ReadsOwnCopy) {
+		return eventual
+	}
+	if v.Has(behavior.SessionTokens) {
+		return append(eventual, checkers.ReadYourWrites, checkers.MonotonicReads)
+	}
+
 	for _, p := range promisesOf(v.Type) {
 		claims = append(claims, p.Claim)
 	}
@@ -141,6 +149,13 @@ func (v variant) driverOptions() mapping {
 		options["delete"] = "DELETE " + path
 	}
 
+	if v.Has(behavior.SessionTokens) {
+		options["session-header"] = "Session"
+	}
+	if v.Type == "set" || v.Type == "counter" {
+		options[v.Type] = requestsOf(v.Type)
+	}
+
 	if v.Type != "siblings" {
 		options["cas"] = fmt.Sprintf("PUT %s?old={old} {value}", path)
 		return options
@@ -151,4 +166,16 @@ func (v variant) driverOptions() mapping {
 	options["context-header"] = "X-Context"
 	options["request-headers"] = mapping{"write": withContext, "delete": withContext}
 	return options
+}
+
+// requestsOf describes the server's own sets or counters.
+func requestsOf(dataType string) mapping {
+	path := "/" + dataType + "/{key}"
+	requests := mapping{"read": "GET " + path, "local": "GET /local" + path, "add": "POST " + path + "/add/{value}"}
+	if dataType == "set" {
+		requests["remove"] = "POST " + path + "/remove/{value}"
+	} else {
+		requests["amounts"] = "any"
+	}
+	return requests
 }

@@ -91,7 +91,20 @@ const (
 const (
 	AbsentIsEmpty     Habit = "absent-is-empty"      // answers a read with 200, and no value or an empty list
 	AbsentIsNoContent Habit = "absent-is-no-content" // answers a read with 204
+	AbsentIsError     Habit = "absent-is-error"      // answers a read with 500, and says why in the body
 	DeleteNeedsKey    Habit = "delete-needs-key"     // answers a delete with 404
+)
+
+// Sets. By default a read returns a JSON array.
+const (
+	ListsInField Habit = "lists-in-field" // returns an object with that array
+	ListsAsLines Habit = "lists-as-lines" // returns a line for each element
+)
+
+// Weaker consistency. By default the primary executes every read.
+const (
+	ReadsOwnCopy  Habit = "reads-own-copy" // answers a read from a replica that may lag
+	SessionTokens Habit = "session-tokens" // does so too, but refuses a session that has seen more than that replica
 )
 
 // Unknown requests. With any of these habits the server has no deletes, and its subject file does not mention them.

@@ -15,7 +15,7 @@ import (
 // contextHeader has the siblings that a read has returned, which a change then replaces.
 const contextHeader = "X-Context"
 
-// serveHTTP serves registers under /kv, and keys with siblings under /siblings.
+// serveHTTP serves registers under /kv, and the other types under /siblings, /set and /counter.
 func (n *node) serveHTTP(l net.Listener) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /health", n.health)
@@ -23,6 +23,7 @@ func (n *node) serveHTTP(l net.Listener) {
 	mux.HandleFunc("GET /{type}/{key}", n.read)
 	mux.HandleFunc("PUT /{type}/{key}", n.write)
 	mux.HandleFunc("DELETE /{type}/{key}", n.delete)
+	mux.HandleFunc("POST /{type}/{key}/{op}/{number}", n.update)
 
 	server := http.Server{Handler: mux}
 	server.SetKeepAlivesEnabled(!config.Has(behavior.ClosesAfterReply))
@@ -51,9 +52,14 @@ func hasSiblings(r *http.Request) bool { return r.PathValue("type") == "siblings
 
 func stepOf(r *http.Request, op string) store.Step {
 	step := store.Step{Type: "register", Op: op, Key: r.PathValue("key")}
+	if dataType := r.PathValue("type"); dataType != "kv" {
+		step.Type = dataType
+	}
 	if hasSiblings(r) {
-		step.Type = "siblings"
 		step.Expected = strings.Fields(r.Header.Get(contextHeader))
+	}
+	if step.Type == "set" && op == "read" {
+		step.Op = "read-all"
 	}
 	return step
 }
@@ -64,6 +70,10 @@ func (n *node) readLocally(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *node) read(w http.ResponseWriter, r *http.Request) {
+	if config.Has(behavior.ReadsOwnCopy) || config.Has(behavior.SessionTokens) {
+		n.readOwnCopy(w, r)
+		return
+	}
 	if result, ok := n.performFor(w, r, stepOf(r, "read")); ok {
 		sendValues(w, r, result.Values)
 	}
@@ -89,6 +99,13 @@ func (n *node) write(w http.ResponseWriter, r *http.Request) {
 	if result, ok := n.performFor(w, r, step); ok && result.Refused {
 		w.WriteHeader(http.StatusPreconditionFailed)
 	}
+}
+
+// update adds to a set or a counter, or removes an element.
+func (n *node) update(w http.ResponseWriter, r *http.Request) {
+	step := stepOf(r, r.PathValue("op"))
+	step.Args = store.State{r.PathValue("number")}
+	n.performFor(w, r, step)
 }
 
 func (n *node) delete(w http.ResponseWriter, r *http.Request) {
@@ -125,6 +142,7 @@ func (n *node) performFor(w http.ResponseWriter, r *http.Request, step store.Ste
 
 	switch {
 	case err == nil:
+		giveToken(w, answer[0].Index)
 		return answer[0], true
 	case errors.Is(err, errFollower) && config.Has(behavior.Redirects):
 		http.Redirect(w, r, "http:"+location, http.StatusTemporaryRedirect)
@@ -139,12 +157,19 @@ func (n *node) performFor(w http.ResponseWriter, r *http.Request, step store.Ste
 }
 
 func sendValues(w http.ResponseWriter, r *http.Request, values store.State) {
+	if len(values) == 0 && config.Has(behavior.AbsentIsError) {
+		http.Error(w, "nothing is stored there", http.StatusInternalServerError)
+		return
+	}
 	if status := absentStatus(); len(values) == 0 && status != http.StatusOK {
 		w.WriteHeader(status)
 		return
 	}
 
 	body := original(strings.Join(values, ""))
+	if r.PathValue("type") == "set" {
+		body = listOf(values)
+	}
 	if hasSiblings(r) {
 		w.Header().Set(contextHeader, strings.Join(values, " "))
 		body = `{"values": [` + strings.Join(values, ", ") + `]}`
@@ -157,6 +182,17 @@ func sendValues(w http.ResponseWriter, r *http.Request, values store.State) {
 		http.NewResponseController(w).Flush()
 	}
 	io.WriteString(w, body)
+}
+
+func listOf(elements store.State) string {
+	array := "[" + strings.Join(elements, ", ") + "]"
+	switch {
+	case config.Has(behavior.ListsInField):
+		return `{"members": ` + array + `}`
+	case config.Has(behavior.ListsAsLines):
+		return strings.Join(elements, "\n")
+	}
+	return array
 }
 
 func absentStatus() int {

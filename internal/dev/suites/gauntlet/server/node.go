@@ -136,6 +136,9 @@ func (n *node) execute(q store.Request) (store.Answer, error) {
 		}
 	}
 
+	for i := range answer {
+		answer[i].Index = n.data.Index()
+	}
 	n.injector.checkAnswer(q, answer)
 	return answer, nil
 }

@@ -144,7 +144,7 @@ func (s *Store) Commit(r Record) {
 // Inspect answers reads from this node's own state, without any symptom.
 func (s *Store) Inspect(reads []Step) (answer Answer) {
 	for _, step := range reads {
-		answer = append(answer, Result{Values: s.keys[step.Key].State})
+		answer = append(answer, Result{Values: s.keys[step.Key].State, Index: s.Index()})
 	}
 	return answer
 }

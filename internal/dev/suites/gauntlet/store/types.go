@@ -33,6 +33,7 @@ type Result struct {
 	Type    string `json:",omitempty"` // of the step that gave it that content
 	Values  State  `json:",omitempty"`
 	Refused bool   `json:",omitempty"`
+	Index   int    `json:",omitempty"` // of the last record that the answering node has
 }
 
 // Equal reports whether a client would see no difference between two results.
@@ -61,6 +62,8 @@ func (s Step) Apply(old State) (State, Result) {
 		return s.Args, Result{}
 	case "add", "enqueue":
 		return s.insert(old), Result{}
+	case "remove":
+		return old.Without(s.Args), Result{}
 	case "dequeue":
 		n := min(1, len(old))
 		return old[n:], Result{Values: old[:n]}
@@ -109,7 +112,9 @@ func (s Step) insert(old State) State {
 	switch s.Type {
 	case "counter":
 		return State{plus(old[0], Number(s.Args[0]))}
-	case "set", "siblings", "multiset", "priority-queue":
+	case "set":
+		return slices.SortedFunc(slices.Values(slices.Concat(old.Without(s.Args), s.Args)), byNumber)
+	case "siblings", "multiset", "priority-queue":
 		return slices.SortedFunc(slices.Values(slices.Concat(old, s.Args)), byNumber)
 	}
 	return slices.Concat(old, s.Args)
