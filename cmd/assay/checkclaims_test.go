@@ -30,6 +30,7 @@ func TestCheckClaims(t *testing.T) {
 	require.Equal(t, `set.jsonl: broken
   no-lost-element     broken   Lost write: client 1 read [], but 1 had been added 3 ns earlier.
                                lost after: p50 1e-06, p95 1e-06, p99 1e-06, max 1e-06 ms, of 1
+                               still missing after at least: p50 3e-06, p95 3e-06, p99 3e-06, max 3e-06 ms, of 1
   no-duplicate        held     1 element, none listed more often than it was added
   Why no-lost-element is broken, on key s
     1. 1–2 ns  client 0 added 1

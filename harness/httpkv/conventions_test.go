@@ -34,7 +34,7 @@ func TestSeveralErrorFields(t *testing.T) {
 func TestNoContentMeansAnAbsentKey(t *testing.T) {
 	addr := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })
 	for _, api := range []API{{}, {Value: "node.value"}, {Siblings: "values.*"}} {
-		read, err := newClient(api, addr).values(&answer{code: http.StatusNoContent, meaning: Done})
+		read, err := fetch(t, api, http.StatusNoContent, nil, "")
 		require.NoError(t, err)
 		require.Empty(t, strings.Join(read, ""))
 	}
@@ -46,7 +46,7 @@ func TestNoContentMeansAnAbsentKey(t *testing.T) {
 
 func TestMultipartSiblingsNeedAnotherDriver(t *testing.T) {
 	header := http.Header{"Content-Type": {"multipart/mixed; boundary=B"}}
-	_, err := newClient(API{Siblings: "*"}, "").values(&answer{code: 300, header: header})
+	_, err := fetch(t, API{Siblings: "*"}, http.StatusMultipleChoices, header, "")
 	require.ErrorContains(t, err, "use the driver exec")
 	require.NotContains(t, err.Error(), "option siblings")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/httpkv"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -171,12 +172,12 @@ func FuzzParseRequest(f *testing.F) {
 	f.Add("PUT /kv/{key}?a=b {\n}")
 	f.Add("/%")
 	f.Fuzz(func(t *testing.T, text string) {
-		r, err := parseRequest(text)
+		r, err := httpkv.ParseRequest(text)
 		if err != nil {
 			return
 		}
 		require.True(t, strings.HasPrefix(r.Path, "/"), "a request cannot change the host")
-		again, err := parseRequest(r.Method + " " + r.Path + " " + r.Body)
+		again, err := httpkv.ParseRequest(r.Method + " " + r.Path + " " + r.Body)
 		require.NoError(t, err)
 		require.Equal(t, r, again)
 	})

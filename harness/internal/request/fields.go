@@ -85,14 +85,15 @@ func (r *Reply) fields() (fields map[string]json.RawMessage) {
 	return fields
 }
 
-// resultPath returns the row's field, or else that of a register if the reply has it.
+// resultPath returns the row's field, or else that of a register if the reply is an object that has it. An index would
+// select only one element of a set.
 func (r *Reply) resultPath() string {
 	if own := r.table.Rows[r.op].Result; own != "" {
 		return own
 	}
 
 	usual := r.table.Rows[Read].Result
-	if _, err := jsonfield.Text(r.Body, r.place(usual), false); err != nil {
+	if _, err := jsonfield.Text(r.Body, r.place(usual), false); err != nil || r.fields() == nil {
 		return ""
 	}
 	return usual

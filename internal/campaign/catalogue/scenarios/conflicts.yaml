@@ -55,7 +55,7 @@
 
 - <<: *tied-clocks
   name: forgotten-clock
-  situation: the restart of an isolated node after its clock was ahead
+  situation: an isolated restart after a clock was ahead
   doc: A node writes with a clock that is ahead. It restarts with the right time, while no peer can remind it of the other.
   steps:
     - await 5-writes
