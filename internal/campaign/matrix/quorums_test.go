@@ -29,9 +29,9 @@ func TestQuorums(t *testing.T) {
 	require.Len(t, m.Rows, 3)
 	var table, page strings.Builder
 	require.NoError(t, m.Table(&table, results.TableOptions{}))
-	require.Regexp(t, `3/1/1 +no +✗ +100% +[\d./]+ +[1-9]\d%\n`, table.String())
-	require.Regexp(t, `3/2/2 +yes +✓ +67% +[\d./]+ +0%\n`, table.String())
-	require.Regexp(t, `5/2/4 +yes +✓ +65% +[\d./]+ +0%\n`, table.String())
+	require.Regexp(t, `3/1/1 +no +✗ +100% +[\d./]+ +[1-9]\d% +1\.\d s +0\.\d s\n`, table.String())
+	require.Regexp(t, `3/2/2 +yes +✓ +67% +[\d./]+ +0% +0 s +0\.\d s\n`, table.String())
+	require.Regexp(t, `5/2/4 +yes +✓ +65% +[\d./]+ +0% +0 s +0\.\d s\n`, table.String())
 	require.NoError(t, m.HTML(&page, "."))
 	for _, q := range c.Quorums {
 		require.Regexp(t, q.String()+`</th><td><div class="reads">`, page.String(), "a label in a chart")

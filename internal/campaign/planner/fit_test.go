@@ -82,6 +82,9 @@ func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
 
 // needsDeclarations reports whether an entry needs what the reference store lacks. The suite defaults has such stores.
 func needsDeclarations(e *catalogue.Entry) bool {
+	if e.Shape.Check(catalogue.Design{Nodes: 3}) != nil {
+		return true
+	}
 	return e.Bare || e.Options || strings.Contains(e.Name, "action") || e.Name == "large-values"
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -112,11 +113,19 @@ func loseElement(r *run, o *op) bool {
 	if len(seen) == 0 {
 		return false
 	}
+
+	var last history.List
 	for i := range r.History.Ops {
 		if p := &r.History.Ops[i]; p.Key == o.Key && p.F == o.F && p.Return >= o.Call {
-			r.setList(p, without(r.list(p), seen[0]))
+			last = without(r.list(p), seen[0])
+			r.setList(p, last)
 		}
 	}
+
+	// In a run, only the final states can tell a loss from a stale read.
+	states := slices.Repeat([]harness.Replica{{Elsewhere: true}}, len(r.History.Keys))
+	states[o.Key] = harness.Replica{Present: true, Values: last}
+	r.FinalReads = [][]harness.Replica{states}
 	return true
 }
 
