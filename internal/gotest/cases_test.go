@@ -27,5 +27,6 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	require.NoError(t, err)
 	again, err := corpus[0].Spec(k.subject, k.base.Budget)
 	require.NoError(t, err)
+	s.KeepLoad()
 	require.Equal(t, s.WithWaits(), again)
 }

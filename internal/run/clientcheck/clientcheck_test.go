@@ -98,7 +98,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 		want   string // a pattern of the error, if there is one
 	}{
 		{"correct", func(*store) {}, ""},
-		{"lost writes", func(s *store) { s.losesWrites = true }, ""},
+		{"lost writes", func(s *store) { s.losesWrites = true }, "no node has returned an acknowledged value.*http.read"},
 		{"stale reads", func(s *store) { s.stale = 3 }, ""},
 		{"one corrupt read", func(s *store) { s.corrupt = 1 }, ""},
 		{"no comparison", func(s *store) { s.alwaysSwaps = true }, ""},
@@ -130,7 +130,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 			server.Close()
 			if c.want == "" {
 				require.NoError(t, err, c.name)
-				require.Equal(t, s.refused > 0 || s.losesWrites, check.Doubt != nil, c.name)
+				require.Equal(t, s.refused > 0, check.Doubt != nil, c.name)
 				if s.refused > 0 {
 					require.Regexp(t, "inconclusive.*request: GET /k9.*reply: 503", check.Doubt.Error())
 				}

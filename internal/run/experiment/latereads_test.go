@@ -12,8 +12,8 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// isolated is a run in which one node is cut off for three seconds.
-func isolated(setting string, claims ...checkers.Claim) experiment.Spec {
+// isolatedNode is a run in which one node is cut off for three seconds.
+func isolatedNode(setting string, claims ...checkers.Claim) experiment.Spec {
 	s := experiment.Default(sut.Subject(), experiment.Sim)
 	s.Setting = setting
 	s.Nemesis = "partition:one@0s-3s"
@@ -24,17 +24,17 @@ func isolated(setting string, claims ...checkers.Claim) experiment.Spec {
 }
 
 func TestLateReadsShowHowLongANodeLags(t *testing.T) {
-	r := execute1(t, isolated("one-one", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
+	r := execute1(t, isolatedNode("one-one", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
 	require.Equal(t, checkers.Broken, r.Verdict)
 	require.InDelta(t, 2750, r.Figures[1].Max, 300, r.Figures[1].String())
 
-	r = execute1(t, isolated("abd", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
+	r = execute1(t, isolatedNode("abd", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
 	require.Equal(t, checkers.Held, r.Verdict, r.Reason)
 }
 
 func TestStoredRunsKeepTheirLoad(t *testing.T) {
-	with := execute1(t, isolated("one-one", checkers.BoundedStaleness))
-	without := execute1(t, isolated("one-one", checkers.Converges))
+	with := execute1(t, isolatedNode("one-one", checkers.BoundedStaleness))
+	without := execute1(t, isolatedNode("one-one", checkers.Converges))
 	require.True(t, with.Record().LateReads)
 	require.False(t, without.Record().LateReads)
 	require.NotEqual(t, with.Hash, without.Hash)

@@ -62,7 +62,7 @@ func TestLargeValuesAndModes(t *testing.T) {
 	require.InEpsilon(t, system.modes[""], system.modes["local"], 0.3)
 
 	system, out = run(999)
-	require.Len(t, system.sizes, 9)
+	require.Len(t, system.sizes, 4+9, "the attempts before the first served operation do not count")
 	require.Len(t, out.Account.Warnings, 1)
 	require.Contains(t, out.Account.Warnings[0], "no large value was acknowledged")
 }
