@@ -213,6 +213,9 @@ type CampaignDefaults = experiment.CampaignDefaults
 //		FailFast bool
 //		// FailFastOnAll ends those waits once every claim of the run is certainly broken, if one of them is promised.
 //		FailFastOnAll bool
+//		// Agreement requests [trial.Outcome.Agreement] even if the run is not saved. In the program world that takes a
+//		// second execution.
+//		Agreement bool
 //		// Reach requests trial.Outcome.Reached.
 //		Reach bool
 //		// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
@@ -372,6 +375,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	}
 //	func (s *Spec) Abilities(ctx context.Context) ([]Ability, error)
 //	func (s *Spec) Adjust(allowed Adjustments)
+//	func (s *Spec) AimsAt(c checkers.Claim) bool
 //	func (s *Spec) Answered() []checkers.Claim
 //	func (s *Spec) AssumedAbilities() ([]Ability, error)
 //	func (s *Spec) CanJudge(c checkers.Claim) bool
@@ -390,9 +394,11 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) FitZones(pinned ...string)
 //	func (s *Spec) FitsMemory(runs int) error
 //	func (s *Spec) Flags(f *pflag.FlagSet)
+//	func (s *Spec) Incidental(c checkers.Claim) bool
 //	func (s *Spec) Informational() []checkers.Claim
 //	func (s *Spec) Judged() []checkers.Claim
 //	func (s *Spec) Judging() checkers.JudgeOptions
+//	func (s *Spec) KeepLoad()
 //	func (s *Spec) KeyNumber(name string) int
 //	func (s *Spec) LeastDuration() time.Duration
 //	func (s *Spec) MakeRoom()
@@ -400,8 +406,10 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //	func (s *Spec) Memory() float64
 //	func (s *Spec) Name() string
 //	func (s *Spec) NodeFlags(f *pflag.FlagSet)
+//	func (s *Spec) RemovesElements() bool
 //	func (s *Spec) Resolve() (*Run, error)
 //	func (s *Spec) SetDuration(d time.Duration)
+//	func (s *Spec) SetLateReads(on bool)
 //	func (s *Spec) SettingDefaults() Overrides
 //	func (s *Spec) Told() bool
 //	func (s *Spec) Unfit() bool

@@ -49,7 +49,9 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		// Unasked means that the claims are defaults. An incidental claim is then omitted if the run has
 //		// no evidence about it.
 //		Unasked bool
-//		Judge   checkers.JudgeOptions
+//		// Optional, if not nil, selects further claims that are omitted in that way.
+//		Optional func(checkers.Claim) bool
+//		Judge    checkers.JudgeOptions
 //		// Budget bounds each check. The zero value is two minutes and 4 GiB. A negative Time is unlimited.
 //		Budget checkers.Budget
 //		// Dir receives the run's files. If it is nil, nothing is saved.
@@ -75,6 +77,8 @@ func UnsavedStart(err error) bool { return trial.UnsavedStart(err) }
 //		// Sample is the interval at which the replicas are compared while the clients run; see
 //		// harness.Options.
 //		Sample time.Duration
+//		// SampleFrom is when the first of those comparisons is due; see harness.Options.
+//		SampleFrom time.Duration
 //		// Reach asks for [Outcome.Reached].
 //		Reach bool
 //		// Known is the outcome of an earlier execution of the same simulated test. Its results are reused,
@@ -130,7 +134,9 @@ type Options = trial.Options
 //		Phases []results.PhaseStats
 //		// contains filtered or unexported fields
 //	}
+//	func (o *Outcome) AddAgreement(dir *results.Dir, replay *Outcome) error
 //	func (o *Outcome) AddTrace(dir *results.Dir, again *Outcome) error
+//	func (o *Outcome) Agreement() *rundir.Agreement
 //	func (o *Outcome) Broken() []*checkers.Result
 //	func (o *Outcome) Record() results.Test
 //	func (o *Outcome) Result(c checkers.Claim) checkers.Result
