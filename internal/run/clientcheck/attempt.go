@@ -68,6 +68,9 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := a.checkToken(change, r); err != nil {
 		return err
 	}
+	if err := a.checkOtherKeys(ctx, r); err != nil {
+		return err
+	}
 
 	a.readBack = true
 	if a.inspects() {

@@ -41,7 +41,7 @@ type store struct {
 	httpdriver.Driver
 	nodes driver.Cluster
 
-	quotes, losesWrites, alwaysSwaps, neverSwaps, disposable bool
+	quotes, losesWrites, ignoresKey, alwaysSwaps, neverSwaps, disposable bool
 	// The numbers of requests, or of reads of a value, with a defect.
 	refused, stale, corrupt int
 
@@ -63,6 +63,9 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	key, query := r.URL.Path, r.URL.Query()
+	if s.ignoresKey {
+		key = ""
+	}
 	switch value := s.data[key]; {
 	case s.refused > 0:
 		s.refused--
@@ -99,6 +102,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 	}{
 		{"correct", func(*store) {}, ""},
 		{"lost writes", func(s *store) { s.losesWrites = true }, "no node has returned an acknowledged value.*http.read"},
+		{"one key", func(s *store) { s.ignoresKey = true }, "the value of another key: put {key}"},
 		{"stale reads", func(s *store) { s.stale = 3 }, ""},
 		{"one corrupt read", func(s *store) { s.corrupt = 1 }, ""},
 		{"no comparison", func(s *store) { s.alwaysSwaps = true }, ""},

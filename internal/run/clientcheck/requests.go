@@ -111,6 +111,27 @@ func (a *attempt) checkUnread(ctx context.Context, r *reply) error {
 	return r.mistake(part{"": "check " + r.key() + ", and the request that writes"}, problem)
 }
 
+// checkOtherKeys returns a mistake if keys that nobody has changed have the value that a read has returned. The server
+// then ignores the key, and every run would find values that were never written.
+func (a *attempt) checkOtherKeys(ctx context.Context, read *reply) error {
+	const firstKey, keys = 2000, 3 // after those of awaitMembership
+	if !read.described() {
+		return nil
+	}
+
+	other := *a
+	for i := range keys {
+		other.key, _ = a.unusedKey(firstKey + i)
+		read = other.invoke(ctx, history.Op{F: a.Read})
+		if !read.has(a.value()) {
+			return nil
+		}
+	}
+
+	remedy := part{"": "put {key} where the server expects it in " + read.key() + ", and in the request that writes"}
+	return final{read.mistake(remedy, "keys that nobody has changed have the value of another key")}
+}
+
 // checkUninspected returns a mistake if no replica ever shows a value that a read has returned. All replicas would then
 // agree, whatever the store does.
 func (a *attempt) checkUninspected(ctx context.Context) error {
