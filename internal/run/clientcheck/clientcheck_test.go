@@ -89,7 +89,7 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case s.quotes || query.Has("quoted"):
 		fmt.Fprintf(w, `{"value": "'%s'"}`, value)
 	default:
-		fmt.Fprintf(w, `{"value": %q}`, value)
+		fmt.Fprintf(w, `{"value": %q, "version": 7}`, value)
 	}
 }
 
@@ -109,8 +109,9 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 		{"spurious mismatch", func(s *store) { s.neverSwaps = true }, ""},
 		{"slow start", func(s *store) { s.refused = 30 }, ""},
 		{"unavailable", func(s *store) { s.refused = 1000 }, ""},
-		{"no value", func(s *store) { s.Value = "" }, `http.value.*GET /k9000001.*200 OK {"value": "73514001"}`},
+		{"no value", func(s *store) { s.Value = "" }, `http.value.*GET /k9000001.*200 OK {"value": "73514001",`},
 		{"wrong value", func(s *store) { s.Value = "x" }, "http.value"},
+		{"another number", func(s *store) { s.Value = "version" }, "no node has returned.*http.value"},
 		{"omitted value", func(s *store) { s.Value, s.OmitsEmpty = "x", true }, "http.value"},
 		{"omitted base64", func(s *store) { s.Value, s.OmitsEmpty, s.Base64 = "x", true, true }, "http.value"},
 		{"late quotes", func(s *store) { s.quotes, s.refused, s.stale = true, 3, 3 }, "'73514001'"},
@@ -131,6 +132,9 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 			s.nodes = driver.Cluster{node, node}
 			check := Check{Plan: plan, System: s, Keys: []string{"k0", "k1"}, Disposable: s.disposable}
 			err := check.Run(t.Context(), new(world), []int{0, 1})
+			if err == nil {
+				err = check.Finish(t.Context())
+			}
 			server.Close()
 			if c.want == "" {
 				require.NoError(t, err, c.name)

@@ -88,15 +88,16 @@ func (a *attempt) invokeAt(ctx context.Context, node int, op history.Op) *reply 
 	return other.invoke(ctx, op)
 }
 
-// checkUnread returns a mistake if an acknowledged value never appears.
+// checkUnread returns a mistake if an acknowledged value never appears. A read may return another number instead, such
+// as a version or a size.
 func (a *attempt) checkUnread(ctx context.Context, r *reply) error {
-	if r.err != nil || !r.described() || !r.isEmpty() {
+	if r.err != nil || !r.described() {
 		return r.err
 	}
 
 	nowhere := func() bool {
 		for _, node := range a.nodes {
-			if r := a.invokeAt(ctx, node, history.Op{F: a.Read}); r.err != nil || !r.isEmpty() {
+			if r := a.invokeAt(ctx, node, history.Op{F: a.Read}); r.err != nil || r.has(a.value()) {
 				return false
 			}
 		}
@@ -108,6 +109,9 @@ func (a *attempt) checkUnread(ctx context.Context, r *reply) error {
 
 	problem := fmt.Sprintf("no node has returned an acknowledged value within %s, without any fault",
 		textfmt.Span(a.ServeWithin+patience))
+	if !r.isEmpty() {
+		return r.mistake(reading, problem)
+	}
 	return r.mistake(part{"": "check " + r.key() + ", and the request that writes"}, problem)
 }
 

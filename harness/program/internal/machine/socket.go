@@ -78,7 +78,7 @@ func (s *socket) send(at int64, g *segment) {
 		again: retransmission,
 		over: func(tries int) bool {
 			if tries > maxTries {
-				s.fail(eTIMEDOUT)
+				s.timeOut()
 			}
 			return s.forgotten() || s.broken != success
 		},
@@ -137,10 +137,23 @@ func (s *socket) reset(at int64) {
 	}
 	peer := s.peer
 	s.link().insist(at, parcel{
-		again:   retransmission,
-		over:    func(tries int) bool { return tries > maxTries || peer.forgotten() || peer.broken != success },
+		again: retransmission,
+		over: func(tries int) bool {
+			if tries > maxTries {
+				peer.keepalive(1)
+			}
+			return tries > maxTries || peer.forgotten() || peer.broken != success
+		},
 		arrived: func() { peer.fail(eCONNRESET) },
 	})
+}
+
+// timeOut gives up a connection over which nothing gets through. An idle peer learns of that only by its keepalive.
+func (s *socket) timeOut() {
+	if !s.forgotten() && s.broken == success {
+		s.fail(eTIMEDOUT)
+		s.peer.keepalive(1)
+	}
 }
 
 // fail ends the connection, or the attempt to make one, at this end.
@@ -279,7 +292,7 @@ func (s *socket) keepalive(tries int) {
 		l := s.link()
 		l.pass(c.clock.Now(), &l.rand, func(arrived bool) {
 			switch {
-			case arrived && !s.peer.m.off && s.peer.forgotten():
+			case arrived && !s.peer.m.off && (s.peer.forgotten() || s.peer.broken != success):
 				s.fail(eCONNRESET)
 			case tries == keepaliveTries:
 				s.fail(eTIMEDOUT)

@@ -131,6 +131,23 @@ func TestHalfOpen(t *testing.T) {
 	require.Equal(t, eCONNRESET, client.broken)
 }
 
+func TestAnIdleEndLearnsThatItsPeerHasTimedOut(t *testing.T) {
+	c, clock := newCluster(t, 2, 1)
+	client, server := connectTo(t, c, clock, 0, 1)
+	c.Cut(0, 1)
+	c.Cut(1, 0)
+	_, e := client.write(&process{now: clock.now}, []byte("hello"))
+	require.Equal(t, success, e)
+
+	clock.run(70 * time.Second)
+	require.Equal(t, []errno{eTIMEDOUT, success}, []errno{client.broken, server.broken})
+
+	c.Restore(0, 1)
+	c.Restore(1, 0)
+	clock.run(90 * time.Second)
+	require.Equal(t, eCONNRESET, server.broken)
+}
+
 // Both ends learn of a reset, and it counts once, when the first does.
 func TestReset(t *testing.T) {
 	c, clock := newCluster(t, 2, 1)
