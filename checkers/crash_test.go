@@ -86,6 +86,11 @@ func TestLateExitAfterADiskError(t *testing.T) {
 		}
 		r := system.CheckNoCrash(Input{History: h, Account: account}, Budget{})
 		require.Equal(t, want, r.Verdict, "a write at %d: %s", written, r.Reason)
+
+		starved := *account
+		starved.Crashes = []harness.Crash{{At: 9e9, How: harness.OOMKilled, DiskError: "EIO", OutOf: "memory"}}
+		r = system.CheckNoCrash(Input{History: h, Account: &starved}, Budget{})
+		require.Equal(t, Held, r.Verdict, "a limit of memory explains the exit: %s", r.Reason)
 	}
 }
 

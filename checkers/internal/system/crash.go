@@ -88,7 +88,7 @@ func doubtful(in verdict.Input, c harness.Crash) bool {
 // resumed reports whether a process that exited after a disk error had gone back to work: it acknowledged a write
 // that began more than [harness.GivingUp] after its disk was healed. A slow shutdown usually accepts none.
 func resumed(in verdict.Input, c harness.Crash) bool {
-	if c.DiskError == "" || in.History == nil {
+	if c.DiskError == "" || c.OutOf != "" || in.History == nil {
 		return false
 	}
 	var healed int64
