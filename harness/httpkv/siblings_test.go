@@ -14,7 +14,9 @@ import (
 // fixedReply is a transport that gives one reply.
 type fixedReply http.Response
 
-func (r *fixedReply) RoundTrip(*http.Request) (*http.Response, error) { return (*http.Response)(r), nil }
+func (r *fixedReply) RoundTrip(*http.Request) (*http.Response, error) {
+	return (*http.Response)(r), nil
+}
 
 // fetch returns the values that a read finds in a reply.
 func fetch(t *testing.T, api API, status int, header http.Header, body string) ([]string, error) {
