@@ -139,7 +139,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 		if word != everyClaim {
 			c, known := named(word)
 			if !known || c == Tested {
-				if meant := textfmt.Nearest(word, xslices.Strings(Claims())); meant != "" {
+				if meant := meantClaim(word); meant != "" {
 					return nil, fmt.Errorf("unknown claim %q: did you mean %s? See assay help claims", word, meant)
 				}
 				return nil, textfmt.Unknown("claim", word, append(xslices.Strings(Claims()), everyClaim))
@@ -243,4 +243,23 @@ func (o JudgeOptions) understood(c Claim, in Input) Input {
 	}
 	type key struct{ h *history.History }
 	return in.Common(key{in.History}, func() any { return withoutEmpty(in) }).(Input)
+}
+
+// commonWords maps what people call a guarantee to its claim. A word may end in "consistency" or "consistent".
+var commonWords = map[string]Claim{
+	"eventual": Converges, "eventually": Converges, "convergence": Converges,
+	"strong": Linearizable, "strongly": Linearizable, "atomic": Linearizable, "linearizability": Linearizable,
+	"cp": Linearizable, "ap": Available, "availability": Available, "durable": NoLostWrites, "durability": NoLostWrites,
+}
+
+// meantClaim returns the claim that an unknown word probably stands for, or "".
+func meantClaim(word string) string {
+	stem := strings.ToLower(word)
+	for _, ending := range []string{"consistency", "consistent"} {
+		stem = strings.TrimRight(strings.TrimSuffix(stem, ending), "-_ ")
+	}
+	if c, ok := commonWords[stem]; ok {
+		return string(c)
+	}
+	return textfmt.Nearest(word, xslices.Strings(Claims()))
 }

@@ -37,6 +37,7 @@ type removals struct {
 type addition struct {
 	key, worker int32
 	element     history.Value
+	repeated    bool // its client has added it a second time
 }
 
 // Next implements [gen.Generator].
@@ -59,7 +60,7 @@ func (g *removals) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 		op.Arg = history.Value(1 + r.IntN(fewElements))
 	case op.F == history.Write:
 		op.F = history.Add
-		next.recent[g.added%removable] = addition{op.Key, int32(op.Worker), op.Arg}
+		next.recent[g.added%removable] = addition{key: op.Key, worker: int32(op.Worker), element: op.Arg}
 		next.added++
 	default:
 		next.remove(c, &op, &r)
@@ -67,7 +68,7 @@ func (g *removals) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	return op, gen.Ready, &next
 }
 
-// remove makes op the removal of a unique element, or a read if there is none.
+// remove makes op the removal of a unique element, or its second addition, or a read if there is none.
 func (g *removals) remove(c gen.Context, op *gen.Op, r *gen.Rand) {
 	chosen := &g.recent[r.IntN(min(max(g.added, 1), removable))]
 	if chosen.element == 0 {
@@ -75,15 +76,25 @@ func (g *removals) remove(c gen.Context, op *gen.Op, r *gen.Rand) {
 		return
 	}
 
-	op.F = history.Remove
 	op.Key = chosen.key
 	op.Arg = chosen.element
-	chosen.element = 0
 
 	// The client that has added an element has certainly seen it, so its removal must take effect.
-	if adder := int(chosen.worker); c.Idle.Has(adder) && r.IntN(2) == 0 {
+	adder := int(chosen.worker)
+	byAdder := c.Idle.Has(adder) && (chosen.repeated || r.IntN(2) == 0)
+	if byAdder {
 		op.Worker = adder
 	}
+
+	// A set may give each addition a tag, and a removal has to cancel all of them.
+	if byAdder && !chosen.repeated && r.IntN(2) == 0 {
+		op.F = history.Add
+		chosen.repeated = true
+		return
+	}
+
+	op.F = history.Remove
+	chosen.element = 0
 }
 
 // Update implements [gen.Generator].

@@ -2,6 +2,7 @@ package eventual
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
@@ -16,7 +17,8 @@ import (
 // A session knows that a counter has moved some distance from its initial value: by the sum of its own acknowledged
 // additions, or as far as one of its reads showed. A later read may fall short of that distance only by additions of
 // the opposite sign. Those can also hide a violation, so a read is evidence that the claim holds only if none had been
-// invoked. The check takes O(n log n).
+// invoked. While a counter has few additions, a read must also be a sum that includes those of its session. The check
+// takes O(n log n).
 func CheckSessions(h *history.History, claim verdict.Claim, opts verdict.Options) verdict.Result {
 	if err := Suits(h, opts); err != nil {
 		return view.Unsuitable(claim, err.Error())
@@ -111,7 +113,11 @@ func (c *counter) checkSessions(k view.KeyView, res *verdict.Result) {
 		}
 
 		n := sort.Search(len(c.adds), func(a int) bool { return c.h.Ops[c.adds[a].op].Call > o.Return })
+		violations := res.Violations
 		c.checkRead(op, change, s, invoked[n], res)
+		if res.Claim == verdict.ReadYourWrites && res.Violations == violations {
+			c.checkOwnSum(op, change, s, c.adds[:n], res)
+		}
 
 		for direction, distance := range distances(change) {
 			if distance > s.farthest[direction].distance {
@@ -158,6 +164,40 @@ func (c *counter) checkRead(read int, change int64, s *session, invoked [2]int64
 
 	if evidence {
 		res.Checked++
+	}
+}
+
+// mostSummed bounds the additions whose sums are searched. With more, nearly every value is a sum.
+const mostSummed = 24
+
+// checkOwnSum finds a read that is far enough, but that only a sum without the session's additions can explain.
+func (c *counter) checkOwnSum(read int, change int64, s *session, invoked []addition, res *verdict.Result) {
+	if len(s.adds) == 0 || len(invoked) > mostSummed {
+		return
+	}
+
+	var all, others []int64
+	proof := []int{read}
+	for _, add := range invoked {
+		all = append(all, add.delta)
+		proof = append(proof, add.op)
+		if !slices.Contains(s.adds, add.op) {
+			others = append(others, add.delta)
+		}
+	}
+	own := s.added[up] - s.added[down]
+	if Reachable(own, change, others) != Impossible || Reachable(0, change, all) != Possible {
+		return
+	}
+
+	res.Violations++
+	res.Checked = max(res.Checked, res.Violations)
+	if res.Violations == 1 {
+		res.Code = code.MissedOwnWrite
+		res.Key = c.key
+		res.Ops = view.Sorted(proof...)
+		res.Rule = "no sum that includes the additions of its session has that value"
+		res.Reason = view.Describe(c.h, read) + ", although " + res.Rule
 	}
 }
 

@@ -75,8 +75,20 @@ func counterMissesOwnAdditions(in checkers.Input) bool {
 		for _, add := range own {
 			sum += ops[add].Arg
 		}
-		return counterFallsShort(in, read, sum, own)
+		return counterFallsShort(in, read, sum, own) || counterNeedsOtherSum(in, read, sum, own)
 	})
+}
+
+// counterNeedsOtherSum reports whether a read is a sum of additions, but none that includes the session's own.
+func counterNeedsOtherSum(in checkers.Input, read int, ownSum history.Value, own []int) bool {
+	ops := slices.Clone(in.History.Ops)
+	value := counterValue(ops[read].Out)
+	isSum := slices.Contains(counterSums(ops, read, true), value)
+
+	for _, add := range own {
+		ops[add].Outcome = history.Fail
+	}
+	return isSum && !slices.Contains(counterSums(ops, read, true), value-ownSum)
 }
 
 func counterGoesBack(in checkers.Input) bool {

@@ -374,6 +374,9 @@ func (r recovery) judgeKinds(res verdict.Result, all []serviceKind, got map[serv
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
+		if len(r.h.Faults) == 0 {
+			res.Reason = "every node served every kind of operation at the end"
+		}
 	}
 	return res
 }

@@ -14,7 +14,8 @@ func hasMarks(h *history.History) bool {
 
 // markedEnding returns each reader's last answer among the reads that are marked as final, in the form of
 // [verdict.Input.FinalReads], and those reads by key. Only an answer that follows all acknowledged writes counts.
-func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32][]int) {
+// ordered means that the order of a read's elements matters.
+func markedEnding(h *history.History, ordered bool) (rows [][]harness.Replica, reads map[int32][]int) {
 	written := make(map[int32]int64)
 	keys := 0
 	for _, o := range h.Ops {
@@ -45,6 +46,9 @@ func markedEnding(h *history.History) (rows [][]harness.Replica, reads map[int32
 			default:
 				present := len(m.List) > 0 || (m.F == history.Read && m.Value != history.Nil)
 				row[m.Key] = harness.Replica{Present: present, Value: m.Value, Values: m.List}
+				if !ordered && o.F == history.ReadAll && present {
+					row[m.Key].Values = slices.Sorted(slices.Values(m.List))
+				}
 				reads[m.Key] = append(reads[m.Key], i)
 			}
 		}

@@ -159,7 +159,7 @@ func AddWinsWith(opts DurabilityOptions) verdict.Checker {
 // droppedAdds looks for each add in the final state of the node that acknowledged it.
 func droppedAdds(in verdict.Input, adds []sets.UnseenAdd) verdict.Result {
 	h := in.History
-	_, marked := markedEnding(h)
+	_, marked := markedEnding(h, false)
 	t := tally{checked: len(adds)}
 	for _, add := range adds {
 		o := &h.Ops[add.Op]

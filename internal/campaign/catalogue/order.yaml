@@ -77,6 +77,8 @@ first:
   - skewed-sides
   - forgotten-clock
   - moving-sessions
+  - few-survivors
+  - service-under-skew
 
 # The scenarios that only later rounds have time for.
 later:

@@ -93,6 +93,22 @@ func ExpectDefaults(l *ledger.Ledger, s experiment.Spec, defaultFaults string) {
 	}
 	counted := countedClaims(&s)
 	expectClaims(l, s, xslices.Without(claims, counted...))
+	expectDeletes(l, s)
+}
+
+// expectDeletes enters the promises that only a load with deletes can test.
+func expectDeletes(l *ledger.Ledger, s experiment.Spec) {
+	setting, err := s.Subject.Setting(s.Setting)
+	if err != nil || s.Claims != nil || s.Deletes > 0 {
+		return
+	}
+
+	for _, promise := range setting.Promises {
+		if s.CanJudge(promise.Claim) && WithDeletesFor(s, []checkers.Claim{promise.Claim}).Deletes > 0 {
+			l.Plan(ledger.Part(campaign.ScopeOf(&s), ledger.Claim, string(promise.Claim)),
+				ledger.Plan{Obstacle: "the load removes nothing (add --deletes 0.2)"})
+		}
+	}
 }
 
 // expectClaims enters some claims, and the promises that the workload cannot check.

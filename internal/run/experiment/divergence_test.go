@@ -41,7 +41,7 @@ func TestDivergenceAgreesWithVerdicts(t *testing.T) {
 func TestAgreementFollowsTheRepairInterval(t *testing.T) {
 	const repairInterval = 200 * time.Millisecond // of the reference store's anti-entropy
 
-	s := isolated("one-one", checkers.Converges)
+	s := isolatedNode("one-one", checkers.Converges)
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{Agreement: true})
 	require.NoError(t, err)
 	require.Equal(t, execute1(t, s).Hash, out.Hash, "measuring changes nothing")
@@ -54,7 +54,7 @@ func TestAgreementFollowsTheRepairInterval(t *testing.T) {
 	require.InDelta(t, s.Duration()/200, a.Resolution, float64(10*time.Millisecond))
 	require.Greater(t, a.MostKeys, 10)
 
-	out, err = experiment.Execute(t.Context(), isolated("read-repair-only", checkers.Converges), experiment.Options{Agreement: true})
+	out, err = experiment.Execute(t.Context(), isolatedNode("read-repair-only", checkers.Converges), experiment.Options{Agreement: true})
 	require.NoError(t, err)
 	require.False(t, out.Agreement().Agreed)
 	require.Equal(t, out.Result(checkers.Converges).Violations, out.Agreement().KeysLeft)

@@ -70,3 +70,15 @@
     - [clock:jump@3x]
     - [partition:one:leader@1x, pause:leader@1x]
   optional: true
+
+- name: service-under-skew
+  situation: requests to nodes whose clocks are far apart
+  doc: One clock jumps ahead and returns, so every node has seen stamps from the future, and must still serve.
+  exposes: [available]
+  optional: true
+  steps:
+    - inject clock:jump:30s:one
+    - sleep 1s
+    - heal
+    - inject clock:jump:-30s:one
+    - sleep 1s

@@ -101,3 +101,15 @@
   load: {rate: 40, keys: 150, reads: 0.2, deletes: 0.15} # A high limit matters only with many keys.
   needs: []
   options: true
+
+- name: few-survivors
+  situation: requests while hardly any node runs
+  doc: A majority and one further node are stopped, so a running node has almost no other to ask.
+  exposes: [available]
+  shape: cluster
+  optional: true
+  steps:
+    - inject pause:majority or power:majority or kill:majority
+    - sleep 300ms
+    - inject pause:one or power:one or kill:one or none
+    - sleep 1s
