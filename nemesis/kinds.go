@@ -231,11 +231,22 @@ func misplaced(word string) error {
 	return fmt.Errorf("%s is a variant: use %s", word, strings.Join(meant, " or "))
 }
 
+// commonWords maps what people call faults to their names.
+var commonWords = map[string]string{
+	"clock-skew": "clock", "clock-drift": "clock:drift", "time": "clock",
+	"network-partition": "partition", "network": "partition", "split": "partition", "split-brain": "partition",
+	"isolate": "partition:one", "node-crash": "kill", "restart": "kill", "power-loss": "power", "freeze": "pause",
+	"latency": "link:delay", "packet-loss": "link:loss", "disk-full": "disk:full",
+}
+
 func kindNamed(name string) (Kind, error) {
 	for i := range registered {
 		if registered[i].Name == name {
 			return registered[i], nil
 		}
+	}
+	if meant, ok := commonWords[strings.ToLower(name)]; ok {
+		return Kind{}, fmt.Errorf("unknown fault %q: did you mean %s?", name, meant)
 	}
 	names := xslices.Map(registered, func(k Kind) string { return k.Name })
 	return Kind{}, textfmt.Unknown("fault", name, append(names, "all", "none", survivable, beyond))

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,6 +34,10 @@ func compareCommand() *cobra.Command {
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			cmp, err := compare(args[0], args[1])
+			if err != nil && !slices.ContainsFunc(args, isNotQuorums) {
+				return fmt.Errorf("compare takes run directories: to compare quorums, use matrix --quorums %s",
+					strings.Join(args, ","))
+			}
 			if err != nil {
 				return fmt.Errorf("compare: %w", err)
 			}
@@ -139,3 +145,7 @@ func loadBoth[T any](load func(dir string) (T, error), first, second string) (x,
 	}
 	return x, y, err
 }
+
+var quorumsPattern = regexp.MustCompile(`^\d+/\w+/\w+$`)
+
+func isNotQuorums(arg string) bool { return !quorumsPattern.MatchString(arg) }

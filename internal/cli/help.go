@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -159,8 +160,8 @@ func (p *Program) settingHelp() string {
 	if anySetting(func(set subject.Setting) bool { return set.Default().N > 0 }) {
 		columns = append(columns, "their N/R/W")
 	}
-	if anySetting(func(set subject.Setting) bool { return set.Says != "" }) {
-		columns = append(columns, "what people claim of them")
+	if anySetting(func(set subject.Setting) bool { return set.Doc != "" }) {
+		columns = append(columns, "how they work")
 	}
 	heading := "Settings for --setting"
 	if columns != nil {
@@ -173,9 +174,7 @@ func (p *Program) settingHelp() string {
 			if d := set.Default(); d.N > 0 {
 				line += fmt.Sprintf("%d/%d/%d  ", d.N, d.R, d.W)
 			}
-			if set.Says != "" {
-				line += "“" + oneLine(set.Says) + "”"
-			}
+			line += describeSetting(s, &set)
 			fmt.Fprintln(b, strings.TrimRight(line, " "))
 		}
 		if len(s.Variations) > 0 {
@@ -264,4 +263,26 @@ func (p *Program) installHelp(root *cobra.Command) {
 		},
 	})
 	root.InitDefaultHelpCmd()
+}
+
+// describeSetting says how a setting works, and which of the usual claims it promises under partitions and crashes.
+// What people say of it is left out, because that is often the mistake which the setting is meant to show.
+func describeSetting(of *subject.Subject, set *subject.Setting) string {
+	s := experiment.Default(of, experiment.Worlds(of)[0])
+	s.Setting = set.Name
+	s.Nemesis = "partition,kill"
+	s.Adjust(experiment.DefaultNodes | experiment.AddNodes)
+
+	var parts []string
+	if set.Doc != "" {
+		parts = append(parts, oneLine(set.Doc))
+	}
+	promised := xslices.Filter(checkers.UsualClaims(), func(c checkers.Claim) bool {
+		expected, err := s.Expect(c)
+		return err == nil && expected.Holds
+	})
+	if promised != nil {
+		parts = append(parts, "under partitions and kills it promises "+checkers.ListClaims(promised))
+	}
+	return strings.Join(parts, "; ")
 }

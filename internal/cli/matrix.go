@@ -148,6 +148,10 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if err := canMake(save); err != nil { // fail before the runs
 					return err
 				}
+				if !flags.Changed("out") && !flags.Changed("save") {
+					cfg.Out = unusedMatrixDir(save)
+					save = cfg.Out
+				}
 				own, release, err := claimMatrixDir(save)
 				if err != nil {
 					return err

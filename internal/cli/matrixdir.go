@@ -5,11 +5,23 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 
 	"github.com/assay-chaos/assay/internal/base/filelock"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 )
+
+// unusedMatrixDir returns the first of dir, dir-2 and so on that has no page of an earlier matrix.
+func unusedMatrixDir(dir string) string {
+	unused := dir
+	for i := 2; ; i++ {
+		if _, err := os.Stat(filepath.Join(unused, "matrix.html")); err != nil {
+			return unused
+		}
+		unused = dir + "-" + strconv.Itoa(i)
+	}
+}
 
 // claimMatrixDir marks the directory of a running matrix. If another matrix is running there, it returns a
 // new directory inside, so that neither replaces the other's files. release removes the marker, and the new

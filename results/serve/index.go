@@ -36,6 +36,7 @@ type index struct {
 	Columns       []column
 	Rows          []indexRow
 	All, Matching int    // runs
+	ShowsExpected bool   // expected breaks are listed, and their section is open
 	Hidden        int    // matching runs that have only expected breaks
 	ShowHidden    string // the address that lists them
 }
@@ -151,6 +152,10 @@ func newIndex(c contents, q query) *index {
 	m := &index{Style: template.CSS(plot.Style), Query: q}
 	m.addFilters(c)
 	m.addFailures(c.Failures)
+
+	// Somebody who is learning what a store does not promise has made nothing but expected breaks.
+	unexpected := slices.ContainsFunc(m.Sections[:], func(s section) bool { return len(s.Cards) > 0 })
+	m.ShowsExpected = q.showsExpected() || !unexpected
 	m.addRuns(c.Runs)
 	m.addReports(reportList{"nights", "Nightly runs", "nightly run", c.Nights})
 	m.addReports(reportList{"hunts", "Hunts", "hunt", c.Hunts})
@@ -201,7 +206,7 @@ func (m *index) addRuns(all []*found) {
 		if matches || r.Verdict == damaged { // No filter can rule out a run that cannot be read.
 			verdicts[verdictOf(r)]++
 		}
-		if matches && r.onlyExpected && !q.showsExpected() {
+		if matches && r.onlyExpected && !m.ShowsExpected {
 			m.Hidden++
 		} else if matches {
 			shown = append(shown, r)

@@ -333,7 +333,7 @@ func load(t *rundir.Test, h *history.History) string {
 	}
 	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())),
 		textfmt.Plural(t.Nodes, "node"), textfmt.Plural(t.Clients, "client"), textfmt.Plural(usedKeys(h), "key"))
-	if len(h.Phases) > 0 {
+	if len(h.Phases) > 0 && len(h.Faults) > 0 { // Without faults, the phases do not differ.
 		var phases []string
 		for _, p := range h.Phases {
 			length := time.Duration(min(p.End, h.End()) - p.Start)

@@ -58,10 +58,13 @@ func (m *Matrix) headline() string {
 
 // answer states the results in plain words: first the broken promises, and then a line for each claim.
 func (m *Matrix) answer() []string {
-	var alarms, lines []string
+	var alarms, lines, idle []string
 	for _, claim := range m.allClaims() {
 		w := wordingOf(claim)
 		alarms = append(alarms, m.sentence(claim, promiseBroken, w.broken, ", despite a promise"))
+
+		_, unserving := m.withoutIdle(claim, m.rowsWith(claim, claimHeld))
+		idle = xslices.AppendNew(idle, unserving...)
 
 		// The rows that broke a claim are implied by those that kept it.
 		lead := m.sentence(claim, claimHeld, w.held, "")
@@ -73,6 +76,9 @@ func (m *Matrix) answer() []string {
 			m.sentence(claim, notCaught, "made no promise of "+claim, ", but no run broke it"),
 			m.sentence(claim, claimUndecided, "left "+claim+" undecided", "")))
 	}
+	if idle != nil {
+		lines = append(lines, m.who(idle)+" served nothing in partitions, so no anomaly could show there.")
+	}
 	return xslices.Without(append(alarms, lines...), "")
 }
 
@@ -80,6 +86,9 @@ func (m *Matrix) answer() []string {
 // if they are the same for all of those rows.
 func (m *Matrix) sentence(claim string, o outcome, predicate, ending string) string {
 	rows := m.rowsWith(claim, o)
+	if o == claimHeld {
+		rows, _ = m.withoutIdle(claim, rows)
+	}
 	if len(rows) == 0 {
 		return ""
 	}

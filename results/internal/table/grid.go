@@ -46,6 +46,11 @@ func (g *Grid) End(dir string) error {
 
 	brief := !g.o.Verbose && len(g.m.settings()) > mostRows
 	g.table(&b, brief)
+	if lines := g.m.partitions(); lines != nil {
+		var section strings.Builder
+		g.list(&section, partitionsHeading+":", lines)
+		b.WriteString("\n" + strings.TrimSuffix(section.String(), "\n"))
+	}
 	if g.o.Verbose {
 		g.m.details(&b, g.o)
 	}

@@ -62,5 +62,5 @@ func TestDefaultMatrixFitsATerminal(t *testing.T) {
 	require.NoError(t, m.Table(&text, TableOptions{Verbose: true}))
 	require.Contains(t, text.String(), "converges: ✗ under partition, power, pause (read-repair-only, caspaxos)")
 	require.NoError(t, m.Markdown(&md))
-	require.Less(t, len(strings.Fields(md.String())), 1300)
+	require.Less(t, len(strings.Fields(md.String())), 1450)
 }

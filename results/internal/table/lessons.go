@@ -51,7 +51,7 @@ func (m *Matrix) costLesson() string {
 	for _, claim := range m.allClaims() {
 		kept := m.mostServed(m.rowsWith(claim, claimHeld, partlyHeld))
 		broke := m.mostServed(m.rowsWith(claim, claimBroken))
-		if kept >= 0 && broke > kept+widestServedTie {
+		if kept > 0 && broke > kept+widestServedTie {
 			return fmt.Sprintf("In partitions, rows that %s served at most %s of requests, others up to %s.",
 				wordingOf(claim).held, percent(kept), percent(broke))
 		}

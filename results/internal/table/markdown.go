@@ -37,7 +37,7 @@ func (m *Matrix) markdown(dir string) string {
 		Lead: slices.Concat([]report.Block{
 			report.List{Items: report.Items(m.answer()...)},
 			report.Paragraph{Label: verdict.word, Text: verdict.sentence()},
-			m.lessonList(),
+			m.lessonList(), m.partitionList(),
 		}, m.urgent(func(path string) string { return rundir.LinkTo(dir, path) }), m.advice(textfmt.Printable)),
 		Body: []report.Block{
 			report.Titled(title, report.Paragraph{Text: m.aboutRows()}, v.table()),
@@ -50,6 +50,10 @@ func (m *Matrix) markdown(dir string) string {
 
 func (m *Matrix) lessonList() report.List {
 	return report.List{Intro: lessonsHeading + ":", Items: report.Items(m.lessons()...)}
+}
+
+func (m *Matrix) partitionList() report.List {
+	return report.List{Intro: partitionsHeading + ":", Items: report.Items(m.partitions()...)}
 }
 
 func (m *Matrix) glossaryTable() report.Table {

@@ -106,11 +106,11 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 
 	r := report.Report{
 		Title: m.headline(), Name: "claims matrix", Style: template.CSS(matrixStyle),
-		Verdict: report.Verdict(tally.Word(m.ExitStatus())), Answer: verdict.says,
+		Verdict: report.Verdict(tally.Word(m.ExitStatus())), Answer: verdict.badge(),
 		Lead: slices.Concat(
 			[]report.Block{answer, report.Paragraph{Text: verdict.detail}},
 			m.urgent(func(path string) string { return rundir.PageLink(dir, path) }),
-			[]report.Block{m.lessonList(), advice, notes},
+			[]report.Block{m.lessonList(), m.partitionList(), advice, notes},
 		),
 		Body: []report.Block{
 			report.Titled(title, report.Paragraph{Text: m.aboutRows(), Soft: true}, part("legend"), part("heat"),

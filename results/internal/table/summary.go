@@ -166,6 +166,17 @@ type verdict struct{ word, color, says, detail string }
 
 func (v verdict) sentence() string { return joinWords(v.says+".", v.detail) }
 
+// onlyExpectedBreaks is the detail of a matrix that holds although some of its cells are broken.
+const onlyExpectedBreaks = "The rows broke only claims that they do not promise."
+
+// badge is the verdict above a page, where "every promise held" would seem to contradict the broken cells.
+func (v verdict) badge() string {
+	if v.detail == onlyExpectedBreaks {
+		return "results are as expected"
+	}
+	return v.says
+}
+
 func (m *Matrix) verdict() verdict {
 	const red, yellow, green = "1;91", "1;33", "1;32"
 	promised, expectedBreak := false, false
@@ -195,7 +206,7 @@ func (m *Matrix) verdict() verdict {
 	case !promised:
 		return verdict{"HELD", green, "nothing was promised", ""}
 	case expectedBreak:
-		return verdict{"HELD", green, held, "The rows broke only claims that they do not promise."}
+		return verdict{"HELD", green, held, onlyExpectedBreaks}
 	}
 	return verdict{"HELD", green, held, ""}
 }

@@ -328,6 +328,8 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Answer   []string `json:"answer,omitempty"`
 		Untested []string `json:"not_tested,omitempty"`
 
+		Partitions []string `json:"in_a_partition,omitempty"`
+
 		CostNotes      costNotes       `json:"cost_notes,omitempty"`
 		Recommendation *recommendation `json:"recommendation,omitempty"`
 
@@ -352,6 +354,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		out.Cells = append(out.Cells, j)
 	})
 	out.Tested, out.Setups, out.Ledger = m.Tested, m.Setups, m.Ledger
+	out.Partitions = m.partitions()
 	out.CostNotes, out.Recommendation = m.costNotes(), m.recommend()
 	if m.Prices != nil {
 		out.Priced = m.Prices.Title
