@@ -34,6 +34,7 @@ checksum:
 
 dockers_v2:
   - images: [ghcr.io/assay-chaos/assay]
+    dockerfile: internal/dev/release/Dockerfile
     tags:
       - "v{{ .Version }}"
       - "{{ if not .Prerelease }}latest{{ end }}"

@@ -48,10 +48,16 @@ var (
 )
 
 func membersKind(name string, traits harness.Traits, doc string, variants ...string) Kind {
+	var options []Option
+	if name == leaves {
+		options = []Option{nodeTarget.Option}
+	}
+
 	return Kind{
 		Name:     name,
 		Doc:      doc,
 		Variants: variants,
+		Options:  options,
 		Traits:   traits,
 		Needs:    harness.CanReconfigure,
 		Once:     name != replaces, // the cluster keeps about its size

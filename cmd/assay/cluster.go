@@ -10,15 +10,18 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/internal/base/logging"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/cli"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/node"
@@ -26,11 +29,19 @@ import (
 	"github.com/assay-chaos/assay/store/trust"
 )
 
-const clusterHelp = `Run a cluster of the reference store on this machine, until Ctrl-C.
+const clusterHelp = `Run a cluster on this machine, and break it by hand.
 
-Each node is a separate process, whose ID is printed. Use kill -9 PID or
-kill -STOP PID to see how the others respond. The data is removed at the end
-unless you give --dir, with which the same command resumes the cluster.`
+With --world, -f, --r or --w, the nodes run in containers or in the world local,
+and assay takes commands from a terminal or a pipe: put, get and delete at a
+node, faults such as "isolate n2" and "kill n1", heal, and check. Type help for
+a list. Other clients, such as curl, can use the printed addresses. Ctrl-C or
+the end of the input removes everything. The exit status is that of the worst
+check.
+
+Otherwise each node of the reference store is an ordinary process, whose ID is
+printed. Use kill -9 PID or kill -STOP PID to see how the others respond. The
+data is removed at the end unless you give --dir, with which the same command
+resumes the cluster.`
 
 // localCluster is what the flags of the command say.
 type localCluster struct {
@@ -47,19 +58,31 @@ type localCluster struct {
 	spare, spareAddr string // settings of a node to be added by hand, and its address for nodes; "" if there is none
 }
 
-func clusterCommand() *cobra.Command {
+func clusterCommand(p *cli.Program) *cobra.Command {
+	var console cli.ConsoleFlags
 	l := localCluster{nodes: 3, setting: "abd", port: 7800, gossip: 500 * time.Millisecond, collect: time.Minute}
 	c := &cobra.Command{
-		Use:     "cluster",
-		Short:   "run a local cluster of the reference store",
-		Long:    clusterHelp,
-		Example: "  assay cluster\n  assay cluster --nodes 5 --setting caspaxos --dir data",
-		Args:    cobra.NoArgs,
+		Use:   "cluster",
+		Short: "run a cluster, and break it by hand",
+		Long:  clusterHelp,
+		Example: `  assay cluster --world docker --n 3 --r 1 --w 3
+  assay cluster --world local -f assay.yaml
+  assay cluster --nodes 5 --setting caspaxos --dir data`,
+		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return l.run(c.Context(), os.Stdout)
+			if !slices.ContainsFunc([]string{"world", "file", "r", "w"}, c.Flags().Changed) {
+				return l.run(c.Context(), os.Stdout)
+			}
+			if err := l.completeConsole(&console, c.Flags()); err != nil {
+				return err
+			}
+			return p.Console(c, console)
 		},
 	}
 	f := c.Flags()
+	f.StringVar(&console.World, "world", "", "take typed commands, and run the nodes in docker or local")
+	f.StringVar(&console.R, "r", "", "replicas that a read waits for: a `number`, one, quorum or all")
+	f.StringVar(&console.W, "w", "", "replicas that a write waits for: a `number`, one, quorum or all")
 	f.IntVar(&l.nodes, "nodes", l.nodes, "number of nodes")
 	f.IntVar(&l.n, "n", 0, "replicas per key; 0: all nodes")
 	f.StringVar(&l.setting, "setting", l.setting, "replication setting; assay matrix compares the settings")
@@ -70,6 +93,26 @@ func clusterCommand() *cobra.Command {
 	f.BoolVar(&l.tls, "tls", l.tls, "generate temporary certificates and require mutual TLS")
 	l.log.RegisterFlags(f)
 	return c
+}
+
+// completeConsole copies the flags that both kinds of cluster have, and rejects the others.
+func (l *localCluster) completeConsole(console *cli.ConsoleFlags, flags *pflag.FlagSet) (err error) {
+	shared := []string{"world", "file", "r", "w", "n", "nodes", "setting", "port", "color"}
+	flags.Visit(func(f *pflag.Flag) {
+		if !slices.Contains(shared, f.Name) {
+			err = fmt.Errorf("--%s applies only to a cluster of ordinary processes: omit it, or --world, -f, --r and --w", f.Name)
+		}
+	})
+
+	console.N = l.n
+	console.Port = l.port
+	if flags.Changed("nodes") {
+		console.Nodes = l.nodes
+	}
+	if flags.Changed("setting") {
+		console.Setting = l.setting
+	}
+	return cmp.Or(err, l.bounded())
 }
 
 // bounded checks the numbers each for itself.

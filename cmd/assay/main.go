@@ -16,9 +16,7 @@ import (
 func main() { program().Main() }
 
 func program() *cli.Program {
-	return &cli.Program{
-		Subjects: []*subject.Subject{sut.Subject("node")},
-		Commands: []*cobra.Command{initCommand(), nodeCommand(), clusterCommand(), membersCommand()},
-		Load:     subjectfile.Load,
-	}
+	p := &cli.Program{Subjects: []*subject.Subject{sut.Subject("node")}, Load: subjectfile.Load}
+	p.Commands = []*cobra.Command{initCommand(), nodeCommand(), clusterCommand(p), membersCommand()}
+	return p
 }

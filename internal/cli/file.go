@@ -19,7 +19,7 @@ import (
 
 var (
 	// campaignCommands test a subject, and storedCommands read runs of one.
-	campaignCommands = []string{"run", "matrix", "hunt", "nightly", "faults"}
+	campaignCommands = []string{"run", "matrix", "hunt", "nightly", "faults", "cluster"}
 	storedCommands   = []string{"replay", "inspect", "rerun", "shrink", "explain", "check", "merge", "help"}
 )
 

@@ -22,7 +22,7 @@ var tasks = []struct{ heading, common, rare string }{
 	{"Test a store", "run matrix nightly hunt", "merge"},
 	{"Investigate a failure", "serve logs shrink explain rerun", "replay inspect compare bisect"},
 	{"Use your own system or history", "init check", "faults convert"},
-	{"Operate the reference store", "", "cluster node members"},
+	{"Break a store by hand", "cluster", "node members"},
 }
 
 // usage returns a command's help: its purpose, examples, commands and flags, and then the rest of its description.

@@ -135,7 +135,8 @@ func (n *Node) ask(w http.ResponseWriter, q replica.Request) {
 	case reply.Err != nil && reply.Err.Code == replica.CodeMismatch:
 		fail(w, mismatch(reply))
 	case reply.Err != nil:
-		fail(w, httpapi.Error{Text: reply.Err.Text, Code: codeOf(reply.Err.Code), Definite: reply.Err.Definite})
+		text := reply.Err.Text + quorumAdvice(q.Op, reply.Err)
+		fail(w, httpapi.Error{Text: text, Code: codeOf(reply.Err.Code), Definite: reply.Err.Definite})
 	case q.Op != replica.Get:
 		w.WriteHeader(http.StatusNoContent)
 	case !reply.Found:
@@ -462,6 +463,22 @@ func statusOf(c httpapi.Code) int {
 		return http.StatusInsufficientStorage
 	}
 	return http.StatusInternalServerError
+}
+
+// quorumAdvice says which quorum a request has missed, and how to ask for a smaller one. It is "" if none is smaller.
+func quorumAdvice(op replica.Op, err *replica.Error) string {
+	switch {
+	case err.MissedR > 1 && op == replica.Get:
+		return fmt.Sprintf("; the read quorum is R=%d: add r=1 to the query for a smaller one", err.MissedR)
+	case err.MissedR > 1:
+		return fmt.Sprintf("; this write first reads R=%d replicas: add r=1 to the query for a smaller quorum", err.MissedR)
+	case err.MissedW > 1 && op == replica.Get:
+		return fmt.Sprintf("; this read also writes back to W=%d replicas: add w=1 to the query for a smaller quorum",
+			err.MissedW)
+	case err.MissedW > 1:
+		return fmt.Sprintf("; the write quorum is W=%d: add w=1 to the query for a smaller one", err.MissedW)
+	}
+	return ""
 }
 
 func codeOf(c replica.Code) httpapi.Code {

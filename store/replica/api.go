@@ -197,6 +197,8 @@ type Error struct {
 	Code     Code
 	Definite bool
 	Text     string
+	// MissedR and MissedW are the size of the quorum that a request has missed. At most one is not 0.
+	MissedR, MissedW int
 }
 
 // Code classifies errors for clients.

@@ -379,6 +379,12 @@ func (r *Replica) fail(x *request, n int, done string) {
 		Definite: x.op == Get || x.round == roundQuery,
 		Text:     x.voters.tooFew(n, done, need, verb),
 	}
+	switch x.round {
+	case roundQuery:
+		err.MissedR = need
+	case roundStore:
+		err.MissedW = need
+	}
 	if x.refused.has(r.cfg.ID) {
 		err.Code = CodeStorage
 	}

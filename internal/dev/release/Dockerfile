@@ -1,5 +1,5 @@
 # The image of a release. The build context has the binary at PLATFORM/assay, as goreleaser
-# arranges it. See internal/dev/release/doc.go.
+# arranges it. See doc.go.
 FROM scratch
 ARG TARGETPLATFORM
 COPY ${TARGETPLATFORM}/assay /usr/local/bin/assay

@@ -142,13 +142,13 @@ func TestInstall(t *testing.T) {
 	})
 }
 
-// testImage builds the image of the Dockerfile, and runs the simulator in it.
+// testImage builds the image of a release, and runs the simulator in it.
 func testImage(t *testing.T, binary []byte) {
 	dir, platform := t.TempDir(), "linux/"+runtime.GOARCH
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, platform), 0o755))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, platform, "assay"), binary, 0o755))
 	idFile := filepath.Join(t.TempDir(), "id")
-	run(t, root, nil, "docker", "build", "--file", "Dockerfile", "--iidfile", idFile, "--build-arg", "TARGETPLATFORM="+platform, dir)
+	run(t, root, nil, "docker", "build", "--file", "internal/dev/release/Dockerfile", "--iidfile", idFile, "--build-arg", "TARGETPLATFORM="+platform, dir)
 	id, err := os.ReadFile(idFile)
 	require.NoError(t, err)
 	t.Cleanup(func() {

@@ -27,6 +27,8 @@ type player struct {
 	own      *ownClients
 	coverage coverage
 	wait     harness.Step // the latest StepWait
+
+	interactive Interactive // the script, if a person types its steps
 }
 
 func newPlayer(r *Run, script harness.Script) *player {
@@ -48,6 +50,9 @@ func (p *player) direct(test *harness.Test, o *trial.Options) {
 	o.Start = func(ctx context.Context) (harness.World, error) {
 		w, err := start(ctx)
 		p.world = w
+		if err == nil && p.interactive != nil {
+			p.interactive.Attach(w, p.run.deployed.System)
+		}
 		return w, err
 	}
 }
@@ -71,6 +76,9 @@ func (p *player) Next(ctx context.Context, previous harness.StepResult) (harness
 		step.At = max(step.At, previous.At)
 		previous = harness.StepResult{At: previous.At}
 		previous.Addr, previous.Err = p.accept(&step)
+		if previous.Err != nil && p.interactive != nil {
+			previous.Err = RefusedStep{previous.Err}
+		}
 		answered := previous.Err != nil || step.Kind == harness.StepConnect
 		if !answered || errors.Is(previous.Err, ErrUnprepared) {
 			return step, previous.Err
@@ -135,6 +143,9 @@ func (p *player) acceptFault(step *harness.Step) error {
 		return err
 	}
 	if !p.run.preparedFor(run) {
+		if p.interactive != nil {
+			return errNeedsAnotherCluster
+		}
 		*p = extended
 		return ErrUnprepared
 	}

@@ -129,7 +129,29 @@ func (d *deployment) replicatesToMembers() bool {
 }
 
 // shrinks reports whether a fault removes a node without replacing it.
-func (d *deployment) shrinks() bool { return slices.ContainsFunc(d.faults, nemesis.Spec.Leaves) }
+func (d *deployment) shrinks() bool {
+	if !d.given.scripted() {
+		return slices.ContainsFunc(d.faults, nemesis.Spec.Leaves)
+	}
+
+	// The order of a script's changes is known, so a node that has joined makes room for one to leave.
+	added := 0
+	for _, step := range d.given.Script {
+		if step.Kind != harness.StepInject {
+			continue
+		}
+		f, _ := d.given.scriptFault(&step) // scriptSchedule reports the error
+		if f.Leaves() {
+			added--
+		} else if f.Kind == "join" {
+			added++
+		}
+		if added < 0 {
+			return true
+		}
+	}
+	return false
+}
 
 // Deployed returns the subject in the spec's setting, with the spec's cluster size and faults.
 func (s *Spec) Deployed() (subject.Deployed, error) {

@@ -80,6 +80,9 @@ func (r *Relay) forward(ctx context.Context, reset func(), d *direction, from, t
 			if err != nil {
 				return
 			}
+			if d == &r.requests && r.options.Observe != nil {
+				r.options.Observe(buffer[:n])
+			}
 			m, resets := r.send(d, slices.Clone(buffer[:n]))
 			if resets {
 				_ = from.SetReadDeadline(time.Now().Add(d.resetDelay)) // It fails only if the connection has ended.

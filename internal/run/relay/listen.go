@@ -20,7 +20,7 @@ func listenTCP(addr string) (*net.TCPListener, error) {
 // listen opens the relay's port. A connection to itself keeps the kernel from assigning the port to another socket
 // while the listener is closed.
 func (r *Relay) listen() (err error) {
-	r.listener, err = listenTCP("127.0.0.1:0")
+	r.listener, err = listenTCP(fmt.Sprintf("127.0.0.1:%d", r.options.Port))
 	if err != nil {
 		return err
 	}

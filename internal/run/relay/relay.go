@@ -21,11 +21,12 @@ import (
 // A Relay is safe for concurrent use. Its faults have no leases, because they end with this process.
 type Relay struct {
 	harness.World
-	target func() string // the node's current host:port
-	addr   *net.TCPAddr
-	ctx    context.Context // done when the relay stops
-	cancel context.CancelFunc
-	tasks  sync.WaitGroup
+	options Options
+	target  func() string // the node's current host:port
+	addr    *net.TCPAddr
+	ctx     context.Context // done when the relay stops
+	cancel  context.CancelFunc
+	tasks   sync.WaitGroup
 
 	following sync.Mutex // keeps an earlier status of the node from replacing a later one
 	down      atomic.Bool
@@ -56,7 +57,20 @@ const replyResetDelay = 500 * time.Millisecond
 
 // Start listens on the loopback interface, and forwards connections to a node until [Relay.Stop].
 func Start(w harness.World, node int, target func() string) (*Relay, error) {
-	r := &Relay{World: w, target: target, cuts: map[string][]harness.Link{}}
+	return StartWith(w, node, target, Options{})
+}
+
+// Options configure [StartWith].
+type Options struct {
+	// Port is the port to listen on, or 0 for any.
+	Port int
+	// Observe, if not nil, receives the data that the client sends. It must not change or keep the data.
+	Observe func(data []byte)
+}
+
+// StartWith is [Start] with options.
+func StartWith(w harness.World, node int, target func() string, o Options) (*Relay, error) {
+	r := &Relay{World: w, options: o, target: target, cuts: map[string][]harness.Link{}}
 	r.requests = direction{link: harness.Link{From: harness.Clients, To: node}, carried: new(harness.Carried)}
 	r.replies = direction{link: harness.Link{From: node, To: harness.Clients}, carried: new(harness.Carried)}
 	r.replies.resetDelay = replyResetDelay

@@ -1,0 +1,73 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+)
+
+func (c *Console) check(ctx context.Context, args []string) error {
+	claims := []checkers.Claim{checkers.Linearizable, checkers.FreshReads}
+	if len(args) > 0 {
+		var err error
+		names := strings.Fields(strings.ReplaceAll(strings.Join(args, " "), ",", " "))
+		claims, err = checkers.ParseClaims(strings.Join(names, ","), checkers.Claims())
+		if err != nil {
+			return err
+		}
+	}
+
+	shared := xslices.Filter(c.journal.keys(), func(key string) bool {
+		return c.cluster.others.mayHaveChanged(key, c.journal.readsForeignValue(key))
+	})
+	if shared != nil {
+		c.verdict = checkers.Worst(c.verdict, checkers.Unknown)
+		c.printf("unknown for %s: other clients' writes are not in the history, and prevent a verdict",
+			textfmt.Clip(strings.Join(xslices.Map(shared, quote), ", "), 200))
+	}
+
+	own := slices.DeleteFunc(slices.Clone(c.journal), func(op operation) bool { return slices.Contains(shared, op.key) })
+	if !slices.ContainsFunc(own, func(op operation) bool { return op.f == "read" && op.err == nil }) {
+		c.verdict = checkers.Worst(c.verdict, checkers.Unknown)
+		c.printf("unknown: there is nothing to check until a get has succeeded")
+		return nil
+	}
+
+	history, err := own.history(c.faults)
+	if err != nil {
+		return err
+	}
+	results, err := c.Check(ctx, history, claims)
+	if err != nil {
+		return err
+	}
+
+	c.verdict = checkers.Worst(c.verdict, checkers.Overall(results))
+	for _, r := range results {
+		if r.Verdict == checkers.Broken {
+			c.printPromise(r.Claim)
+		}
+	}
+	return nil
+}
+
+// printPromise says whether the setting promises a broken claim under the faults so far.
+func (c *Console) printPromise(claim checkers.Claim) {
+	s := c.Spec
+	s.Nemesis = strings.Join(xslices.Map(c.faults, func(f *fault) string { return f.entry }), ",")
+	expected, err := s.Expect(claim)
+	switch {
+	case err != nil:
+		return // The report has the verdict.
+	case expected.Holds:
+		c.printf("The setting promises %s under these faults, so this is a bug of the store.", claim)
+	case expected.Reason == "":
+		c.printf("The setting does not promise %s under these faults.", claim)
+	default:
+		c.printf("The setting does not promise %s: %s.", claim, expected.Reason)
+	}
+}

@@ -1,0 +1,149 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/run/relay"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+// A cluster is the nodes as the console and other clients reach them.
+type cluster struct {
+	world     harness.World
+	system    harness.System
+	firstPort int
+	timeout   time.Duration
+
+	// relays give each node that has ever run an address that survives its restarts.
+	relays map[int]*relay.Relay
+	others otherClients
+}
+
+func (c *cluster) known() []int { return slices.Sorted(maps.Keys(c.relays)) }
+
+func (c *cluster) address(node int) string { return c.relays[node].Address() }
+
+func (c *cluster) isUp(ctx context.Context, node int) bool {
+	status, err := c.world.Status(ctx, node)
+	return err == nil && status.Up
+}
+
+// discover gives an address to each running node that has none.
+func (c *cluster) discover(ctx context.Context) error {
+	if c.relays == nil {
+		c.relays = map[int]*relay.Relay{}
+	}
+
+	for node := range c.world.Nodes() + c.world.Spares() {
+		if c.relays[node] != nil || !c.isUp(ctx, node) {
+			continue
+		}
+
+		options := relay.Options{Observe: c.others.observe}
+		if c.firstPort != 0 {
+			options.Port = c.firstPort + 2*node + 1
+		}
+		r, err := relay.StartWith(c.world, node, func() string { return harness.Addr(c.world, node) }, options)
+		if err != nil {
+			return fmt.Errorf("open an address for node %d: %w (choose other ports with --port, or use --port 0)", node, err)
+		}
+		c.relays[node] = r
+	}
+	return nil
+}
+
+func (c *cluster) close() {
+	for _, r := range c.relays {
+		r.Stop()
+	}
+}
+
+// errNoTexts means that an operation was not attempted.
+var errNoTexts = errors.New("the clients of this setting cannot read and write a key's text")
+
+// withClient calls f with a new client of a node. An error before that call is definite.
+func (c *cluster) withClient(ctx context.Context, node int, f func(context.Context, harness.Client) error) error {
+	if !c.isUp(ctx, node) {
+		return harness.Definite(errors.New("the node is down"))
+	}
+
+	ctx, cancel := c.world.Timeout(ctx, c.timeout)
+	defer cancel()
+	client, err := c.system.Open(ctx, c.world, node)
+	if err != nil {
+		return harness.Definite(err)
+	}
+	defer client.Close()
+
+	if _, ok := client.(workloads.KV); !ok {
+		return harness.Definite(errNoTexts)
+	}
+	return f(ctx, client)
+}
+
+func (c *cluster) put(ctx context.Context, node int, key, value string) error {
+	return c.withClient(ctx, node, func(ctx context.Context, client harness.Client) error {
+		return client.(workloads.KV).Put(ctx, key, value)
+	})
+}
+
+// get returns "" for an absent key.
+func (c *cluster) get(ctx context.Context, node int, key string) (value string, err error) {
+	err = c.withClient(ctx, node, func(ctx context.Context, client harness.Client) (err error) {
+		value, err = client.(workloads.KV).Get(ctx, key)
+		return err
+	})
+	return value, err
+}
+
+func (c *cluster) delete(ctx context.Context, node int, key string) error {
+	return c.withClient(ctx, node, func(ctx context.Context, client harness.Client) error {
+		return client.Invoke(ctx, key, &history.Op{F: history.Delete, Node: int16(node)})
+	})
+}
+
+// describeReplica returns what a node itself holds of a key.
+func (c *cluster) describeReplica(ctx context.Context, node int, key string) string {
+	if !c.isUp(ctx, node) {
+		return "the node is down"
+	}
+
+	ctx, cancel := c.world.Timeout(ctx, c.timeout)
+	defer cancel()
+	row, err := c.system.Inspect(ctx, c.world, node, []string{key})
+	if err != nil {
+		return "unreadable: " + err.Error()
+	}
+	if len(row) != 1 {
+		return "unreadable"
+	}
+
+	switch r := row[0]; {
+	case r.Elsewhere:
+		return "not a replica of this key"
+	case !r.Present:
+		return absent
+	case r.Unparsed != "":
+		return quote(r.Unparsed)
+	case r.Values != nil:
+		return fmt.Sprint(r.Values)
+	default:
+		return quote(r.Value.String())
+	}
+}
+
+const absent = "absent"
+
+func quote(value string) string {
+	if value == "" {
+		return absent
+	}
+	return fmt.Sprintf("%.200q", value)
+}

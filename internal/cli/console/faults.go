@@ -1,0 +1,131 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// A fault is one that the runner has accepted.
+type fault struct {
+	// number counts the accepted faults from 0, as [harness.Step.Heals] does.
+	number int
+	entry  string // of a fault list
+	spec   nemesis.Spec
+	// start and end are on the world's clock. end is 0 while the fault is active.
+	start, end int64
+}
+
+type faultList []*fault
+
+func (l faultList) active() faultList {
+	return slices.DeleteFunc(slices.Clone(l), func(f *fault) bool { return f.end != 0 })
+}
+
+func (c *Console) isolate(_ context.Context, args []string) error { return c.inject("partition", args) }
+
+func (c *Console) skew(_ context.Context, args []string) error {
+	offset, err := time.ParseDuration(args[1])
+	if err != nil {
+		return errors.New("an offset needs a unit, as in: clock n1 -1h")
+	}
+	return c.inject("clock:jump:"+offset.String(), args[:1])
+}
+
+// inject plans the steps of a fault whose entry has been typed as words.
+func (c *Console) inject(entry string, words []string) error {
+	for _, word := range words {
+		// The fault list would ignore a node that the cluster lacks.
+		if _, err := strconv.Atoi(strings.TrimPrefix(word, "n")); err == nil {
+			node, err := c.node(word)
+			if err != nil {
+				return err
+			}
+			word = nodeName(node)
+		}
+		if word != "node" { // as in "add node"
+			entry += ":" + word
+		}
+	}
+
+	f := &fault{number: len(c.faults), entry: entry, start: c.cluster.world.Now()}
+	c.pending = append(c.pending, step{
+		Step: harness.Step{Kind: harness.StepInject, Fault: entry},
+		done: func(_ context.Context, err error) error { return c.injected(f, err) },
+	})
+	return nil
+}
+
+func (c *Console) injected(f *fault, err error) error {
+	if errors.As(err, new(experiment.RefusedStep)) {
+		return fmt.Errorf("%s: %w", f.entry, err)
+	}
+
+	c.faults = append(c.faults, f)
+	if specs, invalid := nemesis.Parse(f.entry); invalid == nil {
+		f.spec = specs[0]
+	}
+	if err != nil {
+		f.end = c.cluster.world.Now()
+		return fmt.Errorf("%s: %w", f.entry, err)
+	}
+
+	// A membership change or an action is not undone, so its healing only awaits and verifies its end.
+	if f.spec.Reconfigures() || f.spec.Kind == "action" {
+		c.planHealing(f, "completed")
+		return nil
+	}
+	c.printf("%s is in force", f.entry)
+	return nil
+}
+
+// heal ends the latest fault first, so that each is verified under the conditions of its beginning.
+func (c *Console) heal(_ context.Context, args []string) error {
+	chosen := c.faults.active()
+	if len(args) > 0 {
+		node, err := c.node(args[0])
+		if err != nil {
+			return err
+		}
+		chosen = slices.DeleteFunc(chosen, func(f *fault) bool { return !f.names(node) })
+	}
+	if len(chosen) == 0 {
+		return errors.New(`there is no such active fault: "nodes" lists them, and "heal" ends all`)
+	}
+
+	for _, f := range slices.Backward(chosen) {
+		c.planHealing(f, "is healed")
+	}
+	return nil
+}
+
+func (f *fault) names(node int) bool {
+	words := strings.FieldsFunc(f.entry, func(r rune) bool { return r == ':' || r == '-' })
+	return slices.Contains(words, nodeName(node))
+}
+
+func (c *Console) planHealing(f *fault, outcome string) {
+	done := func(ctx context.Context, err error) error {
+		f.end = c.cluster.world.Now()
+		if err != nil {
+			return fmt.Errorf("%s: %w", f.entry, err)
+		}
+		c.printf("%s %s", f.entry, outcome)
+
+		if !f.spec.Reconfigures() {
+			return nil
+		}
+		err = c.cluster.discover(ctx)
+		c.printNodes(ctx)
+		return err
+	}
+	c.pending = append(c.pending, step{harness.Step{Kind: harness.StepHeal, Heals: f.number}, done})
+}

@@ -1,0 +1,121 @@
+package console
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+)
+
+// An operation is a typed put, get or delete. Its times are on the world's clock, and "" is an absent value.
+type operation struct {
+	f, key        string
+	node          int
+	input, output string
+	err           error
+	start, end    int64
+}
+
+type journal []operation
+
+func (j journal) keys() (keys []string) {
+	for _, op := range j {
+		if !slices.Contains(keys, op.key) {
+			keys = append(keys, op.key)
+		}
+	}
+	return keys
+}
+
+// readsForeignValue reports whether a read of a key has returned a value that no typed put has written.
+func (j journal) readsForeignValue(key string) bool {
+	written := map[string]bool{"": true}
+	for _, op := range j {
+		if op.key != key {
+			continue
+		}
+		written[op.input] = true
+		if op.f == "read" && op.err == nil && !written[op.output] {
+			return true
+		}
+	}
+	return false
+}
+
+// An event is a line of a JSON-lines history.
+type event struct {
+	Type    string  `json:"type"`
+	Process int     `json:"process"`
+	F       string  `json:"f"`
+	Key     string  `json:"key"`
+	Value   *string `json:"value"`
+	Node    int     `json:"node"`
+	Time    int64   `json:"time_ns"`
+	Error   string  `json:"error,omitempty"`
+}
+
+type faultEvent struct {
+	Type   string `json:"type"`
+	Kind   string `json:"kind"`
+	Detail string `json:"detail"`
+	Start  int64  `json:"start"`
+	End    int64  `json:"end,omitempty"`
+}
+
+// history returns the operations and the faults as JSON lines. Each node has one session, which an operation of
+// unknown outcome ends.
+func (j journal) history(faults faultList) ([]byte, error) {
+	var lines []any
+	for _, f := range faults {
+		lines = append(lines, faultEvent{"fault", f.spec.Kind, f.entry, f.start, f.end})
+	}
+
+	sessions := map[int]int{}
+	started := 0
+	for _, op := range j {
+		if _, ok := sessions[op.node]; !ok {
+			sessions[op.node] = started
+			started++
+		}
+
+		call := event{Type: "invoke", Process: sessions[op.node], F: op.f, Key: op.key, Node: op.node, Time: op.start}
+		call.Value = orNull(op.input)
+		reply := op.reply(call)
+		if reply.Type == "info" {
+			delete(sessions, op.node)
+		}
+		lines = append(lines, call, reply)
+	}
+
+	var text bytes.Buffer
+	for _, line := range lines {
+		if err := json.NewEncoder(&text).Encode(line); err != nil {
+			return nil, err
+		}
+	}
+	return text.Bytes(), nil
+}
+
+// reply returns the event that completes a call.
+func (op *operation) reply(call event) event {
+	e := call
+	e.Time = op.end
+	if op.err == nil {
+		e.Type = "ok"
+		e.Value = orNull(op.output)
+		return e
+	}
+
+	e.Type = "info"
+	if op.failed() {
+		e.Type = "fail"
+	}
+	e.Error = op.err.Error()
+	return e
+}
+
+func orNull(value string) *string {
+	if value == "" {
+		return nil
+	}
+	return &value
+}

@@ -1,0 +1,84 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+func (c *Console) put(ctx context.Context, args []string) error {
+	value := unquote(strings.Join(args[2:], " "))
+	if value == "" {
+		return errors.New("an empty value reads as an absent key: use delete")
+	}
+
+	return c.operate(args, "write", value, func(node int, key string) (string, error) {
+		return value, c.cluster.put(ctx, node, key, value)
+	})
+}
+
+func unquote(text string) string {
+	if len(text) >= 2 && strings.ContainsAny(text[:1], `"'`) && text[0] == text[len(text)-1] {
+		return text[1 : len(text)-1]
+	}
+	return text
+}
+
+func (c *Console) get(ctx context.Context, args []string) error {
+	return c.operate(args, "read", "", func(node int, key string) (string, error) {
+		return c.cluster.get(ctx, node, key)
+	})
+}
+
+func (c *Console) delete(ctx context.Context, args []string) error {
+	if !c.Spec.Subject.Deletes {
+		return fmt.Errorf("the clients of %s cannot delete keys", c.Spec.Subject.Name)
+	}
+
+	return c.operate(args, "delete", "", func(node int, key string) (string, error) {
+		return "", c.cluster.delete(ctx, node, key)
+	})
+}
+
+// operate performs an operation on the node and the key in args, records it, and prints its outcome.
+func (c *Console) operate(args []string, f, input string, perform func(node int, key string) (string, error)) error {
+	node, err := c.node(args[0])
+	if err != nil {
+		return err
+	}
+
+	op := operation{f: f, node: node, key: args[1], input: input, start: c.cluster.world.Now()}
+	op.output, op.err = perform(node, op.key)
+	op.end = c.cluster.world.Now()
+	if errors.Is(op.err, errNoTexts) {
+		return errNoTexts
+	}
+	c.journal = append(c.journal, op)
+
+	switch {
+	case op.err == nil && f == "read":
+		c.printf("%s", quote(op.output))
+	case op.err == nil:
+		c.printf("ok")
+	case op.failed():
+		c.printf("failed: %v", op.err)
+	default:
+		c.printf("unknown, so it may still take effect: %v", op.err)
+	}
+	return nil
+}
+
+// failed reports whether the operation has certainly changed nothing.
+func (op *operation) failed() bool {
+	return op.err != nil && (op.f == "read" || harness.IsDefinite(op.err))
+}
+
+func (c *Console) replicas(ctx context.Context, args []string) error {
+	for _, node := range c.cluster.known() {
+		c.printf("  %s  %s", nodeName(node), c.cluster.describeReplica(ctx, node, args[0]))
+	}
+	return nil
+}

@@ -1,0 +1,51 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// An Interactive script takes its steps from a person, so it cannot start again on another cluster.
+type Interactive interface {
+	harness.Script
+	// Attach receives the world as soon as it has started.
+	Attach(harness.World, harness.System)
+}
+
+// A RefusedStep is the error of an interactive script's step that has not reached the runner, and has changed nothing.
+type RefusedStep struct{ error }
+
+func (e RefusedStep) Unwrap() error { return e.error }
+
+// errNeedsAnotherCluster takes the place of [ErrUnprepared].
+var errNeedsAnotherCluster = errors.New("this cluster has no faulty disks and no further spare node: " +
+	"use assay run or a script for this fault")
+
+// spareNodes is how many nodes a person can add.
+const spareNodes = 2
+
+// ExecuteInteractive executes a spec with the steps of a script, until that returns an error. The cluster is prepared
+// for membership changes if the subject has them.
+func ExecuteInteractive(ctx context.Context, s Spec, script Interactive, o Options) error {
+	s = Scripted(s)
+	r, err := s.Resolve()
+	if err != nil {
+		return err
+	}
+
+	join := harness.Step{Kind: harness.StepInject, Fault: "join"}
+	leave := harness.Step{Kind: harness.StepInject, Fault: "leave"}
+	s.Script = slices.Concat(slices.Repeat([]harness.Step{join}, spareNodes), []harness.Step{leave}, s.Script)
+	s.Nemesis = "join,leave"
+	if growing, err := s.Resolve(); err == nil {
+		r = growing
+	}
+
+	o.player = newPlayer(r, &warmUp{run: r, script: script})
+	o.player.interactive = script
+	_, err = r.Execute(ctx, o)
+	return err
+}
