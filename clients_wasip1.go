@@ -50,6 +50,7 @@ func Nemesis(string) Option          { return Option{} }
 func ScenarioFile(string) Option     { return Option{} }
 func Workload(string) Option         { return Option{} }
 func In(string) Option               { return Option{} }
+func Claims(string) Option           { return Option{} }
 func Quorums(string) Option          { return Option{} }
 func Nodes(int) Option               { return Option{} }
 func Zones(string) Option            { return Option{} }

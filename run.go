@@ -97,6 +97,10 @@ func Zones(list string) Option { return gotest.Zones(list) }
 // grows to N nodes if it has fewer, and the test checks the promises whose rules these numbers satisfy.
 func Quorums(sizes string) Option { return gotest.Quorums(sizes) }
 
+// Claims chooses what the test checks, as in "linearizable" or "no-stale-read,converges". These claims must hold
+// whether or not the setting promises them. The default is its promises, and -assay.claims takes precedence.
+func Claims(list string) Option { return gotest.Claims(list) }
+
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a
 // known bug is found, and therefore that the test can fail. A crash or a failed assertion that it does
 // not name still fails the test. A [Script] then omits its recovery workload, unless the claim is recovers.

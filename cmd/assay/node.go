@@ -31,13 +31,13 @@ func nodeCommand() *cobra.Command {
 	line := node.NewCommandLine()
 	attached := false
 	c := &cobra.Command{
-		Use:     "node",
-		Short:   "run one node of the reference store",
-		Long:    nodeHelp,
+		Use:   "node",
+		Short: "run one node of the reference store",
+		Long:  nodeHelp,
 		Example: `  assay node --data data --listen-client :7801
   assay node --id 0 --peers a:7800,b:7800,c:7800 --listen-peer :7800 \
     --listen-client :7801`,
-		Args:    cobra.NoArgs,
+		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx := c.Context()
 			if attached {

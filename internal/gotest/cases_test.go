@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -29,4 +30,13 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	require.NoError(t, err)
 	s.KeepLoad()
 	require.Equal(t, s.WithWaits(), again)
+}
+
+func TestTheOptionClaimsReplacesThePromises(t *testing.T) {
+	k, _ := begin(t, sut.Subject(), "register", []Option{In("one-one"), Claims("no-stale-read,converges")})
+	defer k.progress.stop()
+
+	require.NoError(t, k.prepare(experiment.Sim, "register"))
+	require.Equal(t, []checkers.Claim{checkers.FreshReads, checkers.Converges}, k.base.Claims)
+	require.False(t, k.base.Promised)
 }

@@ -42,6 +42,7 @@ type options struct {
 	checker      checkers.Engine
 	quorums      string
 	workload     string
+	claims       string
 }
 
 func collect(opts []Option) (o options) {
@@ -60,6 +61,9 @@ func Nodes(n int) Option                 { return func(o *options) { o.nodes = n
 func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = claim } }
 func Worlds(names ...string) Option      { return func(o *options) { o.worlds = names } }
 func ScenarioFile(path string) Option    { return func(o *options) { o.scenarioFile = path } }
+
+// Claims is documented in the module's root package.
+func Claims(list string) Option { return func(o *options) { o.claims = list } }
 
 // Zones is documented in the module's root package.
 func Zones(list string) Option { return func(o *options) { o.zones = list } }
@@ -148,7 +152,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 // workloadsFor returns the workload that a test has named, or else one for each data type of its setting.
 func (k *test) workloadsFor(named string) []string {
 	set, _ := k.subject.Setting(k.opts.setting) // begin has resolved it.
-	if named != "" || set.Types == nil || k.opts.breaks != "" || k.flags.claims != "" {
+	if named != "" || set.Types == nil || k.opts.breaks != "" || k.flags.claims != "" || k.opts.claims != "" {
 		return []string{named}
 	}
 	return set.Types
@@ -258,6 +262,11 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 		var err error
 		if s.Claims, err = experiment.ParseClaims(k.flags.claims); err != nil {
 			return fmt.Errorf("-assay.claims: %w", err)
+		}
+	case k.opts.claims != "":
+		var err error
+		if s.Claims, err = experiment.ParseClaims(k.opts.claims); err != nil {
+			return fmt.Errorf("assay.Claims: %w", err)
 		}
 	default:
 		// Breaking a claim that is not promised is not a failure of the store.

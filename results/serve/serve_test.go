@@ -59,7 +59,7 @@ func get(t *testing.T, web *httptest.Server, path string) (status int, body stri
 func TestPages(t *testing.T) {
 	web := start(t, folder(t))
 	for path, want := range map[string]string{
-		"/":                  "Hidden: 1 saved run with only expected breaks",
+		"/":                  "2 of 2 runs", // It has no other break than an expected one.
 		"/?expected=show":    "2 of 2 runs",
 		"/?verdict=broken":   "1 of 2 runs",
 		"/?text=KILL":        "1 of 2 runs",

@@ -14,7 +14,7 @@ func TestModelImpliesTheDataType(t *testing.T) {
 	for model, want := range map[string]harness.DataType{
 		"set": harness.TypeSet, "pn-counter": harness.TypeCounter, "stack": harness.TypeStack, "cas-register": "",
 	} {
-		d := deployment{world: WorldNamed(Sim), workload: workloads.Workload{
+		d := deployment{given: Spec{fixedLoad: true}, world: WorldNamed(Sim), workload: workloads.Workload{
 			Make:  func(workloads.Options) workloads.Layered { return workloads.Layered{} },
 			Judge: func(o *checkers.JudgeOptions) { o.Linearizable.Model = model },
 		}}

@@ -76,6 +76,9 @@ func (t *Telling) sentence() string {
 		return reason
 	}
 	name := textfmt.Printable(r.Code.Name())
+	if t.backwards {
+		name = "reads went backwards"
+	}
 	first, size := utf8.DecodeRuneInString(name)
 	name = string(unicode.ToUpper(first)) + name[size:]
 	if t.summarized() {

@@ -54,6 +54,8 @@ type Telling struct {
 
 	faults  []*history.Fault // those that Sequence, Meanwhile, Earlier and Later describe
 	summary string           // the anomaly in one clause, if a step or its definition shows it
+	// backwards means that a stale read has missed only a write that was still in progress.
+	backwards bool
 }
 
 // Step is one operation of a story.
@@ -92,6 +94,10 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	claim, _ := checkers.Define(r.Claim)
 	if claim.Told {
 		t.Ending = textfmt.Printable(r.Reason)
+	}
+	if r.Claim == checkers.Linearizable && r.Code == staleRead && run.Verdicts != nil {
+		fresh := checkers.ResultOf(run.Verdicts.Results, checkers.FreshReads)
+		t.backwards = fresh.Claim != "" && fresh.Verdict == checkers.Held
 	}
 	h := run.History
 	if h == nil {
@@ -388,3 +394,6 @@ func endReads(run *rundir.Run, key int32) string {
 	}
 	return "At the end clients read " + textfmt.List(seen) + "."
 }
+
+// staleRead is the code of a read that has returned a replaced value.
+const staleRead checkers.Code = "stale-read"

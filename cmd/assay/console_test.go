@@ -1,0 +1,107 @@
+//go:build chaos && linux
+
+package main
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/dev/testutil/need"
+)
+
+// A typist is the input and the output of a running `assay cluster --world local`.
+type typist struct {
+	t   *testing.T
+	cmd *exec.Cmd
+	in  io.WriteCloser
+	out *bufio.Scanner
+}
+
+func startConsole(t *testing.T, args ...string) *typist {
+	need.Local(t)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"cluster", "--world", "local", "--port", "0"}, args...)...)
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), asCommand+"=1")
+	cmd.Stderr = t.Output()
+
+	in, err := cmd.StdinPipe()
+	require.NoError(t, err)
+	out, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	return &typist{t, cmd, in, bufio.NewScanner(out)}
+}
+
+// enter types lines, and returns the output up to their end.
+func (p *typist) enter(lines ...string) string {
+	const last = "# end"
+	_, err := io.WriteString(p.in, strings.Join(append(lines, last), "\n")+"\n")
+	require.NoError(p.t, err)
+
+	var output strings.Builder
+	for p.out.Scan() && p.out.Text() != "> "+last {
+		output.WriteString(p.out.Text() + "\n")
+	}
+	return output.String()
+}
+
+// end closes the input, and returns the exit status.
+func (p *typist) end() int {
+	require.NoError(p.t, p.in.Close())
+	require.True(p.t, p.out.Scan())
+	require.Equal(p.t, "Removed the cluster and its data.", p.out.Text())
+
+	if err := p.cmd.Wait(); !errors.As(err, new(*exec.ExitError)) {
+		require.NoError(p.t, err)
+	}
+	return p.cmd.ProcessState.ExitCode()
+}
+
+func TestConsoleExplainsAStaleRead(t *testing.T) {
+	p := startConsole(t, "--n", "3", "--r", "1", "--w", "1")
+	output := p.enter("isolate n2", "put n0 greeting good bye", "get n2 greeting", "replicas greeting", "check")
+
+	require.Contains(t, output, "> get n2 greeting\nabsent\n")
+	require.Contains(t, output, "  n2  absent\n")
+	require.Regexp(t, `no-stale-read +broken`, output)
+	require.Contains(t, output, `wrote "good bye" through node 0`)
+	require.Contains(t, output, "The setting does not promise no-stale-read")
+	require.FileExists(t, p.cmd.Dir+"/"+regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(output)[1])
+	require.Equal(t, 1, p.end())
+}
+
+func TestConsoleGivesNoVerdictOnAKeyOfAnotherClient(t *testing.T) {
+	p := startConsole(t, "--setting", "abd")
+	address := regexp.MustCompile(`n1 +(\S+)`).FindStringSubmatch(p.enter("put n0 shared a", "put n0 own b"))[1]
+
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "http://"+address+"/v1/kv/shared", nil)
+	require.NoError(t, err)
+	reply, err := http.DefaultClient.Do(request)
+	require.NoError(t, err)
+	require.NoError(t, reply.Body.Close())
+	require.Equal(t, http.StatusNoContent, reply.StatusCode)
+
+	output := p.enter("get n2 shared", "get n2 own", "check")
+	require.Contains(t, output, `unknown for "shared"`)
+	require.Regexp(t, `linearizable +held +2 operations on 1 key`, output)
+	require.Equal(t, 2, p.end())
+}
+
+func TestConsoleChangesTheMembers(t *testing.T) {
+	p := startConsole(t, "--setting", "abd")
+	require.Contains(t, p.enter("leave n0"), "no node can leave")
+
+	output := p.enter("put n0 k v", "join", "leave n0", "get n3 k", "check")
+	require.Contains(t, output, "leave:n0 completed")
+	require.Contains(t, output, "> get n3 k\n\"v\"\n")
+	require.Equal(t, 0, p.end())
+}

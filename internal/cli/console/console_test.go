@@ -1,0 +1,120 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/relay"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// stoppedWorld is a world whose nodes are all down.
+type stoppedWorld struct{ harness.World }
+
+func (stoppedWorld) Now() int64 { return 1 }
+
+func (stoppedWorld) Status(context.Context, int) (harness.Status, error) {
+	return harness.Status{}, nil
+}
+
+// newConsole returns a console with the nodes n0 and n1.
+func newConsole(t testing.TB) (*Console, *strings.Builder) {
+	r, err := relay.Start(stoppedWorld{}, 0, func() string { return "" })
+	require.NoError(t, err)
+	t.Cleanup(r.Stop)
+
+	out := new(strings.Builder)
+	c := &Console{Config: Config{Out: out, Spec: experiment.Spec{Subject: &subject.Subject{Name: "kv"}}}}
+	c.cluster = &cluster{world: stoppedWorld{}, relays: map[int]*relay.Relay{0: r, 1: r}}
+	return c, out
+}
+
+func TestWordsBecomeFaults(t *testing.T) {
+	for line, want := range map[string]string{
+		"isolate 1":             "partition:n1",
+		"partition:n0":          "partition:n0",
+		"CRASH n1":              "kill:n1",
+		"skew n1 -1h":           "clock:jump:-1h0m0s:n1",
+		"add node":              "join",
+		"remove node 1":         "leave:n1",
+		"link delay 50ms n0-n1": "link:delay:50ms:n0-n1",
+	} {
+		c, _ := newConsole(t)
+		require.NoError(t, c.perform(t.Context(), line))
+		require.Equal(t, want, c.pending[0].Fault, line)
+	}
+}
+
+func TestAMistakeChangesNothing(t *testing.T) {
+	for line, want := range map[string]string{
+		"pit n0 k v":                 "did you mean put?",
+		"partiton n0":                "did you mean partition?",
+		"put n0 k":                   "usage: put NODE KEY VALUE",
+		"get n0 k more":              "usage: get NODE KEY",
+		"get n2 k":                   "the nodes are n0, n1",
+		"kill 2":                     "the nodes are n0, n1",
+		"clock n0 1":                 "needs a unit",
+		"heal":                       "no such active fault",
+		"delete n0 k":                "cannot delete",
+		"check eventual-consistency": "did you mean converges?",
+	} {
+		c, _ := newConsole(t)
+		require.ErrorContains(t, c.perform(t.Context(), line), want, line)
+		require.Empty(t, c.pending, line)
+		require.Empty(t, c.journal, line)
+	}
+}
+
+func TestOtherClientsAffectOnlyTheKeysThatTheyMayHaveWritten(t *testing.T) {
+	var others otherClients
+	require.False(t, others.mayHaveChanged("a", true), "without other clients, a foreign value is the store's fault")
+
+	others.observe([]byte("GET /kv/a HTTP/1.1\r\n"))
+	others.observe([]byte("DELETE /kv/b%20c HTTP/1.1\r\n"))
+	others.observe([]byte("*3\r\n$3\r\nSET\r\n$2\r\nd1\r\n$1\r\n7\r\n"))
+	for key, want := range map[string]bool{"a": false, "b c": true, "d1": true, "d": false} {
+		require.Equal(t, want, others.mayHaveChanged(key, false), key)
+	}
+	require.True(t, others.mayHaveChanged("a", true), "some stores take writes as GET requests")
+}
+
+func TestAnUnknownOutcomeEndsItsSession(t *testing.T) {
+	lines, err := journal{
+		{f: "write", key: "k", input: "a", err: errors.New("timeout"), start: 1e9, end: 2e9},
+		{f: "write", key: "k", input: "b", err: harness.Definite(errors.New("down")), start: 3e9, end: 4e9},
+		{f: "read", key: "k", output: "a", start: 5e9, end: 6e9},
+	}.history(nil)
+	require.NoError(t, err)
+
+	h, err := new(exchange.Importer).Import(strings.NewReader(string(lines)), "typed")
+	require.NoError(t, err)
+	require.Equal(t, []history.Outcome{history.Info, history.Fail, history.OK},
+		[]history.Outcome{h.Ops[0].Outcome, h.Ops[1].Outcome, h.Ops[2].Outcome})
+	require.NotEqual(t, h.Ops[0].Process, h.Ops[1].Process)
+	require.Equal(t, h.Ops[0].Arg, h.Ops[2].Out)
+}
+
+func FuzzPerform(f *testing.F) {
+	for _, k := range commands() {
+		f.Add(k.name() + " n0 k \x1b[2J")
+		f.Add(k.name())
+	}
+
+	c, out := newConsole(f)
+	f.Fuzz(func(t *testing.T, line string) {
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel() // It ends a sleep.
+
+		out.Reset()
+		c.complain(c.perform(ctx, line))
+		require.NotContains(t, out.String(), "\x1b")
+	})
+}
