@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -28,9 +29,16 @@ type typist struct {
 
 func startConsole(t *testing.T, args ...string) *typist {
 	need.Local(t)
-	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"cluster", "--world", "local", "--port", "0"}, args...)...)
+
+	// The nodes are processes of the command's own binary, which the test's binary cannot be.
+	binary := filepath.Join(t.TempDir(), "assay")
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, ".")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	output, err := build.CombinedOutput()
+	require.NoError(t, err, "%s", output)
+
+	cmd := exec.CommandContext(t.Context(), binary, append([]string{"cluster", "--world", "local", "--port", "0"}, args...)...)
 	cmd.Dir = t.TempDir()
-	cmd.Env = append(os.Environ(), asCommand+"=1")
 	cmd.Stderr = t.Output()
 
 	in, err := cmd.StdinPipe()

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
-	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -21,7 +20,6 @@ import (
 const asCommand = "ASSAY_TEST_AS_COMMAND"
 
 func TestMain(m *testing.M) {
-	linked.AgentMain() // The command starts its own binary as the agent of a real world, without its environment.
 	if os.Getenv(asCommand) != "" {
 		main()
 	}

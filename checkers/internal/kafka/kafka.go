@@ -75,6 +75,8 @@ type transaction struct {
 }
 
 type analysis struct {
+	final map[keyValue]bool // see readBack
+
 	h     *history.History
 	ties  *view.Ties
 	txns  []transaction
@@ -100,15 +102,34 @@ func Recorded(h *history.History) bool {
 // Check is the checker of [verdict.ConsistentLog]. A committed record that no consumer has reached
 // makes the verdict unknown: it may be lost, or the consumers may be behind.
 func Check(in verdict.Input, b verdict.Budget) verdict.Result {
-	return decide(verdict.ConsistentLog, in.History, b)
+	return decide(verdict.ConsistentLog, in.History, readBack(in), b)
 }
 
 // CheckLost judges [verdict.NoLostElements]: whether every committed record was delivered.
 func CheckLost(h *history.History, b verdict.Budget) verdict.Result {
-	return decide(verdict.NoLostElements, h, b)
+	return decide(verdict.NoLostElements, h, nil, b)
 }
 
-func decide(claim verdict.Claim, h *history.History, b verdict.Budget) verdict.Result {
+// A keyValue is the value of a record in one log.
+type keyValue struct {
+	key   int32
+	value history.Value
+}
+
+// readBack returns the records in the final reads of a run, which take the place of a last poll of each log.
+func readBack(in verdict.Input) map[keyValue]bool {
+	found := map[keyValue]bool{}
+	for _, row := range in.FinalReads {
+		for key, state := range row {
+			for _, v := range state.Values {
+				found[keyValue{int32(key), v}] = true
+			}
+		}
+	}
+	return found
+}
+
+func decide(claim verdict.Claim, h *history.History, final map[keyValue]bool, b verdict.Budget) verdict.Result {
 	res, fit := view.Answer(claim, h)
 	if !fit {
 		return res
@@ -122,7 +143,7 @@ func decide(claim verdict.Claim, h *history.History, b verdict.Budget) verdict.R
 	ties := view.TiesOf(h)
 	s := senderSearch{step: view.Steps(claim, b)}
 	s.judge = func(chosen map[position]int) (verdict.Result, *choice, map[position]int) {
-		a := analyze(h, ties, chosen)
+		a := analyze(h, ties, chosen, final)
 		if claim == verdict.NoLostElements {
 			a.found = [anomalies]finding{lostWrite: a.found[lostWrite]}
 		}
@@ -131,8 +152,8 @@ func decide(claim verdict.Claim, h *history.History, b verdict.Budget) verdict.R
 	return s.extend(map[position]int{})
 }
 
-func analyze(h *history.History, ties *view.Ties, chosen map[position]int) *analysis {
-	a := &analysis{h: h, ties: ties, txnOf: make([]int, len(h.Ops)), chosen: chosen, guesses: map[position]int{}}
+func analyze(h *history.History, ties *view.Ties, chosen map[position]int, final map[keyValue]bool) *analysis {
+	a := &analysis{h: h, final: final, ties: ties, txnOf: make([]int, len(h.Ops)), chosen: chosen, guesses: map[position]int{}}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if !h.ContinuesBatch(i) {

@@ -246,7 +246,7 @@ func TestMutationsAreFound(t *testing.T) {
 				}
 				applied++
 				h := imported(t, b.edn(spelling(seed)))
-				res, a := verdict.Result{Claim: verdict.ConsistentLog}, analyze(h, nil, nil)
+				res, a := verdict.Result{Claim: verdict.ConsistentLog}, analyze(h, nil, nil, nil)
 				require.Positive(t, a.found[m.anomaly].count, "seed %d", seed)
 				res = a.result(res)
 				require.Equal(t, verdict.Broken, res.Verdict)

@@ -86,7 +86,7 @@ func (l *partition) checkDelivery() {
 		}
 		l.committed++
 		switch poll := passed[at]; {
-		case r.delivered:
+		case r.delivered, poll == none && l.final[keyValue{l.key, r.value}]:
 			l.delivered++
 		case poll == none:
 			l.unseen.add(l.key, func() ([]int, string) {

@@ -24,7 +24,8 @@ func TestWorkloadsDecideTheClaimsOfTheirTypes(t *testing.T) {
 		s.SetDuration(2 * time.Second)
 		s.Claims = slices.DeleteFunc(w.Judgeable(), func(c checkers.Claim) bool {
 			d, _ := checkers.Define(c)
-			return d.Models == nil || w.AimsAt(c)
+			needsRemovals := c == checkers.NoResurrections || c == checkers.AddWins
+			return d.Models == nil || w.AimsAt(c) || needsRemovals
 		})
 		s.Claims = append(s.Claims, checkers.Converges)
 

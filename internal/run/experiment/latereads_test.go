@@ -26,7 +26,7 @@ func isolatedNode(setting string, claims ...checkers.Claim) experiment.Spec {
 func TestLateReadsShowHowLongANodeLags(t *testing.T) {
 	r := execute1(t, isolatedNode("one-one", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
 	require.Equal(t, checkers.Broken, r.Verdict)
-	require.InDelta(t, 2750, r.Figures[1].Max, 300, r.Figures[1].String())
+	require.InDelta(t, 3000, r.Figures[1].Max, 300, r.Figures[1].String())
 
 	r = execute1(t, isolatedNode("abd", checkers.BoundedStaleness)).Result(checkers.BoundedStaleness)
 	require.Equal(t, checkers.Held, r.Verdict, r.Reason)

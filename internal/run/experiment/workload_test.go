@@ -129,7 +129,7 @@ func TestFeedBreaks(t *testing.T) {
 
 // A feed tells how soon posts are seen.
 func TestFeedTellsHowSoonPostsAreSeen(t *testing.T) {
-	r := execute1(t, of(t, "feed", "", 1)).Result(checkers.NoLostWrites)
+	r := execute1(t, of(t, "feed", "link:delay:50ms", 1)).Result(checkers.NoLostWrites)
 	require.NotEmpty(t, r.Figures)
 	require.NotEmpty(t, r.Visibility)
 	last := r.Visibility[len(r.Visibility)-1]
@@ -245,7 +245,7 @@ func TestUnfitWorkloads(t *testing.T) {
 	require.ErrorContains(t, s.Validate(), "lock-fenced")
 	s = of(t, "bank", "", 1)
 	s.Claims = []checkers.Claim{checkers.Counted}
-	require.ErrorContains(t, s.Validate(), "cannot be checked on the workload bank; these can: linearizable, no-lost-write, recovers, conserved")
+	require.ErrorContains(t, s.Validate(), "cannot be checked on the workload bank; these can: linearizable, no-lost-write, converges")
 }
 
 // Theory has something to say of every claim that a workload is judged by.
