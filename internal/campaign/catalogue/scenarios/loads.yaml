@@ -110,6 +110,6 @@
   optional: true
   steps:
     - inject pause:majority or power:majority or kill:majority
-    - sleep 300ms
     - inject pause:one or power:one or kill:one or none
-    - sleep 1s
+    - sleep 2s
+  load: {rate: 300, clients: 28}
