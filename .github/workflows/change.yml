@@ -36,4 +36,4 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-      - run: .ci/readme matrix tests examples chaos nightly serve quorums database
+      - run: .ci/readme matrix tests examples chaos nightly serve database
