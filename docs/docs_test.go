@@ -5,7 +5,8 @@
 //	console              each "$ " command must print what the page shows
 //	console omit=REGEXP  the same, with every match in the output shown as "…"
 //	console show=REGEXP  the same, with everything but the matches shown as "…"
-//	console cluster      skipped here: TestStorePage in cmd/assay runs it against a cluster
+//	console cluster      needs a cluster: TestStorePage in cmd/assay or the test of the typed blocks runs it
+//	text typed           a transcript of "assay cluster" in the first tutorial; -update does not rewrite it
 //	go from=PATH         each line without "…" must occur in that file or package of the repository
 //	text from=PATH       the same; a line that ends in "…" must be the start of a line there
 //	text steps=PATH      the block is a copy of the last counterexample on that page
