@@ -35,6 +35,23 @@
 // harness/program.System for an unmodified Go server in the simulator, harness/docker.System for
 // containers or local processes, and harness/sim.System for a simulated state machine. The
 // tutorial docs/tutorials/your-server.md goes from an empty directory to a fixed bug.
+//
+// # Supported packages
+//
+// Most programs need only this package, harness and one world. The supported API consists of:
+//
+//   - subject, subject/subjectfile, subject/adopt and harness/cluster, which describe and test a store;
+//   - harness, harness/node and harness/docker/images, for systems, nodes and images;
+//   - harness/driver and its subpackages, harness/kv, harness/httpkv and harness/watch, for clients;
+//   - the worlds harness/sim, harness/program with harness/program/instrument, harness/docker and harness/local;
+//   - workloads, harness/gen and harness/gen/gentest, for workloads, and nemesis, for faults;
+//   - checkers, checkers/model and checkers/verdict, for models and claims;
+//   - harness/history and harness/history/exchange, which record, import and export histories;
+//   - results, results/trial and results/experiment, which execute and read runs;
+//   - store/sut, store/client, store/httpapi and store/trust, for the reference store.
+//
+// Other exported packages keep working, but new code should not import them. Programs written for
+// a release keep compiling, with the exceptions that CHANGELOG.md lists.
 package assay
 
 import "github.com/assay-chaos/assay/subject"

@@ -113,7 +113,7 @@ func writes(o *history.Op) bool {
 func reportedOps(_ *history.History, ops []int) []int { return slices.Clone(ops) }
 
 // registry lists the claims in table order. [Register] adds users' claims; for a new built-in one, see
-// docs/how-to/extend.md.
+// docs/development/extend.md.
 var registry = linked([]Definition{
 	{
 		Claim: Tested, Meaning: "the run had enough operations, and its faults took effect",

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
-// builtInKinds lists the faults of this package; see docs/how-to/extend.md. Add a new kind or variant after
+// builtInKinds lists the faults of this package; see docs/development/extend.md. Add a new kind or variant after
 // the existing ones, because the order determines what a seed draws.
 var builtInKinds = []Kind{
 	partitionKind,

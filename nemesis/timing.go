@@ -28,7 +28,7 @@ type Timing struct {
 	Times int
 	// Boot requests one episode during the first start of the nodes: "power@boot". See [Boot].
 	Boot bool
-	// First, Until and Then are the conditions of a step, separated by slashes; see docs/reference/faults.md#steps.
+	// First, Until and Then are the conditions of a step, separated by slashes; see docs/development/planning.md#steps.
 	First, Until, Then string
 	// Rounds repeats all steps of the list, and Patient is [harness.Waits.Patient].
 	Rounds  int

@@ -25,5 +25,5 @@
 // not at all. Every JSON file carries the version of its schema.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 package rundir

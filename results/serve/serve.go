@@ -8,7 +8,7 @@
 // workload, nemesis, text, sort, and expected=show.
 //
 // This package is part of assay's implementation. It keeps working for existing programs, but new code
-// should not use it; see docs/reference/packages.md.
+// should not use it; package assay lists the supported API.
 package serve
 
 import (

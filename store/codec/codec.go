@@ -22,7 +22,7 @@
 // causal stamps the body is the siblings, and the stamp follows from them.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 package codec
 
 import (

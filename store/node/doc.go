@@ -49,5 +49,5 @@
 // ten round trips.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 package node

@@ -137,5 +137,5 @@
 //   - Almeida et al., "Scalable and accurate causality tracking for eventually consistent stores", DAIS 2014.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 package theory

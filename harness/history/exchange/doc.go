@@ -4,7 +4,7 @@
 //
 // [Import] reads a history and detects its format from the content. An [Importer] has options, and can
 // read a history that does not fit in memory. [Export] writes a history. docs/reference/formats.md lists
-// the fields, and docs/reference/importing.md gives the detailed rules.
+// the fields, and docs/development/importing.md gives the detailed rules.
 //
 // # Values
 //

@@ -14,7 +14,7 @@
 //	bare         The cluster has the smallest quorums that the rules of the promises cover, so no replica hides a loss.
 //	needs        As in a user's file. An aimed scenario that needs values gets the forms that the probes have found.
 //	options      The first round has runs with the extremes of the subject's options, and with each value that has no order.
-//	steps        They become a fault list with the parts and conditions of docs/reference/faults.md#steps:
+//	steps        They become a fault list with the parts and conditions of docs/development/planning.md#steps:
 //	               inject A or B [or none] [as NAME]   begins the first possible fault; later turns prefer the next
 //	               briefly A or B [or none]            also heals it at once
 //	               heal [NAME]                         heals one fault, or all; the end of the steps does so too

@@ -14,7 +14,7 @@
 // That does not apply in real time, where runs cannot be repeated.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 //
 // # State machines
 //

@@ -2,7 +2,7 @@
 // verdicts with what is promised. The first run that breaks a cell is saved as its counterexample.
 //
 // This package is part of assay's implementation. It keeps working for existing programs, but new
-// code should not use it; see docs/reference/packages.md.
+// code should not use it; package assay lists the supported API.
 package matrix
 
 import (

@@ -19,7 +19,7 @@
 // accepted failure is announced as new if a further ingredient makes its runs fail clearly more often.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/reference/packages.md.
+// programs, but new code should not use it; package assay lists the supported API.
 package nightly
 
 import (

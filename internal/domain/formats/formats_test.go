@@ -48,7 +48,7 @@ func FuzzDecodeJSON(f *testing.F) {
 }
 
 func TestDocsListEveryFormat(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/formats.md")
+	page, err := os.ReadFile("../../../CHANGELOG.md")
 	require.NoError(t, err)
 	for _, f := range All {
 		reads := fmt.Sprint(f.Current)

@@ -23,7 +23,7 @@ import (
 
 const module = "github.com/assay-chaos/assay"
 
-const upgradePage = "docs/how-to/upgrade.md"
+const upgradePage = "CHANGELOG.md"
 
 // release is a commit that users may depend on.
 type release struct {
