@@ -84,6 +84,8 @@ func TestConsoleExplainsAStaleRead(t *testing.T) {
 	require.Contains(t, output, `wrote "good bye" through node 0`)
 	require.Contains(t, output, "The setting does not promise no-stale-read")
 	require.FileExists(t, p.cmd.Dir+"/"+regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(output)[1])
+	require.Contains(t, p.enter("check converges"), "converges is unknown")
+	require.Contains(t, p.enter("heal", "check converges"), "converges is held")
 	require.Equal(t, 1, p.end())
 }
 
@@ -112,4 +114,11 @@ func TestConsoleChangesTheMembers(t *testing.T) {
 	require.Contains(t, output, "leave:n0 completed")
 	require.Contains(t, output, "> get n3 k\n\"v\"\n")
 	require.Equal(t, 0, p.end())
+}
+
+func TestConsoleFindsReplicasThatNeverAgree(t *testing.T) {
+	p := startConsole(t, "--setting", "read-repair-only")
+	output := p.enter("kill n2", "put n0 k v", "restart n2", "check converges")
+	require.Contains(t, output, `converges is broken: the replicas of "k" still differ`)
+	require.Equal(t, 1, p.end())
 }

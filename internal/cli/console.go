@@ -114,7 +114,7 @@ func (p *Program) checkTyped(_ context.Context, lines []byte, claims []checkers.
 	if err != nil {
 		return nil, err
 	}
-	if err := k.print(os.Stdout, name, run, nil); err != nil {
+	if err := k.print(os.Stdout, "The typed operations", run, nil); err != nil {
 		return nil, err
 	}
 	if run.Verdicts.Verdict != checkers.Broken {

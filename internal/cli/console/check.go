@@ -21,6 +21,18 @@ func (c *Console) check(ctx context.Context, args []string) error {
 		}
 	}
 
+	if slices.Contains(claims, checkers.Converges) {
+		verdict, reason := c.checkConvergence(ctx, c.journal.keys())
+		c.verdict = checkers.Worst(c.verdict, verdict)
+		c.printf("%s is %s: %s", checkers.Converges, verdict, reason)
+	}
+	if claims = xslices.Without(claims, checkers.Converges); len(claims) == 0 {
+		return nil
+	}
+	return c.checkHistory(ctx, claims)
+}
+
+func (c *Console) checkHistory(ctx context.Context, claims []checkers.Claim) error {
 	shared := xslices.Filter(c.journal.keys(), func(key string) bool {
 		return c.cluster.others.mayHaveChanged(key, c.journal.readsForeignValue(key))
 	})

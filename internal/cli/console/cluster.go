@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -109,34 +110,54 @@ func (c *cluster) delete(ctx context.Context, node int, key string) error {
 	})
 }
 
-// describeReplica returns what a node itself holds of a key.
+// replica returns the text of what a running node itself holds of a key, or "" if it has no value.
+func (c *cluster) replica(ctx context.Context, node int, key string) (text string, isReplica bool, err error) {
+	ctx, cancel := c.world.Timeout(ctx, c.timeout)
+	defer cancel()
+	row, err := c.system.Inspect(ctx, c.world, node, []string{key})
+	if err != nil {
+		return "", false, err
+	}
+	if len(row) != 1 {
+		return "", false, fmt.Errorf("the node returned %d replicas for one key", len(row))
+	}
+
+	switch r := row[0]; {
+	case r.Elsewhere || !r.Present:
+		return "", !r.Elsewhere, nil
+	case r.Unparsed != "":
+		return r.Unparsed, true, nil
+	case r.Garbled():
+		return "", false, errors.New("this setting's replicas can show only whole numbers")
+	case r.Values != nil:
+		return fmt.Sprint(r.Values), true, nil
+	default:
+		return r.Value.String(), true, nil
+	}
+}
+
 func (c *cluster) describeReplica(ctx context.Context, node int, key string) string {
 	if !c.isUp(ctx, node) {
 		return "the node is down"
 	}
 
-	ctx, cancel := c.world.Timeout(ctx, c.timeout)
-	defer cancel()
-	row, err := c.system.Inspect(ctx, c.world, node, []string{key})
-	if err != nil {
+	text, isReplica, err := c.replica(ctx, node, key)
+	switch {
+	case err != nil:
 		return "unreadable: " + err.Error()
-	}
-	if len(row) != 1 {
-		return "unreadable"
-	}
-
-	switch r := row[0]; {
-	case r.Elsewhere:
+	case !isReplica:
 		return "not a replica of this key"
-	case !r.Present:
-		return absent
-	case r.Unparsed != "":
-		return quote(r.Unparsed)
-	case r.Values != nil:
-		return fmt.Sprint(r.Values)
-	default:
-		return quote(r.Value.String())
 	}
+	return quote(text)
+}
+
+// errorText replaces a node's own address in an error with the one that the user knows.
+func (c *cluster) errorText(node int, err error) string {
+	own := harness.Addr(c.world, node)
+	if own == "" {
+		return err.Error()
+	}
+	return strings.ReplaceAll(err.Error(), own, c.address(node))
 }
 
 const absent = "absent"

@@ -64,9 +64,9 @@ func (c *Console) operate(args []string, f, input string, perform func(node int,
 	case op.err == nil:
 		c.printf("ok")
 	case op.failed():
-		c.printf("failed: %v", op.err)
+		c.printf("failed: %s", c.cluster.errorText(node, op.err))
 	default:
-		c.printf("unknown, so it may still take effect: %v", op.err)
+		c.printf("unknown, so it may still take effect: %s", c.cluster.errorText(node, op.err))
 	}
 	return nil
 }

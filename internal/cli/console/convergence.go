@@ -1,0 +1,78 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/ctxwait"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// comparisonInterval is the pause between two comparisons of the replicas.
+const comparisonInterval = 100 * time.Millisecond
+
+// checkConvergence compares the replicas of some keys, which no history shows. It gives them as long to agree as a
+// run does.
+func (c *Console) checkConvergence(ctx context.Context, keys []string) (checkers.Verdict, string) {
+	if len(keys) == 0 {
+		return checkers.Unknown, "no key has been used"
+	}
+
+	limit := c.Spec.WithWaits().Settle
+	if len(c.faults.active()) > 0 {
+		limit = 0
+	}
+	deadline := c.cluster.world.Now() + int64(limit)
+
+	differing, err := c.cluster.firstDifference(ctx, keys)
+	for differing != "" && c.cluster.world.Now() < deadline && ctxwait.Sleep(ctx, comparisonInterval) {
+		differing, err = c.cluster.firstDifference(ctx, keys)
+	}
+
+	switch {
+	case err != nil:
+		return checkers.Unknown, err.Error()
+	case ctx.Err() != nil:
+		return checkers.Unknown, "the comparison was interrupted"
+	case len(c.faults.active()) > 0:
+		return checkers.Unknown, "replicas need not agree during a fault: heal it first"
+	case differing != "":
+		return checkers.Broken, fmt.Sprintf("the replicas of %s still differ after %s", quote(differing), textfmt.Span(limit))
+	}
+	return checkers.Held, "the replicas agree on " + textfmt.Plural(len(keys), "key")
+}
+
+// firstDifference returns a key whose replicas differ, or "". It is an error if no key has two running replicas.
+func (c *cluster) firstDifference(ctx context.Context, keys []string) (string, error) {
+	compared := false
+	for _, key := range keys {
+		var copies []string
+		for _, node := range c.known() {
+			if !c.isUp(ctx, node) { // Without an active fault, it has left the cluster.
+				continue
+			}
+
+			text, isReplica, err := c.replica(ctx, node, key)
+			if err != nil {
+				return "", fmt.Errorf("the replica of %s is unreadable: %w", nodeName(node), err)
+			}
+			if isReplica {
+				copies = append(copies, text)
+			}
+		}
+
+		compared = compared || len(copies) > 1
+		if len(slices.Compact(copies)) > 1 {
+			return key, nil
+		}
+	}
+
+	if !compared {
+		return "", errors.New("no key has two running replicas")
+	}
+	return "", nil
+}
