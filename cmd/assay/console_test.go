@@ -115,10 +115,3 @@ func TestConsoleChangesTheMembers(t *testing.T) {
 	require.Contains(t, output, "> get n3 k\n\"v\"\n")
 	require.Equal(t, 0, p.end())
 }
-
-func TestConsoleFindsReplicasThatNeverAgree(t *testing.T) {
-	p := startConsole(t, "--setting", "read-repair-only")
-	output := p.enter("kill n2", "put n0 k v", "restart n2", "check converges")
-	require.Contains(t, output, `converges is broken: the replicas of "k" still differ`)
-	require.Equal(t, 1, p.end())
-}

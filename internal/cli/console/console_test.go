@@ -5,21 +5,25 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/relay"
+	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/subject"
 )
 
 // stoppedWorld is a world whose nodes are all down.
 type stoppedWorld struct{ harness.World }
 
-func (stoppedWorld) Now() int64 { return 1 }
+func (stoppedWorld) Now() int64      { return 1 }
+func (stoppedWorld) Addr(int) string { return "" }
 
 func (stoppedWorld) Status(context.Context, int) (harness.Status, error) {
 	return harness.Status{}, nil
@@ -100,6 +104,60 @@ func TestAnUnknownOutcomeEndsItsSession(t *testing.T) {
 		[]history.Outcome{h.Ops[0].Outcome, h.Ops[1].Outcome, h.Ops[2].Outcome})
 	require.NotEqual(t, h.Ops[0].Process, h.Ops[1].Process)
 	require.Equal(t, h.Ops[0].Arg, h.Ops[2].Out)
+}
+
+// runningWorld is a world whose nodes are all up, and whose clock jumps by an hour whenever it is read.
+type runningWorld struct {
+	harness.World
+	now int64
+}
+
+func (w *runningWorld) Now() int64 {
+	w.now += int64(time.Hour)
+	return w.now
+}
+
+func (*runningWorld) Status(context.Context, int) (harness.Status, error) {
+	return harness.Status{Up: true}, nil
+}
+
+func (*runningWorld) Timeout(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithCancel(ctx)
+}
+
+// fixedReplicas is a system whose nodes each hold one replica of every key.
+type fixedReplicas struct {
+	harness.System
+	byNode []harness.Replica
+}
+
+func (s fixedReplicas) Inspect(_ context.Context, _ harness.World, node int, _ []string) ([]harness.Replica, error) {
+	return s.byNode[node : node+1], nil
+}
+
+func TestConvergence(t *testing.T) {
+	text := func(s string) harness.Replica {
+		return harness.Replica{Present: true, Value: history.Garbage, Unparsed: s}
+	}
+
+	for name, test := range map[string]struct {
+		replicas []harness.Replica
+		want     checkers.Verdict
+	}{
+		"equal":       {[]harness.Replica{text("a"), text("a")}, checkers.Held},
+		"different":   {[]harness.Replica{text("a"), text("b")}, checkers.Broken},
+		"missing":     {[]harness.Replica{text("a"), {}}, checkers.Broken},
+		"one replica": {[]harness.Replica{text("a"), {Elsewhere: true}}, checkers.Unknown},
+		"unreadable":  {[]harness.Replica{text(""), text("")}, checkers.Unknown},
+	} {
+		c, _ := newConsole(t)
+		c.Spec = experiment.Default(simstore.Subject(), experiment.Sim)
+		c.cluster.world = new(runningWorld)
+		c.cluster.system = fixedReplicas{byNode: test.replicas}
+
+		verdict, reason := c.checkConvergence(t.Context(), []string{"k"})
+		require.Equal(t, test.want, verdict, "%s: %s", name, reason)
+	}
 }
 
 func FuzzPerform(f *testing.F) {

@@ -43,6 +43,9 @@ func (a *attempt) run(ctx context.Context) error {
 		return r.mistake(absence, "the reply for an absent key has the wrong form")
 	}
 	if r.err != nil { // the connection may be unusable
+		if err := a.checkAbsence(ctx, r); err != nil {
+			return err
+		}
 		return a.checkRejected(ctx, r, history.Op{F: a.Read})
 	}
 

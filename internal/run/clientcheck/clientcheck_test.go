@@ -41,7 +41,7 @@ type store struct {
 	httpdriver.Driver
 	nodes driver.Cluster
 
-	quotes, losesWrites, ignoresKey, alwaysSwaps, neverSwaps, disposable bool
+	quotes, losesWrites, ignoresKey, failsIfAbsent, alwaysSwaps, neverSwaps, disposable bool
 	// The numbers of requests, or of reads of a value, with a defect.
 	refused, stale, corrupt int
 
@@ -78,6 +78,8 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			s.data[key] = query.Get("new")
 		}
 		fmt.Fprintf(w, `{"swapped": %t}`, swapped)
+	case value == "" && s.failsIfAbsent:
+		http.Error(w, "nothing here", http.StatusInternalServerError)
 	case value == "" || s.losesWrites:
 		w.WriteHeader(http.StatusNotFound)
 	case s.stale > 0:
@@ -103,6 +105,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 		{"correct", func(*store) {}, ""},
 		{"lost writes", func(s *store) { s.losesWrites = true }, "no node has returned an acknowledged value.*http.read"},
 		{"one key", func(s *store) { s.ignoresKey = true }, "the value of another key: put {key}"},
+		{"absence as an error", func(s *store) { s.failsIfAbsent = true }, `absent: "nothing here"`},
 		{"stale reads", func(s *store) { s.stale = 3 }, ""},
 		{"one corrupt read", func(s *store) { s.corrupt = 1 }, ""},
 		{"no comparison", func(s *store) { s.alwaysSwaps = true }, ""},
@@ -131,6 +134,7 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 			node := driver.Node{Addr: server.Listener.Addr().String()}
 			s.nodes = driver.Cluster{node, node}
 			check := Check{Plan: plan, System: s, Keys: []string{"k0", "k1"}, Disposable: s.disposable}
+			check.MustServe = s.failsIfAbsent
 			err := check.Run(t.Context(), new(world), []int{0, 1})
 			if err == nil {
 				err = check.Finish(t.Context())

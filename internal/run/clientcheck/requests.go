@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -86,6 +88,34 @@ func (a *attempt) invokeAt(ctx context.Context, node int, op history.Op) *reply 
 	}
 	defer other.close(ctx)
 	return other.invoke(ctx, op)
+}
+
+// checkAbsence returns a mistake if a node fails to read only those keys that have no value. Those failures would count
+// as an outage. The reply may also stand for real failures, so the user has to say what it means.
+func (a *attempt) checkAbsence(ctx context.Context, failed *reply) error {
+	const otherKey = 3000 // after those of checkOtherKeys
+	if !a.MustServe || !failed.described() || failed.raw.Status == "" || failed.raw.Reply == "" {
+		return nil
+	}
+
+	// The attempt's own key must stay absent.
+	other := *a
+	other.key, _ = a.unusedKey(otherKey)
+	if other.invokeAt(ctx, a.node, history.Op{F: a.Change, Arg: a.value()}).err != nil {
+		return nil
+	}
+	if present := other.invokeAt(ctx, a.node, history.Op{F: a.Read}); present.err != nil || present.isEmpty() {
+		return nil
+	}
+
+	again := a.invokeAt(ctx, a.node, history.Op{F: a.Read})
+	if again.err == nil || again.raw.Status != failed.raw.Status {
+		return nil
+	}
+
+	line := fmt.Sprintf("absent: %q", regexp.QuoteMeta(textfmt.Clip(strings.TrimSpace(again.raw.Reply), 200)))
+	remedy := "write a pattern for that reply under driver." + again.raw.Driver + ", such as " + line
+	return again.mistake(part{"": remedy}, "a read fails only if its key is absent")
 }
 
 // checkUnread returns a mistake if an acknowledged value never appears. A read may return another number instead, such

@@ -108,8 +108,7 @@
   exposes: [available]
   shape: cluster
   optional: true
-  steps:
-    - inject pause:majority or power:majority or kill:majority
-    - inject pause:one or power:one or kill:one or none
-    - sleep 2s
-  load: {rate: 300, clients: 28}
+  faults:
+    - [pause:majority@0s-2s, power:majority@0s-2s, kill:majority@0s-2s]
+    - [pause:one@0s-2s, power:one@0s-2s, kill:one@0s-2s]
+  load: {duration: 4s, rate: 300, clients: 28}
