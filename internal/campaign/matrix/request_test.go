@@ -57,7 +57,7 @@ func TestAimedRunsKeepPinnedFlagsAndReportCrashes(t *testing.T) {
 	}
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
-	require.Equal(t, []float64{c.Base.Rate, c.Base.Rate, c.Base.Rate}, rates)
+	require.Equal(t, []float64{c.Base.Rate, c.Base.Rate, c.Base.Rate, c.Base.Rate}, rates)
 	require.Equal(t, results.NotSeen, cellOf(t, m, checkers.Available, "pause").State())
 	require.Equal(t, results.Surprise, cellOf(t, m, checkers.NoCrash, "pause").State())
 	require.Equal(t, results.ExitBroken, m.ExitStatus())

@@ -18,8 +18,11 @@ func TestFilesOfHarnessBelongToAGroup(t *testing.T) {
 	}
 }
 
-func TestTestsOfHarnessRecompileNoDependent(t *testing.T) {
+func TestTestsOfHarnessRecompileOnlyTheSimulator(t *testing.T) {
 	// Only a package that is compiled for a test has ForTest set.
 	recompiled := linkedBy(t, "{{if .ForTest}}{{.Name}}{{end}}", "-test", "./harness")
-	require.Subset(t, []string{"harness", "harness_test"}, recompiled, "move the test to internal/dev/suites/runner")
+
+	// The package's example needs a world.
+	allowed := append(linkedBy(t, "{{.Name}}", "./harness/sim"), "harness_test")
+	require.Subset(t, allowed, recompiled, "move the test to internal/dev/suites/runner")
 }
