@@ -140,6 +140,8 @@ type check struct {
 	out             string
 	witness         string // the destination of the witness; "" if none is requested
 	asJSON, verbose bool
+	// amend, if not nil, completes the record of a history that is saved in a directory.
+	amend func(t *results.Test, dir string)
 }
 
 // all checks each file. The worst verdict determines the exit status.
@@ -449,6 +451,9 @@ func (k *check) keep(name string, run *results.Run) error {
 	run.Test.Survives = k.record.Survives
 	if k.of != nil && !k.listed { // a later check must use the same run's options
 		run.Test = k.record
+	}
+	if k.amend != nil {
+		k.amend(&run.Test, run.Path)
 	}
 	sum := run.History.Hash()
 	run.Verdicts.HistoryHash = hex.EncodeToString(sum[:])

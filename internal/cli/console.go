@@ -2,17 +2,18 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/cli/console"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -101,8 +102,9 @@ func quorumSize(flag, text string) (int, error) {
 }
 
 // checkTyped checks a console's history as the command check would, and saves the page of any that does not hold.
-func (p *Program) checkTyped(_ context.Context, lines []byte, claims []checkers.Claim) ([]checkers.Result, error) {
+func (p *Program) checkTyped(lines []byte, theory []results.Theory) ([]checkers.Result, error) {
 	const name = "typed"
+	claims := xslices.Map(theory, func(t results.Theory) checkers.Claim { return t.Claim })
 	k := check{program: p, claims: claims, listed: true, verbose: true, budget: checkers.Budget{Time: time.Minute}}
 	k.opts.Model = checkers.ModelRegister
 
@@ -122,6 +124,11 @@ func (p *Program) checkTyped(_ context.Context, lines []byte, claims []checkers.
 	}
 
 	k.out = runsDir
+	k.amend = func(t *results.Test, dir string) {
+		t.Theory = theory
+		t.Started = time.Now()
+		t.Replay = results.CommandWith("check", "--claims", strings.Join(xslices.Strings(claims), ","), dir)
+	}
 	if err := k.keep(name, run); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/results"
 )
 
 func (c *Console) check(ctx context.Context, args []string) error {
@@ -29,10 +30,10 @@ func (c *Console) check(ctx context.Context, args []string) error {
 	if claims = xslices.Without(claims, checkers.Converges); len(claims) == 0 {
 		return nil
 	}
-	return c.checkHistory(ctx, claims)
+	return c.checkHistory(claims)
 }
 
-func (c *Console) checkHistory(ctx context.Context, claims []checkers.Claim) error {
+func (c *Console) checkHistory(claims []checkers.Claim) error {
 	shared := xslices.Filter(c.journal.keys(), func(key string) bool {
 		return c.cluster.others.mayHaveChanged(key, c.journal.readsForeignValue(key))
 	})
@@ -53,33 +54,39 @@ func (c *Console) checkHistory(ctx context.Context, claims []checkers.Claim) err
 	if err != nil {
 		return err
 	}
-	results, err := c.Check(ctx, history, claims)
+	theory := c.theory(claims)
+	found, err := c.Check(history, theory)
 	if err != nil {
 		return err
 	}
 
-	c.verdict = checkers.Worst(c.verdict, checkers.Overall(results))
-	for _, r := range results {
-		if r.Verdict == checkers.Broken {
-			c.printPromise(r.Claim)
+	c.verdict = checkers.Worst(c.verdict, checkers.Overall(found))
+	for _, t := range theory {
+		if checkers.ResultOf(found, t.Claim).Verdict == checkers.Broken {
+			c.printPromise(t)
 		}
 	}
 	return nil
 }
 
-// printPromise says whether the setting promises a broken claim under the faults so far.
-func (c *Console) printPromise(claim checkers.Claim) {
+// theory returns what the setting promises of some claims under the faults so far.
+func (c *Console) theory(claims []checkers.Claim) []results.Theory {
 	s := c.Spec
 	s.Nemesis = strings.Join(xslices.Map(c.faults, func(f *fault) string { return f.entry }), ",")
-	expected, err := s.Expect(claim)
+
+	return xslices.Map(claims, func(claim checkers.Claim) results.Theory {
+		expected, _ := s.Expect(claim) // The run has accepted each of these faults.
+		return results.Theory{Claim: claim, Promised: expected.Holds, Reason: expected.Reason}
+	})
+}
+
+func (c *Console) printPromise(t results.Theory) {
 	switch {
-	case err != nil:
-		return // The report has the verdict.
-	case expected.Holds:
-		c.printf("The setting promises %s under these faults, so this is a bug of the store.", claim)
-	case expected.Reason == "":
-		c.printf("The setting does not promise %s under these faults.", claim)
+	case t.Promised:
+		c.printf("The setting promises %s under these faults, so this is a bug of the store.", t.Claim)
+	case t.Reason == "":
+		c.printf("The setting does not promise %s under these faults.", t.Claim)
 	default:
-		c.printf("The setting does not promise %s: %s.", claim, expected.Reason)
+		c.printf("The setting does not promise %s: %s.", t.Claim, t.Reason)
 	}
 }

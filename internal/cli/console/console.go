@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
 )
 
 // Config configures [Run].
@@ -32,8 +33,8 @@ type Config struct {
 	// Echo repeats each command after the prompt, for input that no terminal shows.
 	Echo bool
 
-	// Check checks a JSON-lines history, prints the report, and returns the results.
-	Check func(ctx context.Context, history []byte, claims []checkers.Claim) ([]checkers.Result, error)
+	// Check checks the claims of theory on a JSON-lines history, prints the report, and returns the results.
+	Check func(history []byte, theory []results.Theory) ([]checkers.Result, error)
 }
 
 // A Console is the state of one session.
