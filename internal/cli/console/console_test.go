@@ -77,6 +77,13 @@ func TestAMistakeChangesNothing(t *testing.T) {
 	}
 }
 
+func TestAMembershipChangeDoesNotWaitForAHealing(t *testing.T) {
+	c, _ := newConsole(t)
+	c.faults = faultList{{entry: "partition:n1"}}
+	require.ErrorContains(t, c.perform(t.Context(), "join"), "heal the active faults first")
+	require.Empty(t, c.pending)
+}
+
 func TestOtherClientsAffectOnlyTheKeysThatTheyMayHaveWritten(t *testing.T) {
 	var others otherClients
 	require.False(t, others.mayHaveChanged("a", true), "without other clients, a foreign value is the store's fault")

@@ -29,7 +29,7 @@ func (c *Console) checkConvergence(ctx context.Context, keys []string) (checkers
 	deadline := c.cluster.world.Now() + int64(limit)
 
 	differing, err := c.cluster.firstDifference(ctx, keys)
-	for differing != "" && c.cluster.world.Now() < deadline && ctxwait.Sleep(ctx, comparisonInterval) {
+	for (differing != "" || err != nil) && c.cluster.world.Now() < deadline && ctxwait.Sleep(ctx, comparisonInterval) {
 		differing, err = c.cluster.firstDifference(ctx, keys)
 	}
 

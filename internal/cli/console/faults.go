@@ -57,6 +57,13 @@ func (c *Console) inject(entry string, words []string) error {
 	}
 
 	f := &fault{number: len(c.faults), entry: entry, start: c.cluster.world.Now()}
+	if specs, err := nemesis.Parse(entry); err == nil && len(specs) > 0 { // The runner reports an invalid entry.
+		f.spec = specs[0]
+	}
+	if f.spec.Reconfigures() && len(c.faults.active()) > 0 {
+		return errors.New("a membership change waits for every member: heal the active faults first")
+	}
+
 	c.pending = append(c.pending, step{
 		Step: harness.Step{Kind: harness.StepInject, Fault: entry},
 		done: func(_ context.Context, err error) error { return c.injected(f, err) },
@@ -70,9 +77,6 @@ func (c *Console) injected(f *fault, err error) error {
 	}
 
 	c.faults = append(c.faults, f)
-	if specs, invalid := nemesis.Parse(f.entry); invalid == nil {
-		f.spec = specs[0]
-	}
 	if err != nil {
 		f.end = c.cluster.world.Now()
 		return fmt.Errorf("%s: %w", f.entry, err)
