@@ -46,8 +46,6 @@ type Replica struct {
 	// Unanswered, in [Result.FinalReads], reports that the last attempt to read the key at this
 	// member failed. The other fields hold the results of earlier attempts.
 	Unanswered bool
-	// Unparsed is the stored text if Value is [history.Garbage], and may be empty even then. It is not saved.
-	Unparsed string `json:"-"`
 }
 
 // Agrees reports whether two replicas of a key hold the same values. Stamps are not compared,

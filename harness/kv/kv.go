@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/watch"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
 )
@@ -85,6 +86,7 @@ func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harnes
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key, err)
 		}
+		replylog.NoteStored(ctx, text)
 		Held(&held[i], valueform.Plain(key, text))
 	}
 	return held, nil

@@ -80,7 +80,6 @@ func Held(r *harness.Replica, text string) {
 	switch {
 	case err != nil:
 		r.Value = history.Garbage
-		r.Unparsed = text
 	case list != nil:
 		r.Value, r.Values = 0, list
 	default:

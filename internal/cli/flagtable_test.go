@@ -11,7 +11,10 @@ import (
 
 func TestFlagTableMatchesTheCommands(t *testing.T) {
 	commands := two(t).Root().Commands()
-	for name := range flagTable[everyCommand].flags {
+	for name, traits := range flagTable[everyCommand].flags {
+		if traits.absent != "" { // It may be a word that people try.
+			continue
+		}
 		defines := func(c *cobra.Command) bool { return c.Flag(name) != nil }
 		assert.True(t, slices.ContainsFunc(commands, defines), "--%s", name)
 	}

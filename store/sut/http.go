@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/simstore"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
@@ -144,6 +145,7 @@ func inspectHTTP(ctx context.Context, addr string, keys []string, p simstore.Pro
 		if !r.Found {
 			continue
 		}
+		replylog.NoteStored(ctx, string(r.Value))
 		if err := (simstore.Coding{Profile: &p}).Held(&out[i], keys[i], r.Value, r.Siblings); err != nil {
 			return nil, fmt.Errorf("node at %s, key %q: %w", addr, keys[i], err)
 		}

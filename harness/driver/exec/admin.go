@@ -87,6 +87,7 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 		}
 		for i, v := range r.Values {
 			var replica harness.Replica
+			replylog.NoteStored(ctx, v.text)
 			kv.Held(&replica, valueform.Plain(batch[i], v.text))
 			replica.Elsewhere = slices.Contains(r.NotAReplica, batch[i])
 			held = append(held, replica)

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
@@ -93,7 +94,7 @@ func (c *conn) inspect(ctx context.Context, keys []string) ([]harness.Replica, e
 				rest = append(rest, i)
 			} else if c.clustered && hasPrefix(replyError(replies[j]), "MOVED") {
 				held[i].Elsewhere = true
-			} else if held[i], err = asReplica(read.name, keys[i], replies[j]); err != nil {
+			} else if held[i], err = asReplica(ctx, read.name, keys[i], replies[j]); err != nil {
 				return nil, fmt.Errorf("%s %s: %w", read.name, keys[i], err)
 			}
 		}
@@ -104,9 +105,10 @@ func (c *conn) inspect(ctx context.Context, keys []string) ([]harness.Replica, e
 	return nil, fmt.Errorf("the key %s is not a string, a list or a set", keys[pending[0]])
 }
 
-func asReplica(command, key string, reply any) (r harness.Replica, err error) {
+func asReplica(ctx context.Context, command, key string, reply any) (r harness.Replica, err error) {
 	if command == "GET" {
 		text, err := asText(reply, nil)
+		replylog.NoteStored(ctx, text)
 		kv.Held(&r, valueform.Plain(key, text))
 		return r, err
 	}

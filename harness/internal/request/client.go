@@ -236,6 +236,7 @@ func (c *Client) inspect(ctx context.Context, op Op, key string, into *harness.R
 	default:
 		var text string
 		text, err = c.localText(ctx, key)
+		replylog.NoteStored(ctx, text)
 		kv.Held(into, valueform.Plain(key, text))
 	}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/run/relay"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -114,7 +115,8 @@ func (c *cluster) delete(ctx context.Context, node int, key string) error {
 func (c *cluster) replica(ctx context.Context, node int, key string) (text string, isReplica bool, err error) {
 	ctx, cancel := c.world.Timeout(ctx, c.timeout)
 	defer cancel()
-	row, err := c.system.Inspect(ctx, c.world, node, []string{key})
+	var raw replylog.Entry
+	row, err := c.system.Inspect(replylog.With(ctx, &raw), c.world, node, []string{key})
 	if err != nil {
 		return "", false, err
 	}
@@ -125,8 +127,8 @@ func (c *cluster) replica(ctx context.Context, node int, key string) (text strin
 	switch r := row[0]; {
 	case r.Elsewhere || !r.Present:
 		return "", !r.Elsewhere, nil
-	case r.Unparsed != "":
-		return r.Unparsed, true, nil
+	case r.Garbled() && raw.Stored != "":
+		return raw.Stored, true, nil
 	case r.Garbled():
 		return "", false, errors.New("this setting's replicas can show only whole numbers")
 	case r.Values != nil:

@@ -13,6 +13,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/relay"
 	"github.com/assay-chaos/assay/internal/simstore"
@@ -132,35 +134,40 @@ func (*runningWorld) Timeout(ctx context.Context, _ time.Duration) (context.Cont
 	return context.WithCancel(ctx)
 }
 
-// fixedReplicas is a system whose nodes each hold one replica of every key.
+// fixedReplicas is a system whose nodes each hold one text for every key. A node without an entry is no replica.
 type fixedReplicas struct {
 	harness.System
-	byNode []harness.Replica
+	texts []string
 }
 
-func (s fixedReplicas) Inspect(_ context.Context, _ harness.World, node int, _ []string) ([]harness.Replica, error) {
-	return s.byNode[node : node+1], nil
+func (s fixedReplicas) Inspect(ctx context.Context, _ harness.World, node int, _ []string) ([]harness.Replica, error) {
+	if node >= len(s.texts) {
+		return []harness.Replica{{Elsewhere: true}}, nil
+	}
+
+	var r harness.Replica
+	kv.Held(&r, s.texts[node])
+	if s.texts[node] != "hidden" {
+		replylog.NoteStored(ctx, s.texts[node])
+	}
+	return []harness.Replica{r}, nil
 }
 
 func TestConvergence(t *testing.T) {
-	text := func(s string) harness.Replica {
-		return harness.Replica{Present: true, Value: history.Garbage, Unparsed: s}
-	}
-
 	for name, test := range map[string]struct {
-		replicas []harness.Replica
+		replicas []string
 		want     checkers.Verdict
 	}{
-		"equal":       {[]harness.Replica{text("a"), text("a")}, checkers.Held},
-		"different":   {[]harness.Replica{text("a"), text("b")}, checkers.Broken},
-		"missing":     {[]harness.Replica{text("a"), {}}, checkers.Broken},
-		"one replica": {[]harness.Replica{text("a"), {Elsewhere: true}}, checkers.Unknown},
-		"unreadable":  {[]harness.Replica{text(""), text("")}, checkers.Unknown},
+		"equal":       {[]string{"a", "a"}, checkers.Held},
+		"different":   {[]string{"a", "b"}, checkers.Broken},
+		"missing":     {[]string{"7", ""}, checkers.Broken},
+		"one replica": {[]string{"a"}, checkers.Unknown},
+		"unreadable":  {[]string{"hidden", "hidden"}, checkers.Unknown},
 	} {
 		c, _ := newConsole(t)
 		c.Spec = experiment.Default(simstore.Subject(), experiment.Sim)
 		c.cluster.world = new(runningWorld)
-		c.cluster.system = fixedReplicas{byNode: test.replicas}
+		c.cluster.system = fixedReplicas{texts: test.replicas}
 
 		verdict, reason := c.checkConvergence(t.Context(), []string{"k"})
 		require.Equal(t, test.want, verdict, "%s: %s", name, reason)

@@ -44,6 +44,8 @@ type Entry struct {
 	OwnCommand bool `json:",omitempty"`
 	// Tokenless means that the options describe a session token, and the reply has none.
 	Tokenless bool `json:",omitempty"`
+	// Stored is the text that an inspection has found in a replica, which keeps only numbers.
+	Stored string `json:",omitempty"`
 	// Advice lists the possible remedies for a failed readiness check.
 	Advice []string `json:",omitempty"`
 }
@@ -77,4 +79,11 @@ func With(ctx context.Context, e *Entry) context.Context { return context.WithVa
 func From(ctx context.Context) *Entry {
 	e, _ := ctx.Value(key{}).(*Entry)
 	return e
+}
+
+// NoteStored sets [Entry.Stored], if the caller wants an entry.
+func NoteStored(ctx context.Context, text string) {
+	if e := From(ctx); e != nil {
+		e.Stored = text
+	}
 }

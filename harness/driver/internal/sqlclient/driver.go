@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
@@ -197,6 +198,7 @@ func (d *Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys [
 	}
 	replicas := make([]harness.Replica, len(keys))
 	for i, key := range keys {
+		replylog.NoteStored(ctx, valueOf(cells[key]))
 		kv.Held(&replicas[i], valueform.Plain(key, valueOf(cells[key])))
 	}
 	return replicas, nil
