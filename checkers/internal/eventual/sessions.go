@@ -179,6 +179,10 @@ func (c *counter) checkOwnSum(read int, change int64, s *session, invoked []addi
 	var all, others []int64
 	proof := []int{read}
 	for _, add := range invoked {
+		if add.op > read && c.h.Ops[add.op].Process == c.h.Ops[read].Process { // It began as the read returned.
+			continue
+		}
+
 		all = append(all, add.delta)
 		proof = append(proof, add.op)
 		if !slices.Contains(s.adds, add.op) {
