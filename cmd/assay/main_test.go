@@ -140,7 +140,7 @@ func TestMatrixIsTheSameToTheByte(t *testing.T) {
 	args := strings.Fields("matrix --nodes 3 --prices=false --settings one-one,majority-lww,abd --nemesis none,clock --runs 3 --seed 5")
 	first, stderr, code := assay(t, dir, append(args, "--workers", "1")...)
 	require.Equal(t, results.ExitHeld, code, stderr)
-	require.Contains(t, first, "45 runs", "18 ordinary runs and 27 aimed ones")
+	require.Contains(t, first, "49 runs", "18 ordinary runs and 31 aimed ones")
 	second, _, _ := assay(t, dir, append(args, "--workers", "3")...)
 	require.Equal(t, first, second)
 
