@@ -24,7 +24,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16", "values": "binary",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
 		"log-never": "panic", "log-expect": "elected", "burst": "5", "checker": "assay", "quiet-checks": "true",
-		"stop-on": "linearizable", "brief": "true", "cold-keys": "true", "zones": "east,west,rtt=2ms",
+		"stop-on": "linearizable", "brief": "true", "cold-keys": "true", "conflicts": "true", "late-reads": "true", "zones": "east,west,rtt=2ms",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)
