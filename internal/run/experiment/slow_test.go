@@ -266,7 +266,8 @@ func TestHuntsOfSlowSystems(t *testing.T) {
 		{rejoin: forever}:                                results.ExitBroken,
 	} {
 		c := hunt.Usual(how.subject(), experiment.Sim)
-		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 10
+		// A hunt needs ten runs that count, and some aimed runs stall during a slow election.
+		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 20
 		r, err := hunt.Run(t.Context(), c)
 		require.NoError(t, err)
 		require.Equal(t, want, r.ExitStatus(), "%+v: %+v", how, r.Total())
