@@ -137,7 +137,7 @@ func TestReplayNoticesAnotherHistory(t *testing.T) {
 func TestMatrixIsTheSameToTheByte(t *testing.T) {
 	testsize.Long(t)
 	dir := t.TempDir()
-	args := strings.Fields("matrix --nodes 3 --prices=false --settings one-one,majority-lww,abd --nemesis none,clock --runs 3 --seed 5")
+	args := strings.Fields("matrix --nodes 3 --prices=false --settings one-one,majority-lww,abd --nemesis none,clock --runs 3 --seed 5 --out saved")
 	first, stderr, code := assay(t, dir, append(args, "--workers", "1")...)
 	require.Equal(t, results.ExitHeld, code, stderr)
 	require.Contains(t, first, "49 runs", "18 ordinary runs and 31 aimed ones")
