@@ -1,7 +1,9 @@
 package accepted
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/xslices"
@@ -64,12 +66,34 @@ func (l List) Judge(r Run, known []campaign.Known, date string) Judgement {
 
 		entries, obstacles := List{e}.Accepting(f, date)
 		j.Obstacles = xslices.AppendNew(j.Obstacles, obstacles...)
+		if why := e.mismatch(&f); why != "" {
+			j.Obstacles = xslices.AppendNew(j.Obstacles, why)
+		}
 		if entries != nil && xslices.Intersect(listed, j.Open) != nil {
 			j.Accepted = append(j.Accepted, Acceptance{Entry: e, Findings: listed, Needs: needs})
 			j.Open = xslices.Without(j.Open, listed...)
 		}
 	}
 	return j
+}
+
+// mismatch returns how an entry for the claims of a run differs from its failure, or "". The cause may be a misspelling,
+// which the parser cannot detect, because checkers and subjects add their own codes and ingredients.
+func (e *Entry) mismatch(f *Failure) string {
+	isOwn := e.Subject == "" || e.Subject == f.Subject
+	if !isOwn || e.Failure != "" || e.Selects(*f) {
+		return ""
+	}
+
+	if code := f.Kinds[0].Code; e.Symptom != "" && e.Symptom != code {
+		return fmt.Sprintf("the entry in line %d has the symptom %q, and this run has %s", e.Line, e.Symptom, code)
+	}
+
+	has := f.Sightings[0].Profile.Maybe
+	if lacking := xslices.Without(e.Needs, has...); len(lacking) > 0 {
+		return fmt.Sprintf("the entry in line %d needs %q, and this run has [%s]", e.Line, lacking[0], strings.Join(has, ", "))
+	}
+	return ""
 }
 
 // listed returns the findings whose claims the entry lists. With a message, they begin with the finding that has it.

@@ -128,3 +128,14 @@ func TestSuggestionsAcceptTheirRuns(t *testing.T) {
 	require.NotEmpty(t, l.Judge(under("kill", crash("other")), nil, "").Open)
 	require.NotEmpty(t, l.Judge(under("pause", stale), nil, "").Open)
 }
+
+func TestMisspeltEntriesAreNamed(t *testing.T) {
+	for entry, want := range map[string]string{
+		"symptom: stale-reed": `the entry in line 1 has the symptom "stale-reed", and this run has stale-read`,
+		"needs: [restrat]":    `the entry in line 1 needs "restrat", and this run has [restart, network]`,
+	} {
+		j := parse(t, "claims: [linearizable], "+entry).Judge(under("kill", stale), nil, "2027-01-04")
+		require.Equal(t, []ledger.Finding{stale}, j.Open)
+		require.Equal(t, []string{want}, j.Obstacles)
+	}
+}
