@@ -127,9 +127,11 @@ func (o *observation) classify(ctx context.Context, out *trial.Outcome, err erro
 		o.test.UntilExcepted = out.Record().UntilExcepted
 	}
 	o.failure = o.newFailure()
-	o.idle = o.Untested
-	if o.Excused() {
+	switch {
+	case o.Excused():
 		o.idle = o.Reason()
+	case !o.OffTarget:
+		o.idle = o.Untested
 	}
 }
 
@@ -154,7 +156,7 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
 	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out)
-	if o.Untested != "" {
+	if o.Untested != "" && !o.OffTarget {
 		o.cause = cmp.Or(out.Result(checkers.Tested).Causes...)
 	}
 	d := run.Deployed()

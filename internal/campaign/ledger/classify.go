@@ -30,6 +30,8 @@ type Ending struct {
 	// Missed, if not nil, returns why the run has not reached the situation that it was aimed at, or "". It may use the
 	// run's faults, steps and sites.
 	Missed func(*Run) string
+	// Explores means that any faults are evidence, so the claims can hold although the run has missed its situation.
+	Explores bool
 	// Drawn means that the faults were drawn at random, so one without an effect may just not apply to the store.
 	Drawn bool
 	// Defect describes a hang or a panic that breaks no claim, or is "". The campaign then cannot hold.
@@ -63,7 +65,8 @@ func Classify(e Ending) Run {
 	if e.Missed != nil {
 		if why := e.Missed(&r); why != "" {
 			r.Untested = why
-			complete = false
+			r.OffTarget = complete && e.Explores
+			complete = r.OffTarget
 		}
 	}
 	for i := range e.Results {

@@ -42,6 +42,8 @@ type Run struct {
 	MissedStep string
 	// Untested is why the run tested too little, or "".
 	Untested string
+	// OffTarget means that Untested is only about the run's scenario. The run is evidence for its claims and faults.
+	OffTarget bool
 	// Unexplained describes an anomaly that may be innocent, or is ""; see checkers.Result.
 	Unexplained string
 	// Fences has the harness.Crash.Fenced of each node that stopped itself.

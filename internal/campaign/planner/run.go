@@ -109,7 +109,8 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	if r.defect != nil && out != nil && err == nil {
 		e.Defect = r.defect(out)
 	}
-	e.Drawn = e.Missed == nil && r.space != nil && r.space.explores && r.space.NamedFaults() == nil
+	e.Explores = r.space != nil && r.space.explores
+	e.Drawn = e.Missed == nil && e.Explores && r.space.NamedFaults() == nil
 
 	result := Result{
 		Run: campaign.ClassifyEnding(&r.Spec, out, e), Spec: r.Spec, Entry: r.Entry, Flags: r.Flags, Outcome: out, Err: err,

@@ -266,8 +266,7 @@ func TestHuntsOfSlowSystems(t *testing.T) {
 		{rejoin: forever}:                                results.ExitBroken,
 	} {
 		c := hunt.Usual(how.subject(), experiment.Sim)
-		// A hunt needs ten runs that count, and some aimed runs stall during a slow election.
-		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 20
+		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 10
 		r, err := hunt.Run(t.Context(), c)
 		require.NoError(t, err)
 		require.Equal(t, want, r.ExitStatus(), "%+v: %+v", how, r.Total())
