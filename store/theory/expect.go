@@ -416,12 +416,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("a running node cannot serve a key while all of its replicas are stopped")
 	case stopped && f.Bitflip:
 		return breaks("a replica that has lost a record refuses requests for it, and the others may be stopped")
-	case f.Replace:
-		return breaks("the clients of a replaced node are refused until they move to a different node")
-	case f.Leave:
-		return breaks("the clients of a node that has left are refused until they move to a different node")
-	case f.Clients:
-		return breaks("a client that does not reach its node in time is not served")
+	case f.Replace || f.Leave:
+		return breaks("while a node leaves, requests need quorums of both the old and the new replicas")
 	case f.Partition && f.Join:
 		return breaks("while a node joins, requests need quorums of both the old and the new replicas, " +
 			"and a side of a partition may lack one")

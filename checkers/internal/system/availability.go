@@ -205,7 +205,7 @@ type AvailabilityOptions struct {
 }
 
 // AvailableWith judges whether operations succeed in every phase as often as
-// expected. A request that was not served does not count if a fault had stopped its node.
+// expected. A request that was not served does not count if a fault had stopped its node, or cut it off from the clients.
 func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 	if opts.Default == 0 {
 		opts.Default = 0.95
@@ -219,6 +219,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			return res
 		}
 		text, few := "", ""
+		lowest := 1.0
 		phases := phasesOf(in.History)
 		running := atRunningNodes(in)
 		for i, row := range AvailabilityByPhase(running, false) {
@@ -243,6 +244,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, but at least %s was expected", row.Phase, percent(row.Ratio()), textfmt.Count(row.Total()), percent(want))
 				}
 			}
+			lowest = min(lowest, row.Ratio())
 			if text != "" {
 				text += ", "
 			}
@@ -262,8 +264,11 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 		default:
 			res.Verdict = verdict.Held
 			res.Reason = "ok by phase: " + text
+			if in.Account != nil && len(in.History.Faults) == 0 { // The phases of such a run do not differ.
+				res.Reason = percent(lowest) + " of the operations were ok in the worst phase"
+			}
 			if excused := len(in.History.Ops) - len(running.Ops); excused > 0 {
-				res.Reason += "; without " + textfmt.Plural(excused, "request") + " to stopped nodes"
+				res.Reason += "; without " + textfmt.Plural(excused, "request") + " to stopped or unreachable nodes"
 			}
 		}
 		return res

@@ -6,9 +6,10 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
-// A stop is a time in which a fault kept a node from running.
+// A stop is a time in which a fault kept a node from running, or kept its clients from reaching it.
 type stop struct {
 	node     int
 	from, to int64
@@ -36,6 +37,29 @@ func stopsIn(in verdict.Input) (stops []stop) {
 	for _, c := range in.Account.Crashes {
 		if c.Damaged || c.DiskError != "" || c.OutOf != "" {
 			stops = append(stops, stop{c.Node, c.At, restartAfter(in, c)})
+		}
+	}
+	return stops
+}
+
+// unreachableIn returns the times in which a fault cut or impaired the clients' links to a node, or had removed the node
+// from the cluster. No store can serve such requests.
+func unreachableIn(in verdict.Input) (stops []stop) {
+	for i := range in.History.Faults {
+		f := &in.History.Faults[i]
+		links := f.Impaired
+		if f.Partition != nil {
+			links = f.Partition.Links
+		}
+		for _, l := range xslices.Filter(links, history.Link.OfClients) {
+			stops = append(stops, stop{max(l.From, l.To), f.Start, f.End})
+		}
+
+		if in.Account == nil || in.Account.Members == nil || !in.Account.Traits(f).Any(harness.RemovesNode) {
+			continue
+		}
+		for _, node := range xslices.Without(f.Nodes, in.Account.Members...) {
+			stops = append(stops, stop{node, f.Start, history.Never})
 		}
 	}
 	return stops
@@ -73,10 +97,11 @@ func restartAfter(in verdict.Input, c harness.Crash) int64 {
 	return restart
 }
 
-// atRunningNodes returns the history without the unserved requests whose node was stopped while they were pending.
+// atRunningNodes returns the history without the unserved requests whose node was stopped or unreachable while they
+// were pending.
 func atRunningNodes(in verdict.Input) *history.History {
-	stops := stopsIn(in)
-	if stops == nil {
+	stops := slices.Concat(stopsIn(in), unreachableIn(in))
+	if len(stops) == 0 {
 		return in.History
 	}
 

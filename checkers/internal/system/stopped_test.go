@@ -21,6 +21,16 @@ func TestOnlyRunningNodesMustServe(t *testing.T) {
 	}
 	starting := &harness.Account{Rejoins: []harness.Rejoin{{Node: 1, From: 300, To: 600}}}
 	idle := &harness.Account{Planned: []harness.PlannedFault{{ID: new(0), Idle: true}}}
+	cut := func(from, to int) []history.Fault {
+		faults := fault("partition", 1, 600)
+		faults[0].Partition = &history.Partition{Among: []int{0, 1}, Links: []history.Link{{From: from, To: to}}}
+		return faults
+	}
+	delayed := fault("link", 1, 600)
+	delayed[0].Impaired = []history.Link{{From: history.Clients, To: 1}}
+	remaining := func(members ...int) *harness.Account {
+		return &harness.Account{Members: members, Planned: []harness.PlannedFault{{ID: new(0), Traits: harness.RemovesNode}}}
+	}
 
 	// Node 1 fails every request from 200 to 600.
 	var ops []history.Op
@@ -43,6 +53,13 @@ func TestOnlyRunningNodesMustServe(t *testing.T) {
 		"starting":                 {fault("kill", 1, 300), starting, verdict.Held},
 		"out of memory":            {fault("resource", 1, 600), crash(harness.Crash{OutOf: "memory"}), verdict.Held},
 		"ended by its disk":        {fault("disk", 1, 600), crash(harness.Crash{DiskError: "EIO"}), verdict.Held},
+		"cut from the clients":     {cut(history.Clients, 1), nil, verdict.Held},
+		"its replies are lost":     {cut(1, history.Clients), nil, verdict.Held},
+		"its clients are delayed":  {delayed, nil, verdict.Held},
+		"removed":                  {fault("leave", 1, 300), remaining(0), verdict.Held},
+		"its removal failed":       {fault("leave", 1, 300), remaining(0, 1), verdict.Broken},
+		"cut from a peer":          {cut(0, 1), nil, verdict.Broken},
+		"another node is cut off":  {cut(history.Clients, 0), nil, verdict.Broken},
 		"partitioned":              {fault("partition", 1, 600), nil, verdict.Broken},
 		"fenced":                   {fault("partition", 1, 600), crash(harness.Crash{Fenced: "quorum"}), verdict.Broken},
 		"crashed":                  {fault("disk", 1, 600), crash(harness.Crash{}), verdict.Broken},
