@@ -502,12 +502,8 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 			b.WriteString(textfmt.Wrap(width, "  ", "  ", line))
 		}
 	}
-	for i := range all {
-		if k.verbose && all[i].Verdict == checkers.Broken && run.History != nil {
-			for line := range strings.Lines(results.ViolationStory(run, &all[i], width-2)) {
-				b.WriteString("  " + line)
-			}
-		}
+	if k.verbose && run.History != nil {
+		printViolations(&b, width, run)
 	}
 	order.tell(&b, width)
 	if run.Path != "" && k.verbose {
@@ -520,6 +516,28 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 		complain(fmt.Errorf("%s: %s", name, all[0].Reason))
 	}
 	return nil
+}
+
+// printViolations prints the steps of each violation, unless an earlier claim has the same steps.
+func printViolations(b *strings.Builder, width int, run *results.Run) {
+	printedFor := map[string]checkers.Claim{}
+	for _, r := range run.Verdicts.Results {
+		if r.Verdict != checkers.Broken {
+			continue
+		}
+
+		story := results.ViolationStory(run, &r, width-2)
+		_, steps, _ := strings.Cut(story, "\n")
+		if earlier, printed := printedFor[steps]; printed && steps != "" {
+			story = fmt.Sprintf("The steps for %s also break %s.\n", earlier, r.Claim)
+		} else {
+			printedFor[steps] = r.Claim
+		}
+
+		for line := range strings.Lines(story) {
+			b.WriteString("  " + line)
+		}
+	}
 }
 
 // printJSON prints the single default claim as an object, and named or multiple claims as a list.

@@ -57,7 +57,7 @@ var flagTable = map[string]struct {
 		"n":       {nonzero: true},
 		"r":       {nonzero: true},
 		"w":       {nonzero: true},
-		"quorums": {absent: "matrix compares several; run, hunt and cluster take --n, --r and --w"},
+		"quorums": {absent: "matrix compares several; hunt and cluster take --n, --r and --w"},
 		"grid":    {nonzero: true},
 		"faults":  {absent: "did you mean --nemesis?"},
 		"fault":   {absent: "did you mean --nemesis?"},

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -72,6 +73,7 @@ func (p *Program) runCommand() *cobra.Command {
 	f.subject = p.subjectFlag(fl)
 	spec.Flags(fl)
 	spec.NodeFlags(fl)
+	fl.StringVar(&f.quorums, "quorums", "", "`N/R/W` in place of --n, --r and --w, such as 3/1/3")
 	fl.StringVar(&f.schedule, "schedule", "", "`file` of further faults, with lines such as \"at 5s for 10s partition majority\"")
 	fl.StringVar(&f.out, "out", runsDir, "parent of the run directory")
 	f.seriesFlags(fl)
@@ -85,6 +87,7 @@ type runFlags struct {
 	program       *Program
 	subject       *string
 	out, schedule string
+	quorums       string
 	asJSON, quiet bool
 	shrink        bool
 	series        seeds.Config
@@ -96,6 +99,11 @@ func (f *runFlags) complete(ctx context.Context, s *experiment.Spec, flags *pfla
 	var err error
 	if s.Subject, err = subject.Named(f.program.Subjects, *f.subject); err != nil {
 		return err
+	}
+	if flags.Changed("quorums") {
+		if err := f.setQuorums(s, flags); err != nil {
+			return err
+		}
 	}
 	if !flags.Changed("world") {
 		s.World = experiment.Worlds(s.Subject)[0]
@@ -144,6 +152,24 @@ func (f *runFlags) complete(ctx context.Context, s *experiment.Spec, flags *pfla
 	}
 	s.Adjust(adjust)
 	return s.Validate()
+}
+
+// setQuorums sets the three flags that --quorums stands for, so that they count as the user's choices.
+func (f *runFlags) setQuorums(s *experiment.Spec, flags *pflag.FlagSet) error {
+	if flags.Changed("n") || flags.Changed("r") || flags.Changed("w") {
+		return errors.New("--quorums already chooses N, R and W: omit --n, --r and --w")
+	}
+
+	list, err := experiment.ParseQuorums(f.quorums, s.Subject, s.Setting)
+	if err != nil {
+		return fmt.Errorf("--quorums: %w", err)
+	}
+	if len(list) != 1 {
+		return errors.New("--quorums: a run has one choice of N/R/W: use matrix to compare several")
+	}
+
+	set := func(name string, size int) error { return flags.Set(name, strconv.Itoa(size)) }
+	return errors.Join(set("n", list[0].N), set("r", list[0].R), set("w", list[0].W))
 }
 
 // readSchedule returns the faults of a schedule file as a list.
