@@ -78,7 +78,7 @@ func (s *Summary) failuresByState() (fresh, known, accepted []report.Item) {
 	return fresh, known, accepted
 }
 
-// details returns the body of the report. Only the page is linked to the saved runs.
+// details returns the body of the report. Only the page is linked to the saved runs, and lists the settings.
 func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Block) {
 	section := func(g findingGroup) report.Section {
 		for i, it := range g.items {
@@ -92,6 +92,9 @@ func (s *Summary) details(linked bool, trend report.Section) (blocks []report.Bl
 		blocks = append(blocks, section(g))
 	}
 	blocks = append(blocks, trend)
+	if linked {
+		blocks = append(blocks, report.Titled("Settings", s.settingsTable()))
+	}
 	for _, world := range s.evidence().Worlds() {
 		blocks = append(blocks, report.Titled("Evidence "+experiment.Where(world), s.evidence().GridTable(world)))
 	}

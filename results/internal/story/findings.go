@@ -80,7 +80,10 @@ func postDelay(results []checkers.Result) string {
 	if missing.N == 0 {
 		return line + ", and no read missed a post for longer."
 	}
-	return line + fmt.Sprintf("; %s still missing at a follower's last read.", textfmt.Counted(missing.N, "was", "were"))
+
+	line += fmt.Sprintf("; %s had not arrived when a follower last looked", textfmt.Count(missing.N))
+	noneLost := checkers.ResultOf(results, checkers.NoLostWrites).Verdict == checkers.Held
+	return line + when(noneLost, ", but none was lost") + "."
 }
 
 // staleBalances tells stale caches from a store that has not converged. The final states of the workload balance are

@@ -22,7 +22,7 @@ func TestFeedAnswersFirst(t *testing.T) {
 		},
 	}}
 	require.Equal(t, []string{
-		"The slowest of 100 posts took at least 17 s to reach every follower; 10 were still missing at a follower's last read.",
+		"The slowest of 100 posts took at least 17 s to reach every follower; 10 had not arrived when a follower last looked.",
 		"Replicas agreed again 900 ms after the last fault (partition) healed, or up to 150 ms sooner; up to 216 keys differed.",
 	}, Findings(run))
 }

@@ -522,7 +522,9 @@ func storyClaims(b *text, run *rundir.Run) {
 	case all[0].By == rundir.ByDefault:
 		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+claims+".")
 	default:
-		b.wrap("", "  ", textfmt.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+claims+" for this setting, under these faults.")
+		by := textfmt.Printable(cmp.Or(all[0].By, "Theory"))
+		hasFaults := run.History == nil || len(run.History.Faults) > 0
+		b.wrap("", "  ", by+" promises "+claims+" for this setting"+when(hasFaults, ", under these faults")+".")
 	}
 }
 
