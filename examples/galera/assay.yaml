@@ -5,7 +5,8 @@
 #
 # The first command finds lost updates without any fault, because innodb_snapshot_isolation is off by default in
 # MariaDB 10.11. The second loses acknowledged commits, unless a node happens to flush just before the outage.
-# Under partition,kill, the default setting occasionally loses a commit too. Jepsen reports that symptom for 12.1.2
+# The default setting occasionally loses a commit too, so no setting promises no-lost-write, although runs check it.
+# That can happen without a fault, if two nodes change one row at once. Jepsen reports lost commits for 12.1.2
 # (https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2); that the cause is the same is unconfirmed.
 # Node 0 founds a cluster whenever it starts on an empty disk, so do not use faults that wipe its disk.
 name: galera
@@ -109,8 +110,8 @@ settings:
     claimed: no-lost-write
     promises:
       - {claim: read-committed, except: [disk, kill, power]}
-      - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}
       - converges
       - recovers
   defaults:
-    promises: [{claim: read-committed, except: [disk, kill, power]}, no-lost-write, converges, recovers]
+    claimed: no-lost-write
+    promises: [{claim: read-committed, except: [disk, kill, power]}, converges, recovers]
