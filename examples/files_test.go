@@ -57,7 +57,7 @@ var knownResults = []struct {
 	{"galera/assay.yaml", "--claims snapshot-isolation --duration 10s", results.ExitBroken, []string{`snapshot-isolation +broken +Lost update`}},
 	{"galera/assay.yaml", "--nemesis partition", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
 	{"galera/assay.yaml", "--nemesis kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
-	// Under both faults, no-lost-write has no fixed result; see the file's comment.
+	// Under both faults, a lost commit is too likely for a fixed result; see the comment in the file.
 	{"galera/assay.yaml", "--nemesis partition,kill --claims read-committed,converges,recovers", results.ExitHeld,
 		[]string{`read-committed +held`, `converges +held`}},
 	// InnoDB flushes once per second, so a single outage may lose nothing.
