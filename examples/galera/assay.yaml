@@ -64,6 +64,8 @@ roles:
         #!/bin/sh
         server="mariadbd --defaults-file=/etc/node.cnf"
         state=/var/lib/mysql/grastate.dat
+        # An interrupted state transfer leaves its lock files, and a new container reuses the process IDs in them.
+        rm -f /var/lib/mysql/wsrep_sst.pid /var/lib/mysql/rsync_sst.pid
         if [ -f $state ]; then
           position=$($server --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: \([^,]*\).*/\1/p')
         fi
