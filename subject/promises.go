@@ -36,7 +36,10 @@ func (set *Setting) promises(w *workloads.Workload, q quorum.Sizes) []Promise {
 		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except, If: promises[i].If,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
-	durable := func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }
+	durable := func(p Promise) bool {
+		aboutOtherType := p.Claim == checkers.Counted && w != nil && !w.CanJudge(p.Claim)
+		return checkers.ImpliesDurability(p.Claim) && !aboutOtherType
+	}
 	explicit := slices.ContainsFunc(promises, func(p Promise) bool {
 		return p.Claim == checkers.NoLostWrites && p.appliesTo(q, set.Levels)
 	})

@@ -44,3 +44,13 @@ func TestRuleForOtherQuorumsKeepsAnImpliedPromise(t *testing.T) {
 		require.Equal(t, subject.Expectation{Reason: "the setting promises it only if w == n"}, disjoint.Expect(c.implied))
 	}
 }
+
+func TestCountedPromisesNothingAboutRegisters(t *testing.T) {
+	for workload, durable := range map[string]bool{"counter": true, "register": false} {
+		w, err := workloads.ByName(workload)
+		require.NoError(t, err)
+		set := subject.Setting{System: system, Promises: []subject.Promise{{Claim: checkers.Counted}}}
+		deployed := set.In(subject.Deployment{Nodes: 3, Workload: &w})
+		require.Equal(t, durable, deployed.Expect(checkers.NoLostWrites).Holds, workload)
+	}
+}
