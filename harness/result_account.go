@@ -285,6 +285,8 @@ type Rejoin struct {
 	// Until is when the run stopped waiting for a node that did not start after a [BootFault], and
 	// otherwise 0.
 	Until int64 `json:"until,omitempty"`
+	// TimedOut means that the node was not ready within [Test.StartTimeout], although no fault was in force.
+	TimedOut bool `json:"timed_out,omitempty"`
 	// Error says why the node did not become ready. It is empty if it did.
 	Error string `json:"error,omitempty"`
 }

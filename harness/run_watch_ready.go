@@ -149,7 +149,7 @@ func (y *readiness) awaitReady(ctx context.Context, node int, from int64) error 
 		calm := y.activity.inForce.Load() == 0 && y.activity.lastHealed.Load() == healed
 		if calm && time.Duration(y.now()-from) >= y.test.StartTimeout && ctx.Err() == nil {
 			y.timedOut.Store(true)
-			return fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(y.test.StartTimeout), err)
+			return fmt.Errorf("%w within %s (--start-timeout): %w", errStartTimeout, textfmt.Span(y.test.StartTimeout), err)
 		}
 		if calm && ctx.Err() == nil {
 			if crashed := y.checkPeers(ctx, time.Duration(y.now()-from)); crashed != nil {
@@ -162,6 +162,9 @@ func (y *readiness) awaitReady(ctx context.Context, node int, from int64) error 
 		}
 	}
 }
+
+// errStartTimeout begins the error for a node that has used up [Test.StartTimeout].
+var errStartTimeout = errors.New("was not ready")
 
 // mayRestart reports whether nodes may have a new process after a fault. A membership change waits for its new nodes by
 // itself.
@@ -193,6 +196,7 @@ func (y *readiness) awaitRejoin(
 		}
 		if err != nil {
 			j.Error = y.errorText(err)
+			j.TimedOut = errors.Is(err, errStartTimeout)
 		}
 		if err != nil && !errors.Is(err, errStopped) && ctx.Err() == nil { // a crash has its own quotation
 			j.Error += logquote.Clause(y.logSince(ctx, j.Node, healing))

@@ -90,6 +90,11 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		if node, ok := r.bypassed(in); ok && res.Verdict == verdict.Held {
 			res.Verdict, res.Code, res.Reason = verdict.Unknown, code.NoEvidence, fmt.Sprintf("other nodes served all clients of node %d after healing", node)
 		}
+		if res.Verdict == verdict.Held && r.missedStartTimeout(in) {
+			res.Verdict = verdict.Unknown
+			res.Code = code.NoEvidence
+			res.Unexplained = true
+		}
 		if res.Verdict != verdict.Held {
 			res.Reason += neverReady(in)
 		}
@@ -174,6 +179,18 @@ func neverReady(in verdict.Input) string {
 		}
 	}
 	return ""
+}
+
+// missedStartTimeout reports whether the readiness check of a member kept failing after a restart. Even if that node
+// served, a load balancer would not use it, and the run has dropped its remaining faults.
+func (r recovery) missedStartTimeout(in verdict.Input) bool {
+	if in.Account == nil {
+		return false
+	}
+	return slices.ContainsFunc(in.Account.Rejoins, func(j harness.Rejoin) bool {
+		// A node may wait for a peer that is right to stay down.
+		return j.TimedOut && slices.Contains(r.nodes, j.Node) && !r.damaged
+	})
 }
 
 // bypassed returns a node that never became ready after a restart, and has served nothing since

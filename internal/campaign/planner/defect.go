@@ -8,11 +8,23 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // A store may refuse what a probe tries, but it has to reply. The functions in this file find the defects that break no
 // claim, because all other requests work. Each returns a value for [ledger.Ending.Defect].
+
+// defectIn applies the rule of a probe. In any other run, a runtime error is a defect even if the server survives it.
+func (r *Run) defectIn(out *trial.Outcome) string {
+	if r.defect != nil {
+		return r.defect(out)
+	}
+	if !r.IsProbe() && experiment.IsRuntimeError(out.RecoveredPanic) {
+		return "a request caused a runtime error in the server: " + out.RecoveredPanic
+	}
+	return ""
+}
 
 // defectOfDeletes ignores a recovered panic, which is one way to close the connection on an unknown request.
 func defectOfDeletes(out *trial.Outcome) string {

@@ -80,3 +80,15 @@ func TestALargeValueNeedsAReply(t *testing.T) {
 		require.Equal(t, isDefect, defectOfLargeWrites(out) != "", "%+v", large)
 	}
 }
+
+func TestARecoveredRuntimeErrorIsADefectOfAnyRun(t *testing.T) {
+	const prefix = "http: panic serving 10.0.0.9:4000: "
+	for message, isDefect := range map[string]bool{
+		"assignment to entry in nil map":               true,
+		"runtime error: index out of range [1]":        true,
+		"write /data/log: no space left on the device": false,
+	} {
+		out := &trial.Outcome{RecoveredPanic: prefix + message}
+		require.Equal(t, isDefect, new(Run).defectIn(out) != "", message)
+	}
+}

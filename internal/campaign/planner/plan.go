@@ -220,7 +220,7 @@ func (p *Plan) learn(run *Run, r *Result) {
 
 	p.ended++
 	p.noteForRetries(run, r)
-	if run.IsProbe() {
+	if run.IsProbe() && !p.extendProbe(*run, r) {
 		run.Learn(r)
 		p.shared.probing[run.topic]--
 	}

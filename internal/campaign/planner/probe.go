@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -93,6 +94,37 @@ func (p *Plan) nextProbe(of Topic, admits func(*Run) bool) (Run, bool) {
 		}
 	}
 	return Run{}, false
+}
+
+// extendProbe queues a probe without faults again, with more time, if the store began to serve too late for it. A store
+// may report that it is ready before it has a leader, and its refusals then say nothing about what the probe tries.
+func (p *Plan) extendProbe(run Run, r *Result) (queued bool) {
+	if run.extended || run.Spec.Nemesis != "" || r.Outcome == nil || r.Err != nil || len(r.Findings) > 0 {
+		return false
+	}
+
+	wait := cmp.Or(run.Spec.RecoverWithin, harness.DefaultRecoverWithin)
+	if ops := sinceFirstServed(r.Outcome.Run); len(ops) > 0 {
+		wait = time.Duration(ops[0].Call)
+	}
+	if wait <= run.Spec.Duration()/2 {
+		return false
+	}
+
+	run.extended = true
+	run.alone = false
+	run.Spec.SetDuration((wait + 2*run.Spec.Duration()).Round(time.Second))
+	p.ledger.Plan(run.series, ledger.Plan{Planned: 1})
+	p.probes[run.topic] = append(p.probes[run.topic], run)
+	return true
+}
+
+// sinceFirstServed returns the operations of a run without those that were called before it served any.
+func sinceFirstServed(run *harness.Result) []history.Op {
+	if first := slices.IndexFunc(run.History.Ops, isServed); first >= 0 {
+		return run.History.Ops[first:]
+	}
+	return nil
 }
 
 // The size of a probe.

@@ -42,6 +42,8 @@ type Run struct {
 	// Learn receives the result of a probe. It is nil in other runs.
 	Learn func(*Result)
 	topic Topic
+	// extended means that the probe repeats one which ended before the store had served for long.
+	extended bool
 	// lacking, if not nil, returns an excuse if the subject lacks what a probe tries.
 	lacking func(*Result) ledger.Excuse
 	// defect, if not nil, returns [ledger.Ending.Defect] for what a probe tries.
@@ -106,8 +108,8 @@ func (r *Run) Classify(ctx context.Context, out *trial.Outcome, err error) Resul
 	if aimed && !r.Entry.Named { // A hunt counts how often a named scenario has reached its situation.
 		e.Missed = r.missed
 	}
-	if r.defect != nil && out != nil && err == nil {
-		e.Defect = r.defect(out)
+	if out != nil && err == nil {
+		e.Defect = r.defectIn(out)
 	}
 	e.Explores = r.space != nil && r.space.explores
 	e.Drawn = e.Missed == nil && e.Explores && r.space.NamedFaults() == nil

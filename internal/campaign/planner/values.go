@@ -111,6 +111,7 @@ func whyNotIntact(r *Result) string {
 	run := r.Outcome.Run
 	unusual := writesOf(valueform.Form(r.Spec.Values))
 	writes := xslices.Filter(run.History.Ops, unusual)
+	tried := xslices.Count(sinceFirstServed(run), unusual)
 	accepted := xslices.Count(writes, isServed)
 	if cannotReturn(r, writes) {
 		return "the store or its client cannot return " + r.Spec.Values + " values even without faults"
@@ -120,7 +121,7 @@ func whyNotIntact(r *Result) string {
 	}
 
 	switch {
-	case accepted == 0, len(r.Findings) == 0 && 2*accepted <= len(writes):
+	case accepted == 0, len(r.Findings) == 0 && 2*accepted <= tried:
 		return "the store did not accept " + r.Spec.Values + " values in a run without faults"
 	case r.Verdict(checkers.Recovers) == checkers.Broken: // It has accepted such values, and then stopped doing so.
 		return ""

@@ -193,6 +193,15 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 	o := checkers.JudgeOptions{Informational: r.informational, Engine: s.Checker}
 	o.SampleKeys = (s.InSeries || s.Sampled) && s.Checker == "" && Simulated(s.World)
 	o.Availability.Default = 0.99 // a loaded machine may delay one operation in 100 past its timeout
+
+	// In a simulator, only a fault can explain a failed request, for example through a stale connection.
+	if Simulated(s.World) && s.TailDelay == 0 {
+		o.Availability.MinRatio = map[string]float64{history.PhaseBefore: 1}
+		if len(r.schedule) == 0 {
+			o.Availability.Default = 1
+		}
+	}
+
 	o.Tested.Kinds = slices.Clone(r.workload.Kinds)
 	if r.workload.Judge != nil {
 		r.workload.Judge(&o)

@@ -269,7 +269,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		return nil, err
 	}
 	panics := panicWatch{next: o.LogLines}
-	if r.spec.NotesPanics {
+	if r.spec.NotesPanics || r.world.Compiled {
 		o.LogLines = panics.see
 	}
 	if o.LogLines != nil {

@@ -35,6 +35,7 @@ type slowness struct {
 	relapse  time.Duration // from a restart until that node stops serving for good
 	hangs    bool          // calls that cannot be served yet time out, and are not refused
 	needsAll bool          // a node is ready only while it reaches all others
+	unready  bool          // a restarted node serves, but never reports that it is ready
 	lag      time.Duration // from the last write until the replica of node 2 has it
 	// A connection is dead for good after its node has restarted, or after so many calls.
 	diesAtRestart bool
@@ -85,6 +86,9 @@ func (s *slowStore) Serves(ctx context.Context, w *sim.World, node int) error {
 		if err != nil || slices.Contains(reached, false) {
 			return errors.New("no quorum")
 		}
+	}
+	if _, again := s.restarted[node]; again && s.unready {
+		return errors.New("unready")
 	}
 	return s.started(node)
 }
@@ -342,6 +346,13 @@ func TestNodeThatNeverBecomesReady(t *testing.T) {
 	require.Contains(t, r.Reason, "was not ready within 20 s (--start-timeout)")
 	require.Len(t, out.Run.History.Faults, 1, "a second fault would exceed the budget")
 	require.Less(t, time.Duration(out.Run.History.End()), 30*time.Second)
+}
+
+func TestNodeThatServesButNeverReportsReady(t *testing.T) {
+	r := slowness{unready: true}.run(t, "--nemesis kill:one@3x --start-timeout 5s").Result(checkers.Recovers)
+	require.Equal(t, checkers.Unknown, r.Verdict, r.Reason)
+	require.True(t, r.Unexplained, "no campaign may hold")
+	require.Contains(t, r.Reason, "was not ready within 5 s (--start-timeout)")
 }
 
 func TestSlowFirstStart(t *testing.T) {
