@@ -356,7 +356,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 //		// InSeries marks one of many runs. If it is simulated and Checker is empty, Porcupine cross-checks only a
 //		// sample of its keys. Sampled implies it.
 //		InSeries bool
-//		// NotesPanics makes the run read the nodes' logs for the outcome's RecoveredPanic.
+//		// NotesPanics makes the run read the nodes' logs for the outcome's RecoveredPanic. Simulated programs always do.
 //		NotesPanics bool
 //		// RejectMasked marks a run that is the only evidence about its faults; see checkers.TestedOptions.
 //		RejectMasked bool

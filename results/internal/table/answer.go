@@ -68,11 +68,11 @@ func (m *Matrix) answer() []string {
 
 		// The rows that broke a claim are implied by those that kept it.
 		lead := m.sentence(claim, claimHeld, w.held, "")
-		if lead == "" {
+		partly := m.sentence(claim, partlyHeld, w.held, " wherever that was promised and tested")
+		if lead == "" && partly == "" {
 			lead = m.sentence(claim, claimBroken, w.broken, "")
 		}
-		lines = append(lines, joinWords(lead,
-			m.sentence(claim, partlyHeld, w.held, " wherever that was promised and tested"),
+		lines = append(lines, joinWords(lead, partly,
 			m.sentence(claim, notCaught, "made no promise of "+claim, ", but no run broke it"),
 			m.sentence(claim, claimUndecided, "left "+claim+" undecided", "")))
 	}
