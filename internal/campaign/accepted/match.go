@@ -112,6 +112,11 @@ func (e *Entry) unmetCondition(f *Failure) string {
 			if s.Profile.Has(excluded) {
 				return "it also occurred with " + excluded + ", so it may be another bug"
 			}
+
+			// A misspelt name would exclude nothing, so the entry would accept the other bug.
+			if meant := ingredient.Misspelt(excluded); meant != "" && s.Profile.Has(meant) {
+				return fmt.Sprintf("it also occurred with %s, and %q under without seems to mean that", meant, excluded)
+			}
 		}
 		if e.Logged != "" && !slices.Contains(s.Logged, e.Logged) {
 			return fmt.Sprintf("not all of its runs matched the log-expect pattern %q", e.Logged)

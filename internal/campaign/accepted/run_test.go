@@ -63,6 +63,8 @@ func TestJudge(t *testing.T) {
 		"other subject":        {staleAfterRestart + ", subject: x", under("kill", stale), []ledger.Finding{stale}},
 		"other setting":        {staleAfterRestart + ", setting: x", under("kill", stale), []ledger.Finding{stale}},
 		"excluded ingredient":  {staleAfterRestart + ", without: [network]", under("kill", stale), []ledger.Finding{stale}},
+		"misspelt exclusion":   {staleAfterRestart + ", without: [netwrok]", under("kill", stale), []ledger.Finding{stale}},
+		"other exclusion":      {staleAfterRestart + ", without: [compact]", under("kill", stale), nil},
 		"line not logged":      {staleAfterRestart + ", logged: x", under("kill", stale), []ledger.Finding{stale}},
 		"last day":             {staleAfterRestart + ", until: 2027-01-04", under("kill", stale), nil},
 		"expired":              {staleAfterRestart + ", until: 2027-01-03", under("kill", stale), []ledger.Finding{stale}},

@@ -8,8 +8,10 @@ package ingredient
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -29,6 +31,21 @@ const (
 
 // chain lists the ingredients of which each includes the following ones.
 var chain = []string{TornWrites, Power, Restart, Network}
+
+// Misspelt returns the ingredient that name seems to be a misspelling of, or "". It knows only those of every subject.
+func Misspelt(name string) string {
+	known := append([]string{Membership, Deletes, ExtraNodes, "clock", "disk"}, chain...)
+	if slices.Contains(known, name) {
+		return ""
+	}
+
+	for _, k := range known {
+		if textfmt.Distance(strings.ToLower(name), k) <= 1 {
+			return k
+		}
+	}
+	return ""
+}
 
 // Of returns the ingredients of a run. Each precedes those that it includes.
 func Of(s *experiment.Spec) (all []string) {
