@@ -49,7 +49,7 @@ func TestCountedPromisesNothingAboutRegisters(t *testing.T) {
 	for workload, durable := range map[string]bool{"counter": true, "register": false} {
 		w, err := workloads.ByName(workload)
 		require.NoError(t, err)
-		set := subject.Setting{System: system, Promises: []subject.Promise{{Claim: checkers.Counted}}}
+		set := subject.Setting{System: system, Native: []string{"counter"}, Promises: []subject.Promise{{Claim: checkers.Counted}}}
 		deployed := set.In(subject.Deployment{Nodes: 3, Workload: &w})
 		require.Equal(t, durable, deployed.Expect(checkers.NoLostWrites).Holds, workload)
 	}
