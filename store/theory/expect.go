@@ -409,6 +409,10 @@ func (s Setting) converges(f Faults) subject.Expectation {
 
 func (s Setting) available(f Faults) subject.Expectation {
 	stopped := f.Kill || f.Pause // A request to a stopped node does not count, but one that needs it does.
+
+	// A coordinator that is a replica before and after a replacement is a quorum of one in both rings.
+	servesAlone := max(s.R, s.W) == 1 && s.N > 1 && s.Nodes == s.N && !f.Join
+
 	switch {
 	case stopped && max(s.R, s.W) > 1:
 		return breaks("a running node cannot serve requests while fewer than %d replicas run", max(s.R, s.W))
@@ -416,7 +420,7 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("a running node cannot serve a key while all of its replicas are stopped")
 	case stopped && f.Bitflip:
 		return breaks("a replica that has lost a record refuses requests for it, and the others may be stopped")
-	case f.Replace || f.Leave:
+	case f.Leave, f.Replace && !servesAlone:
 		return breaks("while a node leaves, requests need quorums of both the old and the new replicas")
 	case f.Partition && f.Join:
 		return breaks("while a node joins, requests need quorums of both the old and the new replicas, " +

@@ -102,7 +102,7 @@ func TestAnswerAndLessonsOfTheReferenceMatrix(t *testing.T) {
 		"read-one-write-all, causal-siblings, majority-query-tag, abd and caspaxos never read stale values.",
 		"read-one-write-all, causal-siblings, majority-query-tag, abd and caspaxos never lost a write.",
 		"All but read-repair-only and caspaxos converged.",
-		"read-repair-only and one-one stayed available wherever that was promised and tested.",
+		"read-repair-only and one-one stayed available.",
 		"All 24 rows recovered.",
 	}, m.answer())
 	require.Contains(t, m.lessons(), "abd-nofsync lost writes only under power losses.")
