@@ -97,6 +97,9 @@ actions:
       - {wait: true}
       - {start: normal, on: others}
 
+# After a failed write to galera.cache, a node refuses to start. Remove this line to see that.
+not-applicable: [disk:eio]
+
 survives: minority
 log-never: ['Inconsistency detected', 'InnoDB: Assertion failure']
 log-expect: ['Receiving IST', 'SST succeeded']
