@@ -107,7 +107,7 @@ func TestStoreWithoutDeletesPasses(t *testing.T) {
 	for _, variant := range testsize.Pick(variants[:1], variants) {
 		broken, output := goTest(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
-		require.Contains(t, output, "deletes, because no delete removed a value")
+		require.Regexp(t, "deletes, because (no delete removed a value|the store has no such request)", output)
 	}
 }
 
