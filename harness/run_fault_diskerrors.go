@@ -16,6 +16,10 @@ import (
 // restartGrace is how long a process may take to shut down before it is killed. It is the default of docker stop.
 const restartGrace = 10 * time.Second
 
+// restartDelay lets a process handle its error before it is stopped. Otherwise a fault that ends at its first failed call
+// would always interrupt the process at that call, even if the subject has excluded the file from crashes.
+const restartDelay = 250 * time.Millisecond
+
 // diskErrorLog tracks the processes that have had a disk error. It is safe for concurrent use.
 type diskErrorLog struct {
 	mu       sync.Mutex
@@ -86,7 +90,12 @@ func (in *injector) stopAfterDiskErrors(ctx context.Context, e *episode) {
 		in.noteDiskErrors(ctx, e)
 	}
 
-	for _, node := range in.diskErrors.nodes() {
+	marked := in.diskErrors.nodes()
+	if len(marked) == 0 || in.world.Sleep(ctx, restartDelay) != nil {
+		return
+	}
+
+	for _, node := range marked {
 		// A paused node keeps its mark until the pause is healed, because a restart would end that fault.
 		if s, err := in.status(ctx, node); err == nil && !s.Paused && in.diskErrors.take(node, s) {
 			e.restarted = append(e.restarted, node)
