@@ -57,6 +57,9 @@ func NativePlan(kinds []history.F, t harness.DataType) (p Plan, ok bool) {
 	if slices.Equal(kinds, []history.F{history.Generate}) { // Further identifiers make no other one a duplicate.
 		return Plan{Read: history.Generate, Type: t}, true
 	}
+	if slices.Equal(kinds, []history.F{history.ReadAll, history.Write, history.Add}) { // A write of siblings needs a context.
+		return Plan{Read: history.ReadAll, Type: t}, true
+	}
 	for _, pair := range [][]history.F{
 		{history.Read, history.Write}, {history.Read, history.Add}, {history.Read, history.Raise},
 		{history.ReadAll, history.Add}, {history.Poll, history.Send},
