@@ -162,6 +162,9 @@ type Plan struct {
 	// ConnectionLimit is how many open connections a node served in the client check; 0: it found no limit. A run
 	// whose clients would approach it closes each connection after one request. A specification need not set it.
 	ConnectionLimit int `json:"connection_limit,omitempty"`
+	// WarmUp is how long the store refused requests in the client check, after it had reported that it was ready. The load
+	// begins that much later. A specification need not set it.
+	WarmUp time.Duration `json:"warm_up_ns,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// StopOn lists the claims whose first certain violation ends a simulated run, whether or not they are judged.

@@ -26,6 +26,8 @@ const (
 	// confirmAfter separates a wrong reply from the attempt that confirms it, because a cluster may still be starting.
 	confirmAfter = 500 * time.Millisecond
 	poll         = 100 * time.Millisecond
+	// leastWarmUp is the shortest warm-up that runs wait for. A shorter one ends before their first fault.
+	leastWarmUp = time.Second
 )
 
 // Check is the check of one client.
@@ -48,6 +50,8 @@ type Check struct {
 	Doubt error
 	// ConnectionLimit is set by Run if a node serves only that many open connections, and is otherwise 0.
 	ConnectionLimit int
+	// WarmUp is set by Run if the cluster refused requests for that long after it had reported that it was ready.
+	WarmUp time.Duration
 
 	passed *attempt // the one that ended Run
 }
@@ -55,7 +59,8 @@ type Check struct {
 // Run performs the check as a task of a world. It returns an [ErrClient], the error of ctx, or nil.
 func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 	suspected := false
-	end := w.Now() + int64(patience)
+	start := w.Now()
+	end := start + int64(patience)
 	for i := 0; w.Now() < end; i++ {
 		key, ok := c.unusedKey(i)
 		if !ok {
@@ -63,9 +68,14 @@ func (c *Check) Run(ctx context.Context, w harness.World, nodes []int) error {
 		}
 		// Attempts rotate over the nodes, of which only one may accept changes.
 		a := attempt{Check: c, world: w, nodes: nodes, node: nodes[i%len(nodes)], key: key}
+		waited := time.Duration(w.Now() - start)
 		err := a.run(ctx)
 		c.Doubt = a.doubt()
 		if err == nil {
+			// After a wrong reply, the time was spent on its confirmation.
+			if waited >= leastWarmUp && !suspected {
+				c.WarmUp = waited.Round(poll)
+			}
 			if err := a.checkOthers(ctx); err != nil {
 				return err
 			}

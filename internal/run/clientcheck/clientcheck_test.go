@@ -154,6 +154,21 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 	}
 }
 
+func TestWarmUp(t *testing.T) {
+	for refused, want := range map[int]time.Duration{0: 0, 5: 0, 15: 15 * poll, 1000: 0} {
+		s := &store{refused: refused, data: map[string]string{}, Driver: httpdriver.Driver{
+			Read: "GET /{key}", Local: "GET /{key}", Write: "PUT /{key}?new={value}", Value: "value",
+		}}
+		server := httptest.NewServer(s)
+		defer server.Close()
+		s.nodes = driver.Cluster{{Addr: server.Listener.Addr().String()}}
+
+		check := Check{Plan: LayeredPlan(false), System: s, Keys: []string{"k0", "k1"}}
+		require.NoError(t, check.Run(t.Context(), new(world), []int{0}))
+		require.Equal(t, want, check.WarmUp, "%d refused requests", refused)
+	}
+}
+
 func TestKeysThatMayCollideAreNotUsed(t *testing.T) {
 	for _, keys := range [][]string{{"k0"}, {"left", "right"}, {"k0", "k9000000"}} {
 		_, ok := (&Check{Keys: keys}).unusedKey(0)

@@ -31,7 +31,8 @@ func (s *Spec) checkRanges() error {
 	}
 
 	connections := rangecheck.Range[int]{Field: "connection_limit", Most: 10_000}
-	return rangecheck.First(outside, connections.Check(s.ConnectionLimit), s.boundSchedule())
+	warmUp := rangecheck.Range[time.Duration]{Field: "warm_up_ns", Most: time.Minute}
+	return rangecheck.First(outside, connections.Check(s.ConnectionLimit), warmUp.Check(s.WarmUp), s.boundSchedule())
 }
 
 // boundSchedule rejects a schedule with faults that are outside the fault phase, out of order, or on nodes that

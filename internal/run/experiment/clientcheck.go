@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -42,6 +43,7 @@ type clientResult struct {
 	mistake error
 
 	connectionLimit atomic.Int64                  // see clientcheck.Check
+	warmUp          atomic.Int64                  // likewise
 	crash           atomic.Pointer[harness.Crash] // the first in a separate world of the check
 }
 
@@ -128,6 +130,30 @@ func (r *Run) exceeds(limit int) bool {
 	return limit > 0 && r.spec.Clients+r.spec.Nodes+observers > limit
 }
 
+// warmUp returns how long the run waits before its load: the stored time, or else the one that the client check has found.
+func (r *Run) warmUp() time.Duration {
+	result, _ := r.clientResult()
+	if r.spec.WarmUp > 0 || result == nil {
+		return r.spec.WarmUp
+	}
+	return time.Duration(result.warmUp.Load())
+}
+
+// afterWarmUp delays a preflight, which may be nil. A store may report that it is ready before it has a leader, and the
+// first faults of a short run would then find no data.
+func afterWarmUp(wait time.Duration, preflight harness.Preflight) harness.Preflight {
+	if wait == 0 {
+		return preflight
+	}
+
+	return func(ctx context.Context, w harness.World, nodes []int) error {
+		if err := w.Sleep(ctx, wait); err != nil || preflight == nil {
+			return err
+		}
+		return preflight(ctx, w, nodes)
+	}
+}
+
 // checkClient checks the client once per campaign. A real run does so on its own cluster, with the returned function.
 // Programs are checked at once in a separate world, because any request would change the history of a seed.
 func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (harness.Preflight, error) {
@@ -145,6 +171,7 @@ func (r *Run) checkClient(ctx context.Context, test *harness.Test, o *Options) (
 		err := result.once(ctx, func() error {
 			err := run()
 			result.connectionLimit.Store(int64(check.ConnectionLimit))
+			result.warmUp.Store(int64(check.WarmUp))
 			return s.withLine(err)
 		})
 		if err == nil && ctx.Err() == nil && check.Doubt != nil && o.Logf != nil {

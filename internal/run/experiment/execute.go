@@ -248,6 +248,8 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	limit := r.connectionLimit()
 	record.ConnectionLimit = limit()
 	test.ShortConnections = func() bool { return r.exceeds(limit()) }
+	record.WarmUp = r.warmUp()
+	preflight = afterWarmUp(record.WarmUp, preflight)
 
 	if o.InGoTest && r.world.Simulated && o.player == nil { // a script may wait for another test
 		release, err := workpool.TakeProcessor(ctx)

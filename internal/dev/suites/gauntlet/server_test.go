@@ -59,6 +59,22 @@ func TestServerPassesWithHabitsThatHaveFailed(t *testing.T) {
 	}
 }
 
+// A Go test makes up for undecided runs with further ones, so these habits failed only in the other campaigns.
+func TestServerPassesShortCampaigns(t *testing.T) {
+	needFull(t)
+
+	pool := registers(behavior.BoundedPool, behavior.Redirects)
+	pool.Type = "siblings"
+	pool.frontEnd = "matrix"
+	testCorrect(t, "program", pool)
+
+	late := registers(behavior.LateLeader, behavior.LockFile, behavior.Compacts, behavior.AccessLog,
+		behavior.SessionTokens, behavior.IgnoresClock)
+	late.Type = "set"
+	late.frontEnd = "nightly"
+	testCorrect(t, "program", late)
+}
+
 func TestServerPassesWithWeakerReads(t *testing.T) {
 	needFull(t)
 	for _, dataType := range []string{"register", "set", "counter"} {
