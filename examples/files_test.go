@@ -71,9 +71,9 @@ var knownResults = []struct {
 	// Unless the isolated broker is killed, recovers has no fixed result; see the file's comment.
 	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one@2s-20s --claims no-lost-element,no-lost-write,no-phantom", results.ExitHeld,
 		[]string{`no-lost-element +held`}},
-	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s", results.ExitHeld,
+	{"rabbitmq/assay.yaml", "--setting quorum --nemesis partition:one:n0@2s-20s,kill:one:n0@18s-22s", results.ExitHeld,
 		[]string{`no-lost-element +held`, `recovers +held`}},
-	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s", results.ExitBroken,
+	{"rabbitmq/assay.yaml", "--setting mirrored --nemesis partition:one:n0@2s-20s,kill:one:n0@18s-22s", results.ExitBroken,
 		[]string{`no-lost-(element|write) +broken`, `recovers +held`}},
 }
 

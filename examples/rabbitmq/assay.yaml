@@ -6,8 +6,9 @@
 #
 # Mirrored queues lose confirmed messages under that fault.
 # Quorum queues lose nothing, but a hunt breaks them too: RabbitMQ 3.10 confirms the declaration of a queue before
-# Mnesia's LATEST.LOG is synced. If all brokers lose power within seconds, the queue is gone with its confirmed
-# messages, and the logs show that it is created again in term 1.
+# Mnesia's LATEST.LOG is synced. If all brokers crash within seconds, the queue is gone with its confirmed
+# messages, and the logs show that it is created again in term 1. The same can happen to a queue that is declared
+# just after a pause, while the brokers' copies of Mnesia disagree.
 #
 # The promises below exclude these known bugs. Remove an exception to see the bug.
 #
@@ -15,7 +16,7 @@
 # the start may wait in global:sync (https://github.com/rabbitmq/rabbitmq-server/issues/6034), and the stop may
 # deadlock with a mirror that is starting. To restart the process instead, use
 #
-#   --nemesis partition:one:n0@2s-20s,kill:n0@18s-22s
+#   --nemesis partition:one:n0@2s-20s,kill:one:n0@18s-22s
 name: rabbitmq
 driver:
   exec:
@@ -57,8 +58,8 @@ op-timeout: 3s # the first operation on a queue creates it
 # Delivery is at least once: after a fault, a message may arrive twice or out of order.
 promises:
   - no-phantom
-  - {claim: no-lost-element, except: "power,disk"}
-  - {claim: no-lost-write, except: "power,disk"}
+  - {claim: no-lost-element, except: "kill:all,pause,power,disk"}
+  - {claim: no-lost-write, except: "kill:all,pause,power,disk"}
   - {claim: recovers, except: "partition,link,pause,power,disk"}
 recover-within: 2m
 
