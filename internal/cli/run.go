@@ -226,6 +226,9 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if out == nil {
 		return err
 	}
+	if experiment.IsRuntimeError(out.RecoveredPanic) {
+		say.line("a request caused a runtime error in the server, which survived it: %s", out.RecoveredPanic)
+	}
 	if f.shrink && err == nil && broken {
 		return f.shrinker().run(ctx, dir.Path())
 	}
