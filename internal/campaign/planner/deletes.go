@@ -130,7 +130,7 @@ func deletesWork(h *history.History) bool {
 	if checkers.SeveralValues(h) { // A delete may remove fewer siblings than its client has read, but no others.
 		r := checkers.FreshReadsWith(checkers.Options{})(checkers.Input{History: h}, checkers.Budget{})
 		removesOnlyItsOwn := r.Verdict == checkers.Held || r.Code == "resurrection"
-		return removesOnlyItsOwn && slices.ContainsFunc(h.Ops, isDeletion)
+		return removesOnlyItsOwn && slices.ContainsFunc(h.Ops, isDeletion) && removesASibling(h)
 	}
 	type replica struct {
 		key  int32

@@ -178,14 +178,24 @@ func TestScenariosBeyondTheLimitOnFaultyNodesAreNamed(t *testing.T) {
 }
 
 func TestDeletesOfSiblingsMustRemoveOnlyWhatWasRead(t *testing.T) {
-	for remaining, want := range []bool{false, true} {
-		h := &history.History{Keys: []string{"k"}, Lists: []history.List{{}, {2}, {1}}, Ops: []history.Op{
-			{F: history.Write, Arg: 1}, {F: history.ReadAll, Out: 2}, {F: history.Add, Arg: 2},
-			{F: history.Delete}, {F: history.ReadAll, Out: history.Value(remaining)},
+	const none, first, second, both = 0, 1, 2, 3
+	for name, c := range map[string]struct {
+		afterFirst, afterSecond history.Value
+		works                   bool
+	}{
+		"removes what was read": {second, none, true},
+		"removes the key":       {second, history.Nil, true},
+		"removes everything":    {none, none, false},
+		"is ignored":            {both, both, false},
+	} {
+		h := &history.History{Keys: []string{"k"}, Lists: []history.List{{}, {1}, {2}, {1, 2}}, Ops: []history.Op{
+			{F: history.Write, Arg: 1}, {F: history.ReadAll, Out: first}, {F: history.Add, Arg: 2},
+			{F: history.Delete}, {F: history.ReadAll, Out: c.afterFirst},
+			{F: history.Delete}, {F: history.ReadAll, Out: c.afterSecond},
 		}}
 		for i := range h.Ops {
 			h.Ops[i].Outcome, h.Ops[i].Call, h.Ops[i].Return = history.OK, int64(2*i), int64(2*i+1)
 		}
-		require.Equal(t, want, deletesWork(h))
+		require.Equal(t, c.works, deletesWork(h), name)
 	}
 }
