@@ -68,3 +68,28 @@ func TestOnlyADeclaredContextProvesThatADeleteWasIgnored(t *testing.T) {
 		}
 	}
 }
+
+func TestARedirectedDeleteMayLackItsContextDuringAFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		server     int
+		faultStart int64
+		lacks      bool
+	}{
+		"redirected, during a fault": {server: 1, faultStart: 15, lacks: true},
+		"redirected, before a fault": {server: 1, faultStart: 50},
+		"direct, during a fault":     {server: 0, faultStart: 15},
+	} {
+		h := &history.History{
+			Ops: []history.Op{
+				{F: history.ReadAll, Outcome: history.OK, Call: 0, Return: 10},
+				{F: history.Delete, Outcome: history.OK, Call: 20, Return: 30},
+			},
+			Faults: []history.Fault{{Nodes: []int{1}, Start: c.faultStart, End: 100}},
+		}
+		for i := range h.Ops {
+			h.Ops[i].ServedBy(c.server)
+		}
+
+		require.Equal(t, c.lacks, lackingContext(h)[1], name)
+	}
+}

@@ -48,7 +48,8 @@ func changesWith(h *history.History, selected func(*history.Op) bool) map[int]bo
 
 // lackingContext returns the deletes and writes of a run that are marked as partial, or whose client may have had no
 // context. The runner may replace a client, and thus its contexts, within a process: when it moves to another node,
-// after a failure or a redirected write, and when a fault ends.
+// after a failure or a redirected write, and when a fault ends. The client that serves redirects is also replaced when
+// a fault begins.
 func lackingContext(h *history.History) map[int]bool {
 	type client struct {
 		node int16
@@ -78,6 +79,12 @@ func lackingContext(h *history.History) map[int]bool {
 			since, wasRead := c.read[copyOfKey]
 			endedSince := func(f history.Fault) bool { return since <= f.End && f.End <= now }
 			if o.PartialContext() || !wasRead || slices.ContainsFunc(h.Faults, endedSince) {
+				lacking[i] = true
+			}
+
+			// Any fault counts, because a history does not list every node that a fault has restarted.
+			overlaps := func(f history.Fault) bool { return since <= f.End && f.Start <= h.RecordedTime(o.Return) }
+			if server != int(o.Node) && slices.ContainsFunc(h.Faults, overlaps) {
 				lacking[i] = true
 			}
 		}
