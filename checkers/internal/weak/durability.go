@@ -135,7 +135,8 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 	}
 	var marked map[int32][]int
 	if d.src == nowhere && !fresh && !t.additive && hasMarks(h) {
-		end.reads, marked = markedEnding(withoutUnrecordedReads(h, opts.Options), opts.Model == verdict.ModelList)
+		end.reads = nil // No node has answered them.
+		end.marked, marked = markedEnding(withoutUnrecordedReads(h, opts.Options), opts.Model == verdict.ModelList)
 		d.src, d.byAccount = byMarks, true
 	}
 	keys := t.keys(h)

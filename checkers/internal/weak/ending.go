@@ -22,6 +22,8 @@ const (
 // evidence is what is known of the end of a run. A nil row did not answer.
 type evidence struct {
 	replicas, reads [][]harness.Replica
+	// marked has, by key, the answers of the reads that are marked as final. It replaces reads.
+	marked map[int32][]harness.Replica
 	// fresh says that every read has to show all acknowledged writes. What clients read of a key
 	// then decides alone, and one answer is enough.
 	fresh bool
@@ -58,6 +60,10 @@ type ending struct {
 func (e evidence) of(key int32, buf []harness.Replica) ending {
 	held := endingIn(e.replicas, key, atReplicas, buf)
 	read := endingIn(e.reads, key, byClients, held.states[len(held.states):])
+	for _, answer := range e.marked[key] {
+		read.add(answer)
+	}
+
 	switch {
 	case len(read.states) == 0:
 		// A store that refuses to read a key has not returned a wrong value.
@@ -75,26 +81,27 @@ func (e evidence) of(key int32, buf []harness.Replica) ending {
 }
 
 func endingIn(rows [][]harness.Replica, key int32, src source, buf []harness.Replica) ending {
-	end, answered := ending{src: src, states: buf}, false
+	end := ending{src: src, states: buf}
 	for _, row := range rows {
 		if row == nil {
-			end.silent++
-		}
-		if key < 0 || int(key) >= len(row) {
-			continue
-		}
-		r := &row[key]
-		if r.Unanswered {
-			end.silent++
-		}
-		if !r.Elsewhere {
-			answered = answered || !r.Unanswered
-			end.states = append(end.states, *r)
-			end.differ = end.differ || !r.Agrees(&end.states[0])
+			end.add(harness.Replica{Elsewhere: true, Unanswered: true})
+		} else if key >= 0 && int(key) < len(row) {
+			end.add(row[key])
 		}
 	}
-	end.conclusive = answered && end.silent == 0
 	return end
+}
+
+// add records what one node or reader has of the key.
+func (e *ending) add(r harness.Replica) {
+	if r.Unanswered {
+		e.silent++
+	}
+	if !r.Elsewhere {
+		e.states = append(e.states, r)
+		e.differ = e.differ || !r.Agrees(&e.states[0])
+	}
+	e.conclusive = len(e.states) > 0 && e.silent == 0
 }
 
 // values returns the lists of all states, one after the other.

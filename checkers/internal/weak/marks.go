@@ -12,48 +12,59 @@ func hasMarks(h *history.History) bool {
 	return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Final() })
 }
 
-// markedEnding returns each reader's last answer among the reads that are marked as final, in the form of
-// [verdict.Input.FinalReads], and those reads by key. Only an answer that follows all acknowledged writes counts.
-// ordered means that the order of a read's elements matters.
-func markedEnding(h *history.History, ordered bool) (rows [][]harness.Replica, reads map[int32][]int) {
+// markedEnding returns, by key, each reader's last answer among the reads that are marked as final, and those reads.
+// Only an answer that follows all acknowledged writes counts. ordered means that the order of a read's elements matters.
+func markedEnding(h *history.History, ordered bool) (answers map[int32][]harness.Replica, reads map[int32][]int) {
 	written := make(map[int32]int64)
-	keys := 0
 	for _, o := range h.Ops {
 		for _, m := range view.Accesses(h, &o) {
-			keys = max(keys, int(m.Key)+1)
 			if o.Outcome == history.OK && !m.F.ReadOnly() {
 				written[m.Key] = max(written[m.Key], o.Return)
 			}
 		}
 	}
+
+	// An imported history can have many readers and many keys, so only the pairs that occur are stored.
+	type pair struct {
+		reader [2]int32
+		key    int32
+	}
+	position := make(map[pair]int) // in answers[key]
+	answers = make(map[int32][]harness.Replica)
 	reads = make(map[int32][]int)
-	byReader := make(map[[2]int32][]harness.Replica)
+
 	for i, o := range slices.Backward(h.Ops) {
 		if !o.Final() || o.F == history.Poll {
 			continue
 		}
-		row := byReader[view.FinalReader(&o)]
-		if row == nil {
-			row = slices.Repeat([]harness.Replica{{Elsewhere: true}}, keys)
-			byReader[view.FinalReader(&o)] = row
-			rows = append(rows, row)
-		}
 		for _, m := range view.Accesses(h, &o) {
-			switch {
-			case !m.F.ReadOnly() || m.Key < 0 || !row[m.Key].Elsewhere:
-			case o.Outcome != history.OK || o.Call <= written[m.Key]:
-				row[m.Key].Unanswered = true
-			default:
-				present := len(m.List) > 0 || (m.F == history.Read && m.Value != history.Nil)
-				row[m.Key] = harness.Replica{Present: present, Value: m.Value, Values: m.List}
-				if !ordered && o.F == history.ReadAll && present {
-					row[m.Key].Values = slices.Sorted(slices.Values(m.List))
-				}
-				reads[m.Key] = append(reads[m.Key], i)
+			if !m.F.ReadOnly() || m.Key < 0 {
+				continue
 			}
+
+			p := pair{view.FinalReader(&o), m.Key}
+			if _, seen := position[p]; !seen {
+				position[p] = len(answers[m.Key])
+				answers[m.Key] = append(answers[m.Key], harness.Replica{Elsewhere: true})
+			}
+			answer := &answers[m.Key][position[p]]
+			if !answer.Elsewhere { // A later read has answered.
+				continue
+			}
+			if o.Outcome != history.OK || o.Call <= written[m.Key] {
+				answer.Unanswered = true
+				continue
+			}
+
+			present := len(m.List) > 0 || (m.F == history.Read && m.Value != history.Nil)
+			*answer = harness.Replica{Present: present, Value: m.Value, Values: m.List}
+			if !ordered && o.F == history.ReadAll && present {
+				answer.Values = slices.Sorted(slices.Values(m.List))
+			}
+			reads[m.Key] = append(reads[m.Key], i)
 		}
 	}
-	return rows, reads
+	return answers, reads
 }
 
 // markedLog: a send is lost if the final polls of every reader cover its offset, and none returns it.

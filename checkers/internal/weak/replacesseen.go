@@ -29,7 +29,7 @@ func ReplacesSeenWith(opts verdict.Options, caches bool) verdict.Checker {
 			end.replicas = nil
 		}
 		if end.source(in.History) != atReplicas && end.reads == nil && hasMarks(in.History) {
-			end.reads, _ = markedEnding(withoutUnrecordedValues(in.History, opts), false)
+			end.marked, _ = markedEnding(withoutUnrecordedValues(in.History, opts), false)
 		}
 		if in.Account != nil && in.Account.Aborted != nil { // The nodes had no time to catch up.
 			end = evidence{}
