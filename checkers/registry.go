@@ -100,7 +100,12 @@ func (d Definition) checkedIn(a *harness.Account) bool {
 
 // ClaimsAbout returns the claims that apply to a model, except those that need log patterns, invariants or assertions.
 func ClaimsAbout(model string) []Claim {
-	return ClaimsWhere(func(d Definition) bool { return d.About(model) && d.watched == nil })
+	return registered(func(d *Definition) bool { return d.ListedFor(model) })
+}
+
+// ListedFor reports whether the claim is among the [ClaimsAbout] a model.
+func (d Definition) ListedFor(model string) bool {
+	return d.Claim != Tested && !d.bracketed && d.watched == nil && d.About(model)
 }
 
 // SortClaims returns the claims in table order, without duplicates.

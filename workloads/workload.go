@@ -118,8 +118,16 @@ func (w *Workload) Judgeable() []checkers.Claim {
 
 // CanJudge reports whether a claim is one of Judgeable, or one by which every run is judged.
 func (w *Workload) CanJudge(c checkers.Claim) bool {
-	d, _ := checkers.Define(c)
-	return d.Always != "" || slices.Contains(w.Judgeable(), c)
+	d, known := checkers.Define(c)
+	if !known || d.Always != "" {
+		return known
+	}
+
+	// Planners ask this for every claim of every candidate run, so it must not list all claims.
+	if w.Claims == nil {
+		return d.ListedFor(checkers.ModelRegister)
+	}
+	return slices.Contains(w.Claims, c) || slices.Contains(w.Also, c) || (w.Model != "" && d.ListedFor(w.Model))
 }
 
 // AimsAt reports whether the workload is designed to decide a claim. Its runs may have no evidence for the other claims
