@@ -55,6 +55,7 @@ func quorumStore() *assay.Subject {
 }
 
 func TestQuorumsReachTheStore(t *testing.T) {
+	testsize.Long(t)
 	store := quorumStore()
 	assay.Test(t, store, "register", assay.Quorums("5/quorum/quorum"), assay.Nemesis("none"))
 	assay.Test(t, store, "register", assay.Quorums("3/one/one"), assay.Breaks(checkers.FreshReads))

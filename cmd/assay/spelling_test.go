@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -40,6 +41,7 @@ func TestSharedFlagsThatDoNotFit(t *testing.T) {
 }
 
 func TestMatrixPrintsACommandThatRepeatsIt(t *testing.T) {
+	testsize.Long(t)
 	stdout, stderr, _ := assay(t, t.TempDir(), strings.Fields("matrix --json --settings majority-lww --runs 1 --out= "+
 		"--quorums 3/1/1,3/2/2 --nemesis none --prices=false")...)
 	require.Empty(t, stderr)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
@@ -19,6 +20,7 @@ func spec(setting checkers.Claim, workload, nemesis string) experiment.Spec {
 }
 
 func TestEverySettingKeepsItsPromises(t *testing.T) {
+	testsize.Long(t)
 	require.NoError(t, subject.Validate())
 	for _, setting := range subject.Names() {
 		for _, workload := range []string{"txn-append", "txn-mixed", "txn-bank"} {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
@@ -32,6 +33,7 @@ func init() {
 }
 
 func TestSeats(t *testing.T) {
+	testsize.Long(t)
 	assay.Test(t, sut.Subject(), "seats", assay.In("caspaxos"))
 	assay.Test(t, sut.Subject(), "careless-seats", assay.In("caspaxos"), assay.Nemesis("none"), assay.Breaks("linearizable"))
 }

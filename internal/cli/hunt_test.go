@@ -11,11 +11,13 @@ import (
 
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 )
 
 func TestHuntInShards(t *testing.T) {
+	testsize.Long(t)
 	t.Chdir(t.TempDir())
 	assay := func(line string) error { return call(t, two(t), strings.Fields(line+" -q")...) }
 	const small = "hunt --setting majority-lww --nemesis clock --nodes 3 --duration 1s --rate 300 --seeds 4 --block 2 --shrink-time 0 "

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/dev/testutil/twobugs"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -31,6 +32,7 @@ func brokenOutput(t *testing.T, store twobugs.Store, line string) string {
 }
 
 func TestAnOriginalRunIsKeptIfItMayShowAnotherBug(t *testing.T) {
+	testsize.Long(t)
 	for cases, store := range map[int]twobugs.Store{
 		1: {StaleAfterRestart: true},
 		2: {StaleAfterRestart: true, EmptyWhenIdle: true},

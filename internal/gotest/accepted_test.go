@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/accepted"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/dev/testutil/twobugs"
 	"github.com/assay-chaos/assay/internal/gotest"
 )
@@ -79,6 +80,7 @@ func (p project) suggested(out string) string {
 }
 
 func TestShrinkingKeepsBothBugs(t *testing.T) {
+	testsize.Long(t)
 	p := newProject(t)
 	out := p.fails("restart idle", "-assay.out=runs")
 	require.Contains(t, out, "before shrinking")
@@ -106,6 +108,7 @@ func TestShrinkingKeepsBothBugs(t *testing.T) {
 }
 
 func TestAnAcceptedFailureDoesNotFailTheTest(t *testing.T) {
+	testsize.Long(t)
 	p := newProject(t)
 	out := p.fails("restart")
 	require.NotContains(t, out, "before shrinking")
@@ -130,6 +133,7 @@ func TestAnAcceptedFailureDoesNotFailTheTest(t *testing.T) {
 }
 
 func TestAnAcceptedCrashDoesNotHideAnother(t *testing.T) {
+	testsize.Long(t)
 	p := newProject(t)
 	p.accept(p.suggested(p.fails("panic:first")))
 
@@ -156,6 +160,7 @@ func TestAControlRunFindsABugThatNeedsLess(t *testing.T) {
 }
 
 func TestEntriesDoNotFailATestThatPasses(t *testing.T) {
+	testsize.Long(t)
 	p := newProject(t)
 	p.accept(`
 - {failure: linearizable-2027-01-01, claims: [linearizable], reason: r}

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -30,6 +31,7 @@ func (s stalling) Open(ctx context.Context, w harness.World, node int) (harness.
 }
 
 func TestViolationIsPrintedAtOnceAndSurvivesAnInterrupt(t *testing.T) {
+	testsize.Long(t)
 	if setting := os.Getenv(storeIs); setting != "" {
 		s := store(t, setting)
 		s.Settings[0].System = stalling{s.Settings[0].System.(*sut.System)}

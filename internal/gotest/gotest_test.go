@@ -171,6 +171,7 @@ func TestBreaks(t *testing.T) {
 }
 
 func TestBreaksFailsWithoutTheFlaw(t *testing.T) {
+	testsize.Long(t)
 	c := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestBreaks$")
 	c.Env = append(os.Environ(), storeIs+"=abd")
 	out, err := c.CombinedOutput()
@@ -198,6 +199,7 @@ func TestWithoutAWorldItIsRefused(t *testing.T) {
 // What a test is asked for is what it runs: its workload, and of the claims those that
 // are promised, though people make others of the setting.
 func TestRunsWhatItIsAskedFor(t *testing.T) {
+	testsize.Long(t)
 	gotest.Run(t, sut.Subject(), "bank", gotest.In("abd"), gotest.Nemesis("none"), gotest.Breaks("conserved"))
 	gotest.Run(t, sut.Subject(), "register", gotest.In("majority-lww"), gotest.Nemesis("clock"))
 }
@@ -351,6 +353,7 @@ func TestMoody(t *testing.T) {
 
 // Runs that depend on anything but the seed are noticed where every seed runs twice.
 func TestTwice(t *testing.T) {
+	testsize.Long(t)
 	once, passed := child(t, "TestMoody", t.TempDir(), "abd", "-assay.runs=1")
 	require.True(t, passed, once)
 	twice, passed := child(t, "TestMoody", t.TempDir(), "abd", "-assay.runs=1", "-assay.twice")

@@ -6,10 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/gotest"
 )
 
 func TestHuntKeepsWhatItFinds(t *testing.T) {
+	testsize.Long(t)
 	if setting := os.Getenv(storeIs); setting != "" { // in a child
 		gotest.Hunt(t, store(t, setting), "register", gotest.Nemesis("clock"), gotest.Nodes(3))
 		return

@@ -16,6 +16,7 @@ import (
 )
 
 func TestSuspendedPromiseIsTested(t *testing.T) {
+	testsize.Long(t)
 	t.Setenv(exceptIs, "clock")
 	flags := []string{"-assay.nemesis=partition,clock,kill", "-assay.runs=1", "-assay.details"}
 	out, passed := planted(t, t.TempDir(), "abd", flags...)

@@ -95,6 +95,7 @@ func TestShardsAndJobsChangeNoByte(t *testing.T) {
 
 // Bounds take the drawn runs for independent.
 func TestDrawnRunsDoNotDependOnOthers(t *testing.T) {
+	testsize.Long(t)
 	sizes := func(c Config) (ops []int) {
 		c.Log = func(e Entry) { ops = append(ops, e.Ops) }
 		run(t, c)
@@ -117,6 +118,7 @@ func TestDrawnRunsDoNotDependOnOthers(t *testing.T) {
 }
 
 func TestShardsAgreeOnFailures(t *testing.T) {
+	testsize.Long(t)
 	c := small("majority-lww", 12, 2)
 	for _, c.KeepGoing = range []bool{false, true} {
 		whole := run(t, c)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // savedPage saves a report in dir, and returns its page.
@@ -85,6 +86,7 @@ func TestForeignTextStaysText(t *testing.T) {
 }
 
 func TestClaimsThatAreNotPromised(t *testing.T) {
+	testsize.Long(t)
 	hunted := func(setting, faults string) *Report {
 		c := asked(t, "setting", setting, "nemesis", faults, "claims", "linearizable").Config
 		c.Seeds = 2

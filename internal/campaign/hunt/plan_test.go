@@ -117,6 +117,7 @@ func TestProgressIsDecidedUnderFaults(t *testing.T) {
 
 // Neither runs without faults nor smaller faults may stand in.
 func TestProgressIsNotHuntedUnderFaultsThatNobodySurvives(t *testing.T) {
+	testsize.Long(t)
 	for _, c := range [][2]string{{"abd", "kill:all,kill:one"}, {"read-one-write-all", "kill,pause"}, {"read-one-write-all", ""}} {
 		config := asked(t, "setting", c[0], "nemesis", c[1]).Config
 		config.Base.Claims = []checkers.Claim{checkers.Progresses}
@@ -149,6 +150,7 @@ func TestNoRateIsTooLowToCount(t *testing.T) {
 
 // With one peer per round of anti-entropy, the replicas of a larger cluster need more than the usual second.
 func TestLargerClustersHaveLongerToConverge(t *testing.T) {
+	testsize.Long(t)
 	for want, flags := range map[time.Duration][]string{5 * time.Second: nil, time.Second: {"settle", "1s"}} {
 		h := asked(t, flags...)
 		larger := 0
@@ -200,6 +202,7 @@ func TestEveryScenarioOfStateMachinesApplies(t *testing.T) {
 }
 
 func TestScenariosKeepToWhatWasAskedFor(t *testing.T) {
+	testsize.Long(t)
 	const faults = "disk:bitflip,partition:bridge,power@1s"
 	h := asked(t, "nemesis", faults, "keys", "7")
 	for number := range 200 {

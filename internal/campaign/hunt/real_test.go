@@ -19,6 +19,7 @@ import (
 	_ "github.com/assay-chaos/assay/harness/local"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -102,6 +103,7 @@ func TestRealHuntKeepsTheFailingRun(t *testing.T) {
 }
 
 func TestRunThatTheDeadlineStopsIsNotCounted(t *testing.T) {
+	testsize.Long(t)
 	for completed, want := range map[int]int{1: results.ExitUnknown, 4: results.ExitHeld} {
 		synctest.Test(t, func(t *testing.T) {
 			runs := 0
@@ -152,6 +154,7 @@ func TestRandomFaultsInRealTimeAreSurvivable(t *testing.T) {
 }
 
 func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
+	testsize.Long(t)
 	for faults, want := range map[string]bool{"kill:n1": false, "kill": true, "kill:all@1x": true} {
 		c := Usual(sut.Subject(), experiment.Local)
 		c.Base.Setting, c.Base.Nemesis = "abd", faults
@@ -160,6 +163,7 @@ func TestAFaultOnOneNodeIsNoTotalOutage(t *testing.T) {
 }
 
 func TestViolationInAStoppedRunCounts(t *testing.T) {
+	testsize.Long(t)
 	for _, claim := range []checkers.Claim{checkers.NoCrash, checkers.NoLostWrites} {
 		synctest.Test(t, func(t *testing.T) {
 			h := localHunter(t, "abd", nil)
@@ -182,6 +186,7 @@ func TestViolationInAStoppedRunCounts(t *testing.T) {
 }
 
 func TestUndecidedFaultIsTriedAgain(t *testing.T) {
+	testsize.Long(t)
 	for undecided, want := range map[int]string{1: "held", 100: "unknown"} {
 		c := Usual(sut.Subject(), experiment.Local)
 		c.Base.Setting, c.Base.Workload, c.Base.Nemesis = "abd", "register", "partition,pause:sigstop"

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
@@ -115,6 +116,7 @@ func TestNamedScenarioServesAnyClaim(t *testing.T) {
 }
 
 func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
+	testsize.Long(t)
 	for fields, want := range map[string]string{
 		"faults: [kill], load: {nodes: 1}, needs: nodes": "it cannot set --nodes",
 		"faults: [kill, link:reset]":                     "link:reset is not available",
@@ -214,6 +216,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 }
 
 func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
+	testsize.Long(t)
 	h, runs := serverHunt(t, func(*Config) {})
 	for _, s := range h.report.Opening {
 		require.True(t, s.Inapplicable == "" || s.Name == "maintenance" || s.Name == "large-value" || s.Name == "membership" || strings.Contains(s.Name, "action"), "%+v", s)

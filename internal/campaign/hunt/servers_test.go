@@ -150,6 +150,7 @@ func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {
 }
 
 func TestFaultAtANamedSiteIsRequestedApartFromItsKind(t *testing.T) {
+	testsize.Long(t)
 	h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nemesis = 1, "kill,kill:site=after-rename/misspelt" })
 	require.Equal(t, []string{"kill", "kill:site=after-rename/misspelt"}, h.report.Faults)
 }

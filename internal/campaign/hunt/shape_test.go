@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -19,6 +20,7 @@ import (
 )
 
 func TestScenariosFollowTheShape(t *testing.T) {
+	testsize.Long(t)
 	abd, err := sut.Subject().Setting("abd")
 	require.NoError(t, err)
 	for _, c := range []struct {
@@ -67,6 +69,7 @@ func TestOnlyClaimsAboutTheFinalStateGetTheFullWait(t *testing.T) {
 }
 
 func TestHuntEndsIfPowerCannotReachTheData(t *testing.T) {
+	testsize.Long(t)
 	for _, use := range []harness.DiskUse{{Outside: []string{"/kv.db"}}, {Dir: "/data", Untouched: true}} {
 		h := localHunter(t, "abd", func(_ context.Context, s *experiment.Spec) error {
 			s.MaxOps = 3 // the run is undecided

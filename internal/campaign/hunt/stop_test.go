@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
 
 func TestRunsOfServersStopEarly(t *testing.T) {
+	testsize.Long(t)
 	plans := func(change func(*Config)) (h *hunter, all []experiment.Spec) {
 		h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Workload = 2, "register"; change(c) })
 		for _, s := range specs {
@@ -58,6 +60,7 @@ func TestInterruptedHuntDoesNotRunServersAgain(t *testing.T) {
 }
 
 func TestHuntVariesASizeThatScales(t *testing.T) {
+	testsize.Long(t)
 	for least, want := range map[int][]int{0: {4}, 1: {1, 3, 4, 6}, 4: {4, 6}} {
 		_, specs := serverHunt(t, func(c *Config) {
 			set := &c.Base.Subject.Settings[0]

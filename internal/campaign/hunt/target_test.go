@@ -86,6 +86,7 @@ func TestExposuresComeFirstAndNotForEver(t *testing.T) {
 }
 
 func TestStrikesKeepToWhatWasAskedFor(t *testing.T) {
+	testsize.Long(t)
 	for faults, allowed := range map[string]bool{"": true, "kill": true, "kill:one": false, "kill@1s": false, "kill,survivable": false, "partition": false} {
 		require.Equal(t, allowed, asked(t, "nemesis", faults).plan.Main().MayTarget(nemesis.Spec{Kind: "kill"}), faults)
 	}

@@ -13,6 +13,7 @@ import (
 )
 
 func TestTracksMeetAndAreLeftOut(t *testing.T) {
+	testsize.Long(t)
 	_, runs := serverHunt(t, func(c *Config) {
 		c.Base.Subject.Settings[0].System, c.Base.Workload = operated{}, "register"
 		c.Scenarios, c.Seeds = "combined", 120
@@ -75,6 +76,7 @@ func TestScenarioThatDoesLessThanItSaysIsReported(t *testing.T) {
 }
 
 func TestHuntOfServersBeginsWithTheFirstRoundAndItsEarlyScenarios(t *testing.T) {
+	testsize.Long(t)
 	h, _ := serverHunt(t, func(c *Config) { c.Base.Subject.Settings[0].System, c.Seeds = operated{}, 1 })
 	var reached []string
 	for number := range Usual(h.Base.Subject, experiment.Program).Seeds {

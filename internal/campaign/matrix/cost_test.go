@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -31,6 +32,7 @@ func tableOf(t *testing.T, c Config) (*results.Matrix, string) {
 // A side serves reads if it has R nodes, and writes if it has W. A read is stale if the other side took the
 // latest write. That share has a standard deviation of up to 3.7 points between seeds.
 func TestCostsFollowArithmetic(t *testing.T) {
+	testsize.Long(t)
 	for q, want := range map[Quorums]struct{ served, stale float64 }{
 		{N: 3, R: 1, W: 1}: {1, 4.0 / 9},
 		{N: 3, R: 2, W: 1}: {5.0 / 6, 1.0 / 3},
@@ -100,6 +102,7 @@ func TestSplitSizes(t *testing.T) {
 }
 
 func TestSurprisingCostsAreExplained(t *testing.T) {
+	testsize.Long(t)
 	for _, x := range []struct {
 		setting string
 		r, w    int
@@ -123,6 +126,7 @@ func TestSurprisingCostsAreExplained(t *testing.T) {
 }
 
 func TestRecommendationOfAMatrix(t *testing.T) {
+	testsize.Long(t)
 	c := pricedConfig("majority-lww", Quorums{N: 3, R: 1, W: 1}, Quorums{N: 3, R: 2, W: 2}, Quorums{N: 3, R: 3, W: 3})
 	c.Recommend = true
 	_, table := tableOf(t, c)

@@ -75,6 +75,7 @@ func TestReference(t *testing.T) {
 
 // The grid has every R and W, and what theory expects of them.
 func TestGrid(t *testing.T) {
+	testsize.Long(t)
 	cfg := matrix.Config{Base: matrix.Base(sut.Subject()), Settings: []string{"majority-query-tag"}, Grid: 3, Claims: checkers.UsualClaims(), Runs: 1, Prices: true}
 	var err error
 	cfg.Mixes, err = matrix.ParseMixes("none")

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -17,6 +18,7 @@ import (
 // A matrix that is interrupted has all of the settings that were shown, with their
 // counterexamples and prices, and of the others the runs that were done.
 func TestInterrupted(t *testing.T) {
+	testsize.Long(t)
 	mixes, err := ParseMixes("none,clock")
 	require.NoError(t, err)
 	c := Config{Base: Base(sut.Subject()), Settings: []string{"one-one", "majority-lww", "abd", "caspaxos"}, Mixes: mixes, Runs: 3,

@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -112,6 +113,7 @@ func TestHuntThatCannotStartIsAGap(t *testing.T) {
 }
 
 func TestExceptedPromiseGetsARun(t *testing.T) {
+	testsize.Long(t)
 	n := newNight(config(t))
 	s := abd("partition,clock")
 	s.Setting = "majority-lww"

@@ -42,6 +42,7 @@ func config(t *testing.T) Config {
 
 // A night with nothing to find is green. It uses its budget up, and leaves its files.
 func TestNight(t *testing.T) {
+	testsize.Long(t)
 	cfg := config(t)
 	s, err := Run(t.Context(), cfg)
 	require.NoError(t, err)
@@ -67,6 +68,7 @@ func TestNight(t *testing.T) {
 
 // The matrix of a night has as many runs as there is time for.
 func TestMatrixOfANight(t *testing.T) {
+	testsize.Long(t)
 	n := newNight(config(t))
 	sim := n.summary.stage("sim")
 	sim.Took, sim.cell(Scope{Setting: "abd"}).Runs = time.Hour, 1
@@ -130,6 +132,7 @@ func TestNightWithoutAPromise(t *testing.T) {
 }
 
 func TestRunsOfTwoDatesHaveDistinctSeeds(t *testing.T) {
+	testsize.Long(t)
 	seen := map[uint64]bool{}
 	for _, date := range []string{"2026-11-25", "2026-11-26"} {
 		n := newNight(config(t))

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
@@ -29,6 +30,7 @@ func runNeeded(t *testing.T, n *night, most int) {
 }
 
 func TestASettingThatWasNotSimulatedIsUnknown(t *testing.T) {
+	testsize.Long(t)
 	for runs, want := range map[int]string{1: "unknown", 100: "held"} {
 		n := newNight(config(t))
 		n.cfg.Settings = []string{"abd", "one-one"}
@@ -64,6 +66,7 @@ func TestHeadlineFaultsComeFirstAndAreRequired(t *testing.T) {
 }
 
 func TestEachSettingHasARunWithFaultsBeforeAnyHasTwo(t *testing.T) {
+	testsize.Long(t)
 	settings := []string{"abd", "one-one", "caspaxos"}
 	for _, world := range []string{experiment.Sim, experiment.Docker} {
 		cfg := config(t)

@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
@@ -56,6 +57,7 @@ func kindsIn(t *testing.T, runs ...Run) []string {
 
 // A mistake in an entry would otherwise drop it, or a part of it, silently.
 func TestEveryEntryFitsTheReferenceStore(t *testing.T) {
+	testsize.Long(t)
 	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker} {
 		s := reference(world, "partition,kill,power,pause,replace")
 		s.Claims = append(checkers.UsualClaims(), checkers.Progresses)

@@ -9,10 +9,12 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 func TestNameSelectsItsRun(t *testing.T) {
+	testsize.Long(t)
 	containers := Request{Spec: reference(experiment.Docker, "partition,kill"), AnyFault: true}
 	containers.Spec.Setting = "abd"
 	for world, r := range map[string]Request{

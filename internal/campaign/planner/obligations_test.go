@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -67,6 +68,7 @@ func TestObligationsDoNotDependOnTheScenarios(t *testing.T) {
 }
 
 func TestAPassInRealTimeNeedsAClockFault(t *testing.T) {
+	testsize.Long(t)
 	underClock := func(change func(*ending)) func(*Run, *ending) {
 		return func(run *Run, e *ending) {
 			if run.injects("clock") {
@@ -141,6 +143,7 @@ func hunt(t *testing.T, r Request, runs int, spoil func(*Run, *ending)) (*ledger
 }
 
 func TestAHuntOpensWithTheRunsOfATest(t *testing.T) {
+	testsize.Long(t)
 	r := server(t)
 	r.Spec.Promised = true
 	r.Budget = Budget{Runs: 1, Rounds: 1}
@@ -154,6 +157,7 @@ func TestAHuntOpensWithTheRunsOfATest(t *testing.T) {
 }
 
 func TestAHuntRetriesWhatLacksEvidence(t *testing.T) {
+	testsize.Long(t)
 	r := server(t)
 	r.Scenarios = []*catalogue.Entry{own(t, "{name: own, faults: [pause]}")}
 	for undecided, want := range map[int]int{0: 1, 2: 3, 100: 1 + MostAttempts} {

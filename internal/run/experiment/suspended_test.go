@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -52,6 +53,7 @@ func TestExceptedFaultInScript(t *testing.T) {
 }
 
 func TestExceptedFaultExcusesNoEarlierViolation(t *testing.T) {
+	testsize.Long(t)
 	for name, claims := range map[string][]checkers.Claim{"default claims": nil, "named": {checkers.FreshReads}} {
 		t.Run(name, func(t *testing.T) {
 			s := declared(t, "majority-lww", 1, "partition,clock", freshExceptClock)

@@ -35,6 +35,7 @@ func execute1(t *testing.T, s experiment.Spec) *trial.Outcome {
 
 // What a workload's usual setting promises holds, under everything.
 func TestWorkloadsHold(t *testing.T) {
+	testsize.Long(t)
 	for _, workload := range []string{"set", "counter", "append", "bank", "feed", "lock-fenced"} {
 		t.Run(workload, func(t *testing.T) {
 			for _, nodes := range []int{3, 5} {

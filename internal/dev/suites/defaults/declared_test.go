@@ -78,6 +78,7 @@ func TestLargeValuesAreBounded(t *testing.T) {
 }
 
 func TestSmallestQuorumsStayWithinTheRules(t *testing.T) {
+	testsize.Long(t)
 	for rule, want := range map[string][]int{
 		"r + w > n":           {1, 1, 1},
 		"r + w > n && w > 1":  {2, 1, 2},

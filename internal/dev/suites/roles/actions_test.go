@@ -16,6 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -121,6 +122,7 @@ func TestDefaultListsHaveActionsOnlyIfTheSubjectDoes(t *testing.T) {
 }
 
 func TestHuntsDrawActions(t *testing.T) {
+	testsize.Long(t)
 	of := subjectOf(operated{}, 5)
 	of.Settings[0].Unfelt = "clock,disk,link,power"
 	cfg := hunt.Usual(of, experiment.Sim)

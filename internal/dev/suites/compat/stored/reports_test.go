@@ -115,6 +115,7 @@ func TestNightly(t *testing.T) {
 }
 
 func TestHuntShards(t *testing.T) {
+	testsize.Long(t)
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		if r.huntOps == 0 {
 			return

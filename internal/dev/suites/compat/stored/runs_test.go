@@ -68,6 +68,7 @@ func TestRunDirectories(t *testing.T) {
 }
 
 func TestCommandsOnABrokenRun(t *testing.T) {
+	testsize.Long(t)
 	first := filepath.Join(unpack(t, releases[0]), "runs", "calm")
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		stdout, stderr := assay(t, dir, results.ExitBroken, "shrink", "--json", "--time", "100ms", "--out", "small", "runs/broken")
