@@ -58,4 +58,5 @@ var evidenceRemedies = map[Claim]string{
 	Recovers:       "Raise --duration or --rate, so that every node gets requests after the faults.",
 	Progresses:     "Raise --duration, and keep tolerated faults in place with --freeze.",
 	NoForbiddenLog: "Make every node log to its standard output or error.",
+	Assertions:     "Build the server with an Antithesis SDK and let it reach an always assertion, or do not promise assertions.",
 }

@@ -29,7 +29,7 @@ func (r *Report) describe(p *Page) *view.Hunt {
 		Subject:   r.Subject,
 		Setting:   setting,
 		Title:     fmt.Sprintf("%s (%s, seed %d%s)", r.Quorums.Label(setting), label.WorldTag(r.World), r.Seed, part),
-		Size:      textfmt.Plural(t.Runs, "run") + ", " + textfmt.Plural(t.Ops, "operation"),
+		Size:      t.size(),
 		Answer:    r.answer(t),
 		Doubts:    r.gaps(),
 		Remarks:   r.remarks(t),
@@ -63,6 +63,14 @@ func (r *Report) describe(p *Page) *view.Hunt {
 	r.describeCoverage(v)
 	v.Gaps = slices.DeleteFunc(v.Gaps, func(g view.Gap) bool { return len(g.Items) == 0 })
 	return v
+}
+
+// size describes how much a hunt has run. Probes are not among its runs, although one may have ended it.
+func (t *Tally) size() string {
+	if t.Runs == 0 && t.Failures != nil {
+		return "0 runs, because a probe failed before the first"
+	}
+	return textfmt.Plural(t.Runs, "run") + ", " + textfmt.Plural(t.Ops, "operation")
 }
 
 func (r *Report) answer(t *Tally) string {

@@ -125,4 +125,11 @@ func TestCrashInAProbeIsAViolation(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.Equal(t, tally.Broken, m.ExitStatus())
+
+	c := hunt.Usual(subjectfile.Must(t, "testdata/assay.yaml"), experiment.Program)
+	c.Base.Setting = "default"
+	report, err := hunt.Run(t.Context(), c)
+	require.NoError(t, err)
+	require.Equal(t, tally.Broken, report.ExitStatus())
+	require.Contains(t, report.Text(200), "because a probe failed")
 }

@@ -12,7 +12,7 @@ var inWeakClaims = []bug{
 	{"of two writes that touch the first is older", guard{pkg: weak, test: "TestSessionsAgreeWithOracle", says: "older than its own"},
 		in(weak+"/sessions.go", "end < r.op(than).Call", "end <= r.op(than).Call")},
 	{"a write is lost though a replica that may have it was not read", guard{pkg: "checkers", test: "TestLostWrites"}.at("a replica could not be read"),
-		in(weak+"/ending.go", "answered && end.silent == 0", "answered && end.silent < len(rows)")},
+		in(weak+"/ending.go", "len(e.states) > 0 && e.silent == 0", "len(e.states) > 0")},
 }
 
 var inSystemClaims = []bug{
