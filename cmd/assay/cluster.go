@@ -36,7 +36,7 @@ and assay takes commands from a terminal or a pipe: put, get and delete at a
 node, faults such as "isolate n2" and "kill n1", heal, and check. Type help for
 a list. Other clients, such as curl, can use the printed addresses. Ctrl-C or
 the end of the input removes everything. The exit status is that of the worst
-check.
+check, or 2 if a piped command had an error.
 
 Otherwise each node of the reference store is an ordinary process, whose ID is
 printed. Use kill -9 PID or kill -STOP PID to see how the others respond. The
@@ -85,7 +85,7 @@ func clusterCommand(p *cli.Program) *cobra.Command {
 	f.StringVar(&console.W, "w", "", "replicas that a write waits for: a `number`, one, quorum or all")
 	f.IntVar(&l.nodes, "nodes", l.nodes, "number of nodes")
 	f.IntVar(&l.n, "n", 0, "replicas per key; 0: all nodes")
-	f.StringVar(&l.setting, "setting", l.setting, "replication setting; assay matrix compares the settings")
+	f.StringVar(&l.setting, "setting", l.setting, "replication setting, unless -f, --r or --w selects another; assay matrix compares the settings")
 	f.StringVar(&l.dir, "dir", l.dir, "directory for data, settings and logs, kept after exit; empty: a temporary directory")
 	f.IntVar(&l.port, "port", l.port, "first port; each node uses two, for peers and for clients; 0: any free ports")
 	f.DurationVar(&l.collect, "collect", l.collect, "interval between tombstone collections; with 0, or without --gossip, tombstones are kept")
@@ -109,7 +109,7 @@ func (l *localCluster) completeConsole(console *cli.ConsoleFlags, flags *pflag.F
 	if flags.Changed("nodes") {
 		console.Nodes = l.nodes
 	}
-	if flags.Changed("setting") {
+	if flags.Changed("setting") || !slices.ContainsFunc([]string{"file", "r", "w"}, flags.Changed) {
 		console.Setting = l.setting
 	}
 	return cmp.Or(err, l.bounded())

@@ -102,16 +102,23 @@ func TestConsoleGivesNoVerdictOnAKeyOfAnotherClient(t *testing.T) {
 
 	output := p.enter("get n2 shared", "get n2 own", "check")
 	require.Contains(t, output, `unknown for "shared"`)
-	require.Regexp(t, `linearizable +held +2 operations on 1 key`, output)
+	require.Regexp(t, `linearizable +held +3 operations on 2 keys`, output)
 	require.Equal(t, 2, p.end())
 }
 
 func TestConsoleChangesTheMembers(t *testing.T) {
 	p := startConsole(t, "--setting", "abd")
-	require.Contains(t, p.enter("leave n0"), "no node can leave")
-
 	output := p.enter("put n0 k v", "join", "leave n0", "get n3 k", "check")
 	require.Contains(t, output, "leave:n0 completed")
 	require.Contains(t, output, "> get n3 k\n\"v\"\n")
 	require.Equal(t, 0, p.end())
+}
+
+func TestConsoleDoesNotPassAScriptWithAnError(t *testing.T) {
+	p := startConsole(t)
+	output := p.enter("leave n0", "put n0 k v", "get n1 k", "check")
+	require.Contains(t, output, "abd")
+	require.Contains(t, output, "no node can leave")
+	require.Regexp(t, `linearizable +held`, output)
+	require.Equal(t, 2, p.end())
 }

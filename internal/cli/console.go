@@ -75,7 +75,11 @@ func (p *Program) consoleSpec(f ConsoleFlags) (experiment.Spec, error) {
 	}
 
 	s.Setting = f.Setting
-	if s.Setting == "" {
+	switch {
+	case s.Setting != "":
+	case s.R != 0 || s.W != 0: // All quorums get the same protocol, as in a matrix.
+		s.Setting = experiment.TunableSetting(s)
+	default:
 		s.Setting = s.DefaultSetting()
 	}
 	s.UseDefaults("nemesis", "workload")
@@ -102,7 +106,7 @@ func quorumSize(flag, text string) (int, error) {
 }
 
 // checkTyped checks a console's history as the command check would, and saves the page of any that does not hold.
-func (p *Program) checkTyped(lines []byte, theory []results.Theory) ([]checkers.Result, error) {
+func (p *Program) checkTyped(title string, lines []byte, theory []results.Theory) ([]checkers.Result, error) {
 	const name = "typed"
 	claims := xslices.Map(theory, func(t results.Theory) checkers.Claim { return t.Claim })
 	k := check{program: p, claims: claims, listed: true, verbose: true, budget: checkers.Budget{Time: time.Minute}}
@@ -116,7 +120,7 @@ func (p *Program) checkTyped(lines []byte, theory []results.Theory) ([]checkers.
 	if err != nil {
 		return nil, err
 	}
-	if err := k.print(os.Stdout, "The typed operations", run, nil); err != nil {
+	if err := k.print(os.Stdout, title, run, nil); err != nil {
 		return nil, err
 	}
 	if run.Verdicts.Verdict != checkers.Broken {

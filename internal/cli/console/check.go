@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -22,6 +23,9 @@ func (c *Console) check(ctx context.Context, args []string) error {
 		}
 	}
 
+	if slices.Contains(claims, checkers.NoLostWrites) {
+		return errors.New("no-lost-write needs the end of a run: to see a lost write, type heal, check converges, get and check")
+	}
 	if slices.Contains(claims, checkers.Converges) {
 		verdict, reason := c.checkConvergence(ctx, c.journal.keys())
 		c.verdict = checkers.Worst(c.verdict, verdict)
@@ -34,19 +38,21 @@ func (c *Console) check(ctx context.Context, args []string) error {
 }
 
 func (c *Console) checkHistory(claims []checkers.Claim) error {
-	shared := xslices.Filter(c.journal.keys(), func(key string) bool {
-		return c.cluster.others.mayHaveChanged(key, c.journal.readsForeignValue(key))
-	})
-	if shared != nil {
+	title := "The typed operations"
+	own, shared := c.journal.split()
+	unchecked := journal(xslices.Filter(shared, operation.isAnswer))
+	if len(unchecked) > 0 {
+		title = "The other typed operations"
 		c.verdict = checkers.Worst(c.verdict, checkers.Unknown)
-		c.printf("unknown for %s: other clients' writes are not in the history, and prevent a verdict",
-			textfmt.Clip(strings.Join(xslices.Map(shared, quote), ", "), 200))
+		c.printf("unknown for %s: %s followed a possible write by another client, which is not in the history",
+			textfmt.Clip(strings.Join(xslices.Map(unchecked.keys(), quote), ", "), 200), textfmt.Plural(len(unchecked), "get"))
 	}
 
-	own := slices.DeleteFunc(slices.Clone(c.journal), func(op operation) bool { return slices.Contains(shared, op.key) })
-	if !slices.ContainsFunc(own, func(op operation) bool { return op.f == "read" && op.err == nil }) {
+	if !slices.ContainsFunc(own, operation.isAnswer) {
 		c.verdict = checkers.Worst(c.verdict, checkers.Unknown)
-		c.printf("unknown: there is nothing to check until a get has succeeded")
+		if len(unchecked) == 0 {
+			c.printf("unknown: there is nothing to check until a get has succeeded")
+		}
 		return nil
 	}
 
@@ -55,7 +61,7 @@ func (c *Console) checkHistory(claims []checkers.Claim) error {
 		return err
 	}
 	theory := c.theory(claims)
-	found, err := c.Check(history, theory)
+	found, err := c.Check(title, history, theory)
 	if err != nil {
 		return err
 	}

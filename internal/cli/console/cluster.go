@@ -20,17 +20,25 @@ import (
 type cluster struct {
 	world     harness.World
 	system    harness.System
+	roles     []harness.Role
 	firstPort int
 	timeout   time.Duration
 
 	// relays give each node that has ever run an address that survives its restarts.
 	relays map[int]*relay.Relay
 	others otherClients
+	// sessions keep a store's session tokens, as the history has one session for each node.
+	sessions map[int]*harness.Session
+	// writesByGET means that the store's client has sent a change as a GET request.
+	writesByGET bool
 }
 
 func (c *cluster) known() []int { return slices.Sorted(maps.Keys(c.relays)) }
 
 func (c *cluster) address(node int) string { return c.relays[node].Address() }
+
+// holdsData reports whether a node has a role that serves clients.
+func (c *cluster) holdsData(node int) bool { return !harness.RoleOf(c.roles, node).NoClients }
 
 func (c *cluster) isUp(ctx context.Context, node int) bool {
 	status, err := c.world.Status(ctx, node)
@@ -41,6 +49,7 @@ func (c *cluster) isUp(ctx context.Context, node int) bool {
 func (c *cluster) discover(ctx context.Context) error {
 	if c.relays == nil {
 		c.relays = map[int]*relay.Relay{}
+		c.sessions = map[int]*harness.Session{}
 	}
 
 	for node := range c.world.Nodes() + c.world.Spares() {
@@ -57,6 +66,7 @@ func (c *cluster) discover(ctx context.Context) error {
 			return fmt.Errorf("open an address for node %d: %w (choose other ports with --port, or use --port 0)", node, err)
 		}
 		c.relays[node] = r
+		c.sessions[node] = new(harness.Session)
 	}
 	return nil
 }
@@ -87,11 +97,19 @@ func (c *cluster) withClient(ctx context.Context, node int, f func(context.Conte
 	if _, ok := client.(workloads.KV); !ok {
 		return harness.Definite(errNoTexts)
 	}
-	return f(ctx, client)
+	return f(harness.WithSession(ctx, c.sessions[node]), client)
+}
+
+// change is [cluster.withClient] for an operation that changes a key.
+func (c *cluster) change(ctx context.Context, node int, f func(context.Context, harness.Client) error) error {
+	var sent replylog.Entry
+	err := c.withClient(replylog.With(ctx, &sent), node, f)
+	c.writesByGET = c.writesByGET || strings.HasPrefix(sent.Request, "GET /")
+	return err
 }
 
 func (c *cluster) put(ctx context.Context, node int, key, value string) error {
-	return c.withClient(ctx, node, func(ctx context.Context, client harness.Client) error {
+	return c.change(ctx, node, func(ctx context.Context, client harness.Client) error {
 		return client.(workloads.KV).Put(ctx, key, value)
 	})
 }
@@ -106,13 +124,17 @@ func (c *cluster) get(ctx context.Context, node int, key string) (value string, 
 }
 
 func (c *cluster) delete(ctx context.Context, node int, key string) error {
-	return c.withClient(ctx, node, func(ctx context.Context, client harness.Client) error {
+	return c.change(ctx, node, func(ctx context.Context, client harness.Client) error {
 		return client.Invoke(ctx, key, &history.Op{F: history.Delete, Node: int16(node)})
 	})
 }
 
 // replica returns the text of what a running node itself holds of a key, or "" if it has no value.
 func (c *cluster) replica(ctx context.Context, node int, key string) (text string, isReplica bool, err error) {
+	if !c.holdsData(node) {
+		return "", false, nil
+	}
+
 	ctx, cancel := c.world.Timeout(ctx, c.timeout)
 	defer cancel()
 	var raw replylog.Entry

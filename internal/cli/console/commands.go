@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
@@ -123,11 +124,14 @@ func (c *Console) nodes(ctx context.Context, _ []string) error {
 
 func (c *Console) printNodes(ctx context.Context) {
 	for _, node := range c.cluster.known() {
-		state := ""
-		if !c.cluster.isUp(ctx, node) {
-			state = "  (down)"
+		columns := []string{nodeName(node), c.cluster.address(node)}
+		if len(c.cluster.roles) > 1 {
+			columns = append(columns, harness.RoleOf(c.cluster.roles, node).Name)
 		}
-		c.printf("  %s  %s%s", nodeName(node), c.cluster.address(node), state)
+		if !c.cluster.isUp(ctx, node) {
+			columns = append(columns, "(down)")
+		}
+		c.printf("  %s", strings.Join(columns, "  "))
 	}
 }
 

@@ -33,8 +33,8 @@ type Config struct {
 	// Echo repeats each command after the prompt, for input that no terminal shows.
 	Echo bool
 
-	// Check checks the claims of theory on a JSON-lines history, prints the report, and returns the results.
-	Check func(history []byte, theory []results.Theory) ([]checkers.Result, error)
+	// Check checks the claims of theory on a JSON-lines history, prints the report under a title, and returns the results.
+	Check func(title string, history []byte, theory []results.Theory) ([]checkers.Result, error)
 }
 
 // A Console is the state of one session.
@@ -48,6 +48,7 @@ type Console struct {
 	verdict checkers.Verdict // the worst of all checks
 
 	greeted bool
+	refused int // commands that have ended with an error
 	// pending are the steps of the current command. The first is in progress.
 	pending []step
 }
@@ -63,7 +64,8 @@ type step struct {
 var errEnd = errors.New("the input has ended")
 
 // Run starts a cluster, performs commands until the input or ctx ends, and removes the cluster. It returns the worst
-// verdict of the checks, which is held if there were none.
+// verdict of the checks, which is held if there were none. It is at best unknown if a command of a script has failed,
+// because the checks have then not tested what its author meant.
 func Run(ctx context.Context, config Config) (checkers.Verdict, error) {
 	c := &Console{Config: config, lines: readLines(ctx, config.In), verdict: checkers.Held}
 	err := experiment.ExecuteInteractive(ctx, c.Spec, c, c.Options)
@@ -73,6 +75,10 @@ func Run(ctx context.Context, config Config) (checkers.Verdict, error) {
 
 	if errors.Is(err, errEnd) || (c.greeted && ctx.Err() != nil) {
 		c.printf("Removed the cluster and its data.")
+		if c.Echo && c.refused > 0 && c.verdict == checkers.Held {
+			c.printf("The result is unknown, because %s had an error.", textfmt.Plural(c.refused, "command"))
+			return checkers.Unknown, nil
+		}
 		return c.verdict, nil
 	}
 	return c.verdict, err
@@ -107,6 +113,7 @@ func readLines(ctx context.Context, in io.Reader) <-chan string {
 // Attach implements [experiment.Interactive].
 func (c *Console) Attach(w harness.World, s harness.System) {
 	c.cluster = &cluster{world: w, system: s, firstPort: c.Port, timeout: c.Spec.WithWaits().OpTimeout}
+	c.cluster.roles, _ = harness.RolesOf(s, w.Nodes()) // The runner reports invalid roles.
 }
 
 // Next implements [harness.Script]. It performs commands until one needs the runner.
@@ -185,6 +192,7 @@ func (c *Console) printf(format string, args ...any) {
 
 func (c *Console) complain(err error) {
 	if err != nil {
+		c.refused++
 		c.printf("error: %v", err)
 	}
 }

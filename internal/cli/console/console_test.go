@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/relay"
@@ -86,17 +87,71 @@ func TestAMembershipChangeDoesNotWaitForAHealing(t *testing.T) {
 	require.Empty(t, c.pending)
 }
 
-func TestOtherClientsAffectOnlyTheKeysThatTheyMayHaveWritten(t *testing.T) {
-	var others otherClients
-	require.False(t, others.mayHaveChanged("a", true), "without other clients, a foreign value is the store's fault")
+func TestRequestsOfOtherClients(t *testing.T) {
+	const (
+		head     = " HTTP/1.1\r\nHost: n0\r\n"
+		redisGet = "*2\r\n$3\r\nget\r\n$1\r\nk\r\n"
+		flushAll = "*1\r\n$8\r\nflushall\r\n"
+	)
+	keys := []string{"k", "café"}
 
-	others.observe([]byte("GET /kv/a HTTP/1.1\r\n"))
-	others.observe([]byte("DELETE /kv/b%20c HTTP/1.1\r\n"))
-	others.observe([]byte("*3\r\n$3\r\nSET\r\n$2\r\nd1\r\n$1\r\n7\r\n"))
-	for key, want := range map[string]bool{"a": false, "b c": true, "d1": true, "d": false} {
-		require.Equal(t, want, others.mayHaveChanged(key, false), key)
+	for request, want := range map[string][]string{
+		"GET /v1/kv/k" + head + "\r\n": nil,
+		redisGet:                       nil,
+
+		"DELETE /v1/kv/caf%c3%a9?w=3" + head + "\r\n":           {"café"},
+		"PUT /v1/kv/café" + head + "Content-Length: 1\r\n\r\nk": {"café"},
+
+		"DELETE /v1/kv/c?recurse" + head + "\r\n":                     keys,
+		"POST /v3/kv/deleterange" + head + "\r\n":                     keys,
+		"GET /v1/kv/k" + head + "\r\nDELETE /v1/kv/k" + head + "\r\n": keys,
+		flushAll:            keys,
+		redisGet + flushAll: keys,
+	} {
+		var others otherClients
+		require.False(t, others.mayHaveChanged("k", true), "without other clients, a foreign value is the store's fault")
+
+		others.observe([]byte(request))
+		changed := xslices.Filter(keys, func(key string) bool { return others.mayHaveChanged(key, false) })
+		require.ElementsMatch(t, want, changed, request)
+		require.True(t, others.mayHaveChanged("k", true), "some stores take writes as GET requests")
 	}
-	require.True(t, others.mayHaveChanged("a", true), "some stores take writes as GET requests")
+}
+
+func FuzzObserve(f *testing.F) {
+	f.Add([]byte("PUT /v1/kv/k?w=1 HTTP/1.1\r\nContent-Length: 1\r\n\r\na"))
+	f.Add([]byte("*1\r\n$4\r\nPING\r\n"))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var others otherClients
+		others.observe(data)
+		require.True(t, others.mayHaveChanged("k", true))
+	})
+}
+
+func TestOperationsBeforeAnotherClientAreChecked(t *testing.T) {
+	all := journal{
+		{f: "write", key: "k", input: "a"},
+		{f: "read", key: "k", output: "b", shared: true},
+		{f: "read", key: "j"},
+		{f: "read", key: "k"},
+	}
+
+	own, shared := all.split()
+	require.Equal(t, journal{all[0], all[2]}, own)
+	require.Equal(t, journal{all[1], all[3]}, shared)
+	require.True(t, all.isForeign(all[1]))
+	require.False(t, all.isForeign(all[3]))
+}
+
+func TestOperationsThatASettingCannotTake(t *testing.T) {
+	c, _ := newConsole(t)
+	c.cluster.roles = []harness.Role{{Name: "sentinel", Nodes: []int{1}, NoClients: true}}
+	require.ErrorContains(t, c.perform(t.Context(), "get n1 k"), "the role sentinel")
+
+	c.Spec = experiment.Spec{Subject: simstore.Subject()}
+	c.Spec.Setting = "causal-siblings"
+	require.ErrorContains(t, c.perform(t.Context(), "get n0 k"), "several values")
+	require.Empty(t, c.journal)
 }
 
 func TestAnUnknownOutcomeEndsItsSession(t *testing.T) {
@@ -156,17 +211,20 @@ func (s fixedReplicas) Inspect(ctx context.Context, _ harness.World, node int, _
 func TestConvergence(t *testing.T) {
 	for name, test := range map[string]struct {
 		replicas []string
+		roles    []harness.Role
 		want     checkers.Verdict
 	}{
-		"equal":       {[]string{"a", "a"}, checkers.Held},
-		"different":   {[]string{"a", "b"}, checkers.Broken},
-		"missing":     {[]string{"7", ""}, checkers.Broken},
-		"one replica": {[]string{"a"}, checkers.Unknown},
-		"unreadable":  {[]string{"hidden", "hidden"}, checkers.Unknown},
+		"equal":       {[]string{"a", "a"}, nil, checkers.Held},
+		"different":   {[]string{"a", "b"}, nil, checkers.Broken},
+		"missing":     {[]string{"7", ""}, nil, checkers.Broken},
+		"one replica": {[]string{"a"}, nil, checkers.Unknown},
+		"unreadable":  {[]string{"hidden", "hidden"}, nil, checkers.Unknown},
+		"no data":     {[]string{"a", "b"}, []harness.Role{{Nodes: []int{1}, NoClients: true}}, checkers.Unknown},
 	} {
 		c, _ := newConsole(t)
 		c.Spec = experiment.Default(simstore.Subject(), experiment.Sim)
 		c.cluster.world = new(runningWorld)
+		c.cluster.roles = test.roles
 		c.cluster.system = fixedReplicas{texts: test.replicas}
 
 		verdict, reason := c.checkConvergence(t.Context(), []string{"k"})

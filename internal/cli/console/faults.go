@@ -35,7 +35,7 @@ func (c *Console) isolate(_ context.Context, args []string) error { return c.inj
 func (c *Console) skew(_ context.Context, args []string) error {
 	offset, err := time.ParseDuration(args[1])
 	if err != nil {
-		return errors.New("an offset needs a unit, as in: clock n1 -1h")
+		return errors.New("an offset needs a unit, which is ms, s, m or h, as in: clock n1 -1h")
 	}
 	return c.inject("clock:jump:"+offset.String(), args[:1])
 }

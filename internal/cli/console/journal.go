@@ -13,6 +13,8 @@ type operation struct {
 	input, output string
 	err           error
 	start, end    int64
+	// shared means that another client may have changed the key before the operation ended.
+	shared bool
 }
 
 type journal []operation
@@ -26,19 +28,27 @@ func (j journal) keys() (keys []string) {
 	return keys
 }
 
-// readsForeignValue reports whether a read of a key has returned a value that no typed put has written.
-func (j journal) readsForeignValue(key string) bool {
-	written := map[string]bool{"": true}
+// isForeign reports whether a read has returned a value that no typed put has written.
+func (j journal) isForeign(read operation) bool {
+	wrote := func(op operation) bool { return op.key == read.key && op.input == read.output }
+	return read.isAnswer() && read.output != "" && !slices.ContainsFunc(j, wrote)
+}
+
+// isAnswer reports whether an operation is a successful read.
+func (op operation) isAnswer() bool { return op.f == "read" && op.err == nil }
+
+// split separates the operations that can be checked from those at which another client may have changed their key.
+func (j journal) split() (own, shared journal) {
+	isShared := map[string]bool{}
 	for _, op := range j {
-		if op.key != key {
-			continue
-		}
-		written[op.input] = true
-		if op.f == "read" && op.err == nil && !written[op.output] {
-			return true
+		isShared[op.key] = isShared[op.key] || op.shared
+		if isShared[op.key] {
+			shared = append(shared, op)
+		} else {
+			own = append(own, op)
 		}
 	}
-	return false
+	return own, shared
 }
 
 // An event is a line of a JSON-lines history.
@@ -96,7 +106,7 @@ func (j journal) history(faults faultList) ([]byte, error) {
 }
 
 // reply returns the event that completes a call.
-func (op *operation) reply(call event) event {
+func (op operation) reply(call event) event {
 	e := call
 	e.Time = op.end
 	if op.err == nil {

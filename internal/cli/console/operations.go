@@ -50,12 +50,22 @@ func (c *Console) operate(args []string, f, input string, perform func(node int,
 		return err
 	}
 
+	if !c.cluster.holdsData(node) {
+		return fmt.Errorf("%s has the role %s, which serves no clients", nodeName(node), harness.RoleOf(c.cluster.roles, node).Name)
+	}
+	if c.keepsSiblings() {
+		return errors.New("a key of this setting has several values and a context, which these commands lack: use curl")
+	}
+
 	op := operation{f: f, node: node, key: args[1], input: input, start: c.cluster.world.Now()}
 	op.output, op.err = perform(node, op.key)
 	op.end = c.cluster.world.Now()
 	if errors.Is(op.err, errNoTexts) {
 		return errNoTexts
 	}
+
+	// A value that nobody typed shows that a request was a write, whatever it looked like.
+	op.shared = c.cluster.others.mayHaveChanged(op.key, c.cluster.writesByGET || c.journal.isForeign(op))
 	c.journal = append(c.journal, op)
 
 	switch {
@@ -71,8 +81,13 @@ func (c *Console) operate(args []string, f, input string, perform func(node int,
 	return nil
 }
 
+func (c *Console) keepsSiblings() bool {
+	setting, err := c.Spec.Subject.Setting(c.Spec.Setting)
+	return err == nil && setting.Workload == "siblings"
+}
+
 // failed reports whether the operation has certainly changed nothing.
-func (op *operation) failed() bool {
+func (op operation) failed() bool {
 	return op.err != nil && (op.f == "read" || harness.IsDefinite(op.err))
 }
 

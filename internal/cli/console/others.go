@@ -1,66 +1,92 @@
 package console
 
 import (
+	"bufio"
 	"bytes"
-	"net/url"
+	"io"
+	"net/http"
+	"regexp"
+	"strings"
 	"sync"
 )
 
-// otherClients remembers what other clients, such as curl, have sent to the nodes' addresses. Their writes are in no
-// history, so a check would take them for anomalies. It is safe for concurrent use.
+// otherClients remembers which keys other clients, such as curl, may have changed through the nodes' addresses. Their
+// writes are in no history, so a check would take them for anomalies. A request that is not understood may have
+// changed any key. It is safe for concurrent use.
 type otherClients struct {
-	mu     sync.Mutex
-	active bool
-	// changes is the text of the requests that may have been writes. If it overflows, any key may have been changed.
-	changes    []byte
-	overflowed bool
+	mu      sync.Mutex
+	active  bool
+	changed map[string]bool
+	anyKey  bool
 }
 
-const mostRememberedBytes = 4 << 20
-
-func (o *otherClients) observe(request []byte) {
+// observe receives the result of one read from a client's connection.
+func (o *otherClients) observe(data []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.active = true
 
-	if bytes.HasPrefix(request, []byte("GET ")) || bytes.HasPrefix(request, []byte("HEAD ")) {
+	request := parseHTTP(data)
+	if isRedisRead(data) || (request != nil && isHTTPRead(request)) {
 		return
 	}
-	o.overflowed = o.overflowed || len(o.changes)+len(request) > mostRememberedBytes
-	if !o.overflowed {
-		o.changes = append(append(o.changes, request...), '\n')
+
+	key, ok := changedKey(request)
+	if !ok {
+		o.anyKey = true
+		return
 	}
+	if o.changed == nil {
+		o.changed = map[string]bool{}
+	}
+	o.changed[key] = true
 }
 
-// mayHaveChanged reports whether another client may have written a key. foreignValue means that a read of it has
-// returned a value which was never typed.
-func (o *otherClients) mayHaveChanged(key string, foreignValue bool) bool {
+// mayHaveChanged reports whether another client may have written a key so far. distrustReads means that requests which
+// look like reads may be writes too.
+func (o *otherClients) mayHaveChanged(key string, distrustReads bool) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-
-	named := containsWord(o.changes, key) || containsWord(o.changes, url.PathEscape(key))
-	return named || o.overflowed || (o.active && foreignValue)
+	return o.anyKey || o.changed[key] || (o.active && distrustReads)
 }
 
-// containsWord reports whether a word occurs in a text other than as a part of a longer word.
-func containsWord(text []byte, word string) bool {
-	for at := 0; ; at++ {
-		next := bytes.Index(text[at:], []byte(word))
-		if next < 0 {
-			return false
-		}
-
-		at += next
-		if !isLetterOrDigit(text, at-1) && !isLetterOrDigit(text, at+len(word)) {
-			return true
-		}
+// parseHTTP returns nil unless data is exactly one whole request.
+func parseHTTP(data []byte) *http.Request {
+	reader := bufio.NewReader(bytes.NewReader(data))
+	request, err := http.ReadRequest(reader)
+	if err != nil {
+		return nil
 	}
+	if _, err := io.Copy(io.Discard, request.Body); err != nil {
+		return nil
+	}
+	if _, err := reader.ReadByte(); err == nil {
+		return nil
+	}
+	return request
 }
 
-func isLetterOrDigit(text []byte, at int) bool {
-	if at < 0 || at >= len(text) {
-		return false
-	}
-	b := text[at]
-	return 'a' <= b && b <= 'z' || 'A' <= b && b <= 'Z' || '0' <= b && b <= '9'
+func isHTTPRead(r *http.Request) bool {
+	return r.Method == http.MethodGet || r.Method == http.MethodHead
 }
+
+// changedKey returns the key of a request to the reference store's API, which changes no other.
+func changedKey(r *http.Request) (key string, ok bool) {
+	if r == nil {
+		return "", false
+	}
+
+	// Other stores have the same path, and options that select many keys.
+	options := r.URL.Query()
+	options.Del("r")
+	options.Del("w")
+
+	key, ok = strings.CutPrefix(r.URL.Path, "/v1/kv/")
+	return key, ok && key != "" && len(options) == 0
+}
+
+// redisRead matches one of the commands with which a person looks at a Redis server, and nothing after it.
+var redisRead = regexp.MustCompile(
+	`(?i)\A\*\d+\r\n\$\d+\r\n(command|dbsize|exists|get|hello|info|keys|mget|ping|role|scan|ttl|type)\r\n(\$\d+\r\n.*\r\n)*\z`)
+
+func isRedisRead(data []byte) bool { return redisRead.Match(data) }

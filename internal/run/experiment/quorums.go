@@ -109,13 +109,19 @@ func (s *Spec) settingForQuorums() string {
 	if accepts(max(s.Nodes, s.N), s.N, s.R, s.W) && !accepts(3, 3, 1, 1) {
 		return strongest.Setting
 	}
-	candidate := strongest
+	return TunableSetting(*s)
+}
+
+// TunableSetting returns the last of the [QuorumSettings] that suits a spec's workload, or else the subject's default.
+func TunableSetting(s Spec) string {
+	candidate := Default(s.Subject, s.World)
+	candidate.Workload = s.Workload
 	for _, candidate.Setting = range slices.Backward(QuorumSettings(s.Subject)) {
 		if !candidate.Unfit() {
 			return candidate.Setting
 		}
 	}
-	return strongest.Setting
+	return s.Subject.For(s.Workload)
 }
 
 // NodesForReplicas returns the default cluster size for comparing the spec's N with others. It has no more nodes than
