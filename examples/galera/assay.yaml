@@ -5,9 +5,10 @@
 #
 # The first command finds lost updates without any fault, because innodb_snapshot_isolation is off by default in
 # MariaDB 10.11. The second loses acknowledged commits, unless a node happens to flush just before the outage.
-# The default setting occasionally loses a commit too, so no setting promises no-lost-write, although runs check it.
-# That can happen without a fault, if two nodes change one row at once. Jepsen reports lost commits for 12.1.2
-# (https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2); that the cause is the same is unconfirmed.
+# The default setting occasionally loses a commit too, even without a fault, if two nodes change one row at once. The
+# transaction may then miss its own writes. No setting therefore promises no-lost-write or read-committed, although runs
+# check both. Jepsen reports lost commits for 12.1.2 (https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2);
+# that the cause is the same is unconfirmed.
 # Node 0 founds a cluster whenever it starts on an empty disk, so do not use faults that wipe its disk.
 name: galera
 driver:
@@ -105,18 +106,14 @@ log-never: ['Inconsistency detected', 'InnoDB: Assertion failure']
 log-expect: ['Receiving IST', 'SST succeeded']
 
 # Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
-# Clients can read a commit before any node has made it durable, and a crash of all nodes then undoes it. No isolation
-# level is therefore promised under the faults that end a server, although runs still check it.
+# A crash of all nodes can also undo a commit that clients have read, because no node need have made it durable.
 settings:
   lazy-flush:
     vars: {flush: "0"}
     # Also how long a run waits for lost writes to reappear.
     recover-within: 30s
-    claimed: no-lost-write
-    promises:
-      - {claim: read-committed, except: [disk, kill, power]}
-      - converges
-      - recovers
+    claimed: [no-lost-write, read-committed]
+    promises: [converges, recovers]
   defaults:
-    claimed: no-lost-write
-    promises: [{claim: read-committed, except: [disk, kill, power]}, converges, recovers]
+    claimed: [no-lost-write, read-committed]
+    promises: [converges, recovers]

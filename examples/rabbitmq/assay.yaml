@@ -10,6 +10,9 @@
 # messages, and the logs show that it is created again in term 1. The same can happen to a queue that is declared
 # just after a pause, while the brokers' copies of Mnesia disagree.
 #
+# A quorum queue that is declared while brokers restart may never get a leader, which breaks recovers. The logs then
+# have "ra: failed to start a server".
+#
 # The promises below exclude these known bugs. Remove an exception to see the bug.
 #
 # After a partition, RabbitMQ 3.10 restarts a broker within its Erlang VM. That can hang, which breaks recovers:
@@ -60,7 +63,7 @@ promises:
   - no-phantom
   - {claim: no-lost-element, except: "kill:all,pause,power,disk"}
   - {claim: no-lost-write, except: "kill:all,pause,power,disk"}
-  - {claim: recovers, except: "partition,link,pause,power,disk"}
+  - {claim: recovers, except: "partition,link,kill,pause,power,disk"}
 recover-within: 2m
 
 # Each setting overrides the keys above. The last is the default.
