@@ -56,8 +56,12 @@ type forwarded struct {
 
 type unanswered struct {
 	forwarded
-	due time.Duration
+	due     time.Duration
+	resends int
 }
+
+// mostResends keeps a run cheap whose owner has crashed for good.
+const mostResends = 50
 
 type forwardingNode struct {
 	forwarder
@@ -90,13 +94,13 @@ func (n *forwardingNode) Request(id uint64, request any) {
 	case n.cache && m.node == 1 && !m.put && n.requests%5 == 0 && n.data[m.key] != "":
 		n.host.Reply(id, n.data[m.key])
 	default:
-		n.forward(m)
+		n.forward(m, 0)
 	}
 }
 
-func (n *forwardingNode) forward(m forwarded) {
+func (n *forwardingNode) forward(m forwarded, resends int) {
 	n.host.Send(0, m)
-	n.waiting = append(n.waiting, unanswered{m, n.host.Now() + 30*time.Millisecond})
+	n.waiting = append(n.waiting, unanswered{m, n.host.Now() + 30*time.Millisecond, resends})
 	n.host.WakeAt(n.waiting[0].due)
 }
 
@@ -114,9 +118,11 @@ func (n *forwardingNode) Receive(from int, message any) {
 
 func (n *forwardingNode) Wake() {
 	for len(n.waiting) > 0 && n.waiting[0].due <= n.host.Now() {
-		m := n.waiting[0].forwarded
+		u := n.waiting[0]
 		n.waiting = n.waiting[1:]
-		n.forward(m)
+		if u.resends < mostResends {
+			n.forward(u.forwarded, u.resends+1)
+		}
 	}
 	if len(n.waiting) > 0 {
 		n.host.WakeAt(n.waiting[0].due)

@@ -177,6 +177,9 @@ func (n *night) shrink(ctx context.Context, s *sighting, limit time.Duration) er
 	spec.Claims = []checkers.Claim{s.symptom.Claim}
 	o := campaign.SaveOptions{Root: n.runsDir(), Claim: s.symptom.Claim, MustShrink: true}
 	o.Time = limit
+	if n.cfg.clock != nil { // As in withDeadline, the machine's speed must not matter.
+		o.Time = time.Hour
+	}
 	o.Seeds, o.Jobs = hunt.ShrinkSeeds, n.cfg.Workers
 	o.SameNodes = n.cfg.Quorums != nil
 	o.Admits = func(smaller *experiment.Spec) bool {
