@@ -73,6 +73,8 @@ roles:
         : "${position:=00000000-0000-0000-0000-000000000000:-1}"
         case $1 in
         position)
+          # Otherwise a node may restore the cluster that it last knew, beside the new one.
+          rm -f /var/lib/mysql/gvwstate.dat
           echo "${position#*:}" > /dev/shm/position
           trap exit TERM
           sleep infinity & wait
