@@ -100,8 +100,9 @@ actions:
       - {wait: true}
       - {start: normal, on: others}
 
-# After a failed write to galera.cache, a node refuses to start. Remove this line to see that.
-not-applicable: [disk:eio]
+# After a failed write to galera.cache, a node refuses to start. If a full disk keeps it from applying a transaction,
+# the others vote it out as inconsistent. Remove this line to see that.
+not-applicable: [disk:eio, disk:full]
 
 survives: minority
 log-never: ['Inconsistency detected', 'InnoDB: Assertion failure']
