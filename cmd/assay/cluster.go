@@ -85,7 +85,7 @@ func clusterCommand(p *cli.Program) *cobra.Command {
 	f.StringVar(&console.W, "w", "", "replicas that a write waits for: a `number`, one, quorum or all")
 	f.IntVar(&l.nodes, "nodes", l.nodes, "number of nodes")
 	f.IntVar(&l.n, "n", 0, "replicas per key; 0: all nodes")
-	f.StringVar(&l.setting, "setting", l.setting, "replication setting, unless -f, --r or --w selects another; assay matrix compares the settings")
+	f.StringVar(&l.setting, "setting", l.setting, "replication setting, whose default -f, --r and --w change; assay matrix compares the settings")
 	f.StringVar(&l.dir, "dir", l.dir, "directory for data, settings and logs, kept after exit; empty: a temporary directory")
 	f.IntVar(&l.port, "port", l.port, "first port; each node uses two, for peers and for clients; 0: any free ports")
 	f.DurationVar(&l.collect, "collect", l.collect, "interval between tombstone collections; with 0, or without --gossip, tombstones are kept")
