@@ -7,5 +7,5 @@ import "embed"
 // Templates has a directory for each example with a subject file, and in it the files that the
 // example needs.
 //
-//go:embed */assay.yaml */client.py */node.py */*.proto
+//go:embed */assay.yaml */assay-accepted.yaml */client.py */node.py */*.proto
 var Templates embed.FS

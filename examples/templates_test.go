@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
@@ -19,6 +20,12 @@ func TestSubjectFilesLoad(t *testing.T) {
 		files, err := filepath.Glob(dir.Name() + "/*.yaml")
 		require.NoError(t, err)
 		for _, file := range files {
+			if filepath.Base(file) == accepted.File {
+				entries, err := accepted.Read(file)
+				require.NoError(t, err)
+				require.NotEmpty(t, entries, file)
+				continue
+			}
 			require.NotEmpty(t, subjectfile.Must(t, file).Settings, file)
 		}
 	}

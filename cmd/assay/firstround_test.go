@@ -6,6 +6,7 @@ import (
 	"flag"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 
 	api "github.com/assay-chaos/assay" // The tests of this package have a function named assay.
 	"github.com/assay-chaos/assay/examples"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
@@ -21,6 +23,7 @@ import (
 func TestTemplatesPassFirstRound(t *testing.T) {
 	defaultFlag(t, "assay.world", "local")
 	defaultFlag(t, "assay.for", "1s") // Without a budget, a test in real time omits most of the round.
+	enterWithAcceptedFailures(t)
 
 	templates, err := examples.Templates.ReadDir(".")
 	require.NoError(t, err)
@@ -41,6 +44,23 @@ func TestTemplatesPassFirstRound(t *testing.T) {
 			api.Test(t, subjectfile.Must(t, filepath.Join(dir, subjectfile.DefaultName)), "")
 		})
 	}
+}
+
+// enterWithAcceptedFailures changes to a directory that has the accepted failures of all templates, because parallel
+// tests share their working directory. Each entry names its subject.
+func enterWithAcceptedFailures(t *testing.T) {
+	lists, err := fs.Glob(examples.Templates, "*/"+accepted.File)
+	require.NoError(t, err)
+
+	var all []byte
+	for _, list := range lists {
+		entries, err := examples.Templates.ReadFile(list)
+		require.NoError(t, err)
+		all = append(all, entries...)
+	}
+
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile(accepted.File, all, 0o666))
 }
 
 // defaultFlag sets a flag of go test for the duration of a test, unless the command line has set it.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/examples"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/accepted"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
@@ -111,6 +112,8 @@ func initFrom(out io.Writer, m machine, name, dir string) error {
 		}
 		files[e.Name()] = string(data)
 	}
+	keepAccepted(out, dir, files)
+
 	fitted, note := m.fit(files[subjectfile.DefaultName])
 	files[subjectfile.DefaultName] = fitted
 	if err := writeNew(out, dir, files); err != nil {
@@ -123,6 +126,20 @@ func initFrom(out io.Writer, m machine, name, dir string) error {
 	run = append(run, m.worldFlags(fitted)...)
 	_, err = fmt.Fprintf(out, "Next: %s\n", textfmt.Command(run))
 	return err
+}
+
+// keepAccepted takes a template's accepted failures out of its files, and prints them, if the directory has a list of its
+// own. That list serves every subject there, so it must not prevent a further one.
+func keepAccepted(out io.Writer, dir string, files map[string]string) {
+	entries, hasEntries := files[accepted.File]
+	path := filepath.Join(dir, accepted.File)
+	if _, err := os.Lstat(path); !hasEntries || err != nil {
+		return
+	}
+
+	delete(files, accepted.File)
+	fmt.Fprintf(out, "%s exists already. To accept the server's known bugs, add to it:\n\n%s\n",
+		textfmt.Printable(path), entries)
 }
 
 // writeNew writes all of the files, or none if one of them exists.

@@ -1,0 +1,7 @@
+# Known bugs of Galera 26.4, which Go tests and nightly runs report without failing. Remove an entry to see its bug fail.
+- subject: galera
+  claims: [no-crash]
+  logged: Reversing history
+  reason: >-
+    If two nodes crash while the third is paused, they may have applied a transaction that the third lacks.
+    They abort when they rejoin it.
