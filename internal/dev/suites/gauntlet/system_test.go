@@ -3,6 +3,7 @@
 package gauntlet
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
+	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 const serverPackage = "github.com/assay-chaos/assay/internal/dev/suites/gauntlet/server"
@@ -92,7 +94,7 @@ func (s system) Inspect(ctx context.Context, w harness.World, node int, keys []s
 
 	replicas := make([]harness.Replica, len(keys))
 	for i, result := range answer {
-		kv.Held(&replicas[i], textOf(result))
+		kv.Held(&replicas[i], valueform.Plain(keys[i], textOf(result)))
 	}
 	return replicas, nil
 }
@@ -142,12 +144,12 @@ func (c client) perform(ctx context.Context, step store.Step) (store.Answer, err
 
 func (client) Close() error { return nil }
 
-// textOf returns the value of a register, or "".
+// textOf returns the value of a register, or "" if it has none.
 func textOf(r store.Result) string {
 	if len(r.Values) == 0 {
 		return ""
 	}
 
 	text, _ := url.QueryUnescape(r.Values[0]) // Put has escaped it.
-	return text
+	return cmp.Or(text, kv.EmptyValue)
 }
