@@ -61,7 +61,7 @@ func (k *Known) RecheckParallel(
 	}
 	search := k.planSearch(s)
 	evidence := ledger.Recheck{Needed: search.needed}
-	specs := []experiment.Spec{search.spec}
+	specs := []variable{search.of}
 	vary(ctx, specs, search.runs, jobs, func(ctx context.Context, _ int, varied experiment.Spec) Delivery {
 		result := execute(ctx, varied)
 		return func() bool {
@@ -80,11 +80,11 @@ func (k *Known) RecheckParallel(
 
 // Remeasure returns the present rate of a simulated failure in the variations for which it has a stored rate, or nil.
 func (k *Known) Remeasure(ctx context.Context, s experiment.Spec, symptom failure.Kind) *rundir.Recurrence {
-	spec, measured := k.specToVary(s)
+	of, measured := k.specToVary(s)
 	if !measured {
 		return nil
 	}
-	return measure(ctx, symptom, experiment.Options{}, 1, spec)
+	return measure(ctx, symptom, experiment.Options{}, 1, of)
 }
 
 func endsSearch(run ledger.Run) bool { return len(run.Findings) > 0 || run.Stopped }
@@ -96,16 +96,16 @@ func (k *Known) heldIn(run ledger.Run) bool {
 
 // search is the plan for the variations of a known failure.
 type search struct {
-	spec   experiment.Spec
+	of     variable
 	runs   int              // at most
 	needed int              // see ledger.Recheck
 	failed failure.Activity // see ledger.Run.AsRepetition
 }
 
 func (k *Known) planSearch(s experiment.Spec) search {
-	spec, measured := k.specToVary(s)
-	spec.InSeries = true
-	least, most := variationLimits(&spec)
+	of, measured := k.specToVary(s)
+	of.spec.InSeries = true
+	least, most := variationLimits(&of.spec)
 	if !measured {
 		// Simulated series start at seed 1 by default, so a high seed suggests a rare failure. Random
 		// seeds and those of nightly runs are far higher, and suggest nothing.
@@ -114,10 +114,10 @@ func (k *Known) planSearch(s experiment.Spec) search {
 		if experiment.Simulated(s.World) && s.Seed <= highestCounted {
 			runs = max(least, 4*int(min(s.Seed, uint64(most/4))))
 		}
-		return search{spec: spec, runs: runs}
+		return search{of: of, runs: runs}
 	}
 	rate := k.Test.Recurrence
-	plan := search{spec: spec, runs: most, failed: rate.Activity}
+	plan := search{of: of, runs: most, failed: rate.Activity}
 	for n := 1; n <= most; n++ {
 		if confidence.AsFew(0, n, rate.Failed, rate.Runs) < Significance {
 			// A margin of two, because an edit may also lower the rate. Up to half of the runs may be undecided.
@@ -129,10 +129,10 @@ func (k *Known) planSearch(s experiment.Spec) search {
 }
 
 // specToVary returns the spec whose seed is varied, and whether the stored rate applies to it.
-func (k *Known) specToVary(s experiment.Spec) (_ experiment.Spec, measured bool) {
+func (k *Known) specToVary(s experiment.Spec) (_ variable, measured bool) {
 	if rate := k.Test.Recurrence; rate != nil && rate.Failed >= 0 && rate.Failed <= rate.Runs {
 		if rate.Plan == nil {
-			return s, true
+			return variable{spec: s}, true
 		}
 		t := k.Test.Synced()
 		t.Plan, t.Schedule = *rate.Plan, rate.Schedule
@@ -141,16 +141,16 @@ func (k *Known) specToVary(s experiment.Spec) (_ experiment.Spec, measured bool)
 		spec, err := currentSpec(t, s.Subject)
 		if err == nil && (Promised(&spec) || !Promised(&s)) {
 			spec.Budget = s.Budget
-			return spec, true
+			return variable{spec: spec, exposure: rate.Exposure}, true
 		}
 	}
 	unshrunk := s
 	unshrunk.SetDuration(s.Duration())
 	shrunk := s.MaxOps > 0 || s.Before != unshrunk.Before || s.Recovery != unshrunk.Recovery
 	if shrunk && len(k.Claims) > 0 {
-		return Widened(s, k.Claims[0]), false
+		return variable{spec: Widened(s, k.Claims[0])}, false
 	}
-	return s, false
+	return variable{spec: s}, false
 }
 
 // Promised reports whether the setting promises all claims that a spec names, under its faults.

@@ -86,7 +86,12 @@ func (s *Saved) measure(ctx context.Context, original experiment.Spec, o *SaveOp
 	kind.Code = ""                           // it depends on the load
 	original.Schedule, _ = original.Faults() // shrinking has drawn them without an error
 	original.UntilExcepted = s.Spec.UntilExcepted
-	return measure(ctx, kind, o.Run, o.Jobs, original, Widened(s.Spec, s.Claim))
+
+	specs := []variable{{spec: original}, {spec: Widened(s.Spec, s.Claim)}}
+	if unstruck, ok := beforeStrike(ctx, original, o.Run); ok {
+		specs = append(specs, unstruck)
+	}
+	return measure(ctx, kind, o.Run, o.Jobs, specs...)
 }
 
 func (o *SaveOptions) saveSimulated(ctx context.Context, s experiment.Spec) (saved Saved, err error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -64,15 +65,40 @@ func variationLimits(s *experiment.Spec) (least, most int) {
 	return least, max(least, int(float64(most)/length))
 }
 
+// A variable is a spec whose seed is varied.
+type variable struct {
+	spec     experiment.Spec
+	exposure string // If it is not "", each variation gets a strike at an exposure of this name.
+}
+
+// nth returns a variation, from 1.
+func (v variable) nth(ctx context.Context, n int) experiment.Spec {
+	varied := Variation(v.spec, n)
+	if v.exposure == "" {
+		return varied
+	}
+	return struck(ctx, varied, v.exposure)
+}
+
+// describe makes a rate name what was varied, given the record of any variation.
+func (v variable) describe(rate *rundir.Recurrence, varied rundir.Test) {
+	varied.Seed = v.spec.Seed
+	if v.exposure != "" {
+		varied.Reread = v.spec.Reread
+		varied.Schedule, _ = nemesis.Encode(v.spec.Schedule) // The variation has recorded these faults.
+	}
+	rate.Plan, rate.Schedule, rate.Exposure = &varied.Plan, varied.Schedule, v.exposure
+}
+
 // vary runs up to n variations of each spec, with the specs in turn, and delivers them in that order. execute gets
 // the index of the spec and the variation.
 func vary(
-	ctx context.Context, specs []experiment.Spec, n, jobs int,
+	ctx context.Context, specs []variable, n, jobs int,
 	execute func(ctx context.Context, of int, varied experiment.Spec) Delivery,
 ) {
 	specs = slices.Clone(specs)
 	for i := range specs {
-		specs[i], jobs = experiment.Concurrent(specs[i], jobs)
+		specs[i].spec, jobs = experiment.Concurrent(specs[i].spec, jobs)
 	}
 	created := 0
 	Pool{Jobs: jobs, Window: 2*jobs - 1}.Run(ctx, func() Job {
@@ -80,20 +106,20 @@ func vary(
 			return nil
 		}
 		of := created % len(specs)
-		varied := Variation(specs[of], created/len(specs)+1)
+		number := created/len(specs) + 1
 		created++
-		return func(ctx context.Context) Delivery { return execute(ctx, of, varied) }
+		return func(ctx context.Context) Delivery { return execute(ctx, of, specs[of].nth(ctx, number)) }
 	})
 }
 
 // measure runs the variations of several simulated specs in turn, until one has had a failure often enough,
 // or ctx ends. It returns the rate of the spec that failed most often, the first of equals, or nil.
 func measure(
-	ctx context.Context, kind failure.Kind, o experiment.Options, jobs int, specs ...experiment.Spec,
+	ctx context.Context, kind failure.Kind, o experiment.Options, jobs int, specs ...variable,
 ) *rundir.Recurrence {
 	rates := make([]rundir.Recurrence, len(specs))
 	best := &rates[0]
-	_, most := variationLimits(&specs[0])
+	_, most := variationLimits(&specs[0].spec)
 	vary(ctx, specs, most, jobs, func(ctx context.Context, of int, varied experiment.Spec) Delivery {
 		varied.Claims, varied.Sampled, varied.InSeries = []checkers.Claim{kind.Claim}, false, true
 		out, err := experiment.Execute(ctx, varied, o)
@@ -103,9 +129,7 @@ func measure(
 		return func() bool {
 			rate := &rates[of]
 			if rate.Runs == 0 {
-				record := out.Record()
-				record.Seed = specs[of].Seed
-				rate.Plan, rate.Schedule = &record.Plan, record.Schedule
+				specs[of].describe(rate, out.Record())
 			}
 			rate.Runs++
 			if kind.In(out.Results) {

@@ -258,6 +258,8 @@ type Recurrence struct {
 	// Plan and Schedule are what ran, with the seeds after the plan's. They are nil if that was the test itself.
 	Plan     *Plan           `json:"plan,omitempty"`
 	Schedule json.RawMessage `json:"schedule,omitempty"`
+	// Exposure names a kind of [harness.Exposure] at which each run had further faults, or is "".
+	Exposure string `json:"exposure,omitempty"`
 }
 
 // ReplayCommand is the command that runs the test again, quoted for a shell.

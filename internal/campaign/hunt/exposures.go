@@ -1,13 +1,14 @@
 package hunt
 
 import (
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // A lead is an exposure in a run, which a targeted run repeats up to that moment. The zero value is none.
 type lead struct {
 	parent   *observation
-	exposure *exposure
+	exposure *harness.Exposure
 }
 
 // targets collects the exposures of a block's runs, at which later runs inject faults.

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/coverage"
 	"github.com/assay-chaos/assay/internal/campaign/crashpoints"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
@@ -38,7 +39,7 @@ type observation struct {
 	unpromised  map[checkers.Claim]string // the reason for each such claim among the answers
 	quorums     quorum.Sizes
 	behaviours  []string
-	exposures   []exposure
+	exposures   []harness.Exposure // see campaign.Exposures
 	expected    []Expected
 	unbuilt     error // why its programs, its world or its client are unusable
 	leaders     Leaders
@@ -57,12 +58,6 @@ type observation struct {
 	timings   Timings
 	episodes  int    // of faults that took effect and healed
 	misplaced string // see misplacedData
-}
-
-// exposure is a [harness.Exposure] whose time is relative to the start of the fault phase.
-type exposure struct {
-	harness.Exposure
-	key int // its number in the workload; -1: the store's keys are not the workload's
 }
 
 // observe executes a run and summarizes it.
@@ -151,10 +146,7 @@ func (o *observation) measure(run *experiment.Run, out *trial.Outcome) {
 	if o.ops > 0 {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}
-	for _, x := range out.Exposures {
-		x.At -= out.Run.Start + int64(o.test.Before)
-		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
-	}
+	o.exposures = campaign.Exposures(out)
 	o.listed, o.expected = run.Faults(), coverage.ExpectedIn(out)
 	if o.Untested != "" && !o.OffTarget {
 		o.cause = cmp.Or(out.Result(checkers.Tested).Causes...)

@@ -38,7 +38,7 @@ func hunterOf(t *testing.T, c Config) *hunter {
 // leadTo returns the lead to a strike at a run, in which only the first node has the key 7.
 func leadTo(s experiment.Spec, at time.Duration) lead {
 	listed, _ := s.FaultList() // the tests' lists are valid
-	return lead{parent: &observation{test: Record(s), listed: listed}, exposure: &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}, Key: "r7"}, 7}}
+	return lead{parent: &observation{test: Record(s), listed: listed}, exposure: &harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}, Key: "r7"}}
 }
 
 // everySort returns drawn runs, each followed by a strike at it if that is possible.

@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/workloads"
 )
 
 var errNoTarget = errors.New("no fault can target that moment")
@@ -24,7 +24,7 @@ func (h *hunter) target(l lead) (experiment.Spec, error) {
 	if err != nil {
 		return s, err
 	}
-	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.MayTarget}
+	strike := campaign.StrikeAt(&s, *l.exposure, w.MayTarget)
 	if !w.Free("duration") {
 		strike.For = min(strike.For, s.During-strike.Begin())
 	}
@@ -36,17 +36,9 @@ func (h *hunter) target(l lead) (experiment.Spec, error) {
 	// Promises depend on the list, so kill is added beside kill:one.
 	list := xslices.AppendNew(l.parent.listed, added...)
 	s.Nemesis, s.Schedule = nemesis.List(list), schedule
-	at := strike.Begin()
-	s.During = max(s.During, at+strike.For)
-	if w.Spec.Reread != "" || l.exposure.key < 0 {
-		return w.Resolve(s)
-	}
-
-	rereading := s
-	key := s.KeyNumber(l.exposure.Key) // In a longer run, a write-once key has another number.
-	rereading.Reread = workloads.Reread{Key: key, From: s.Before + at, To: s.Before + at + strike.For}.String()
-	if rereading.Validate() == nil { // Only some workloads can read a given key.
-		s = rereading
+	s.During = max(s.During, strike.Begin()+strike.For)
+	if w.Spec.Reread == "" {
+		s = campaign.Rereading(s, strike)
 	}
 	return w.Resolve(s)
 }

@@ -65,7 +65,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 func TestExposuresComeFirstAndNotForEver(t *testing.T) {
 	var c targets
 	exposed := func(name string) *observation {
-		return &observation{exposures: []exposure{{Exposure: harness.Exposure{Name: name, Holders: []int{0}}}}}
+		return &observation{exposures: []harness.Exposure{{Name: name, Holders: []int{0}}}}
 	}
 	for range mostFollowed {
 		c.add(exposed("copies:common"))

@@ -154,9 +154,9 @@ func reachesSpare(e harness.Episode, nodes int) bool {
 	})
 }
 
-// narrowed returns s with only the entries of its fault list that its schedule uses, if that is valid. The list
+// Narrowed returns s with only the entries of its fault list that its schedule uses, if that is valid. The list
 // affects the deployment, so the history may change.
-func narrowed(s Spec) Spec {
+func Narrowed(s Spec) Spec {
 	listed, err := s.FaultList()
 	unused := func(entry nemesis.Spec) bool {
 		return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool {
@@ -196,7 +196,7 @@ func (k *shrinker) otherClusters() (all []candidate) {
 		add(steady)
 	}
 	if !k.opts.SameNodes {
-		for _, smaller := range withFewerNodes(narrowed(base)) {
+		for _, smaller := range withFewerNodes(Narrowed(base)) {
 			add(smaller)
 		}
 	}

@@ -70,7 +70,7 @@ func (k *shrinker) lighterLoads() []candidate {
 	add := func(what string, value any, tries int, gain float64, change func(*Spec)) {
 		all = append(all, k.variation(fmt.Sprint(what, " ", value), tries, gain, change))
 	}
-	if list := narrowed(base).Nemesis; list != base.Nemesis {
+	if list := Narrowed(base).Nemesis; list != base.Nemesis {
 		add("list", list, t.detail, 16, func(s *Spec) { s.Nemesis = list })
 	}
 	rate, clients := min(base.Rate, max(base.Rate/4, k.leastRate)), min(base.Clients, max(base.Clients/2, base.Nodes))

@@ -202,10 +202,10 @@ func (k *shrinker) first(candidates []candidate) (found bool) {
 	spec := func(i int) Spec {
 		s := queue[i].spec
 		if !k.replays {
-			return k.frugal(narrowed(s))
+			return k.frugal(Narrowed(s))
 		}
 		if s.Seed != base.spec.Seed { // it has no history to preserve
-			return narrowed(s)
+			return Narrowed(s)
 		}
 		return s
 	}

@@ -47,7 +47,6 @@ type survival struct {
 	Pairs      int
 	StoredSeed int // the stored seed still fails
 	Failing    int // it or a variation does
-	Unrepeated int // neither fails, and no variation failed when the case was saved
 	Runs       int
 }
 
@@ -55,7 +54,6 @@ func (s *survival) add(other survival) {
 	s.Pairs += other.Pairs
 	s.StoredSeed += other.StoredSeed
 	s.Failing += other.Failing
-	s.Unrepeated += other.Unrepeated
 	s.Runs += other.Runs
 }
 
@@ -84,10 +82,7 @@ func TestCasesSurviveEdits(t *testing.T) {
 	}
 	t.Logf("total: %+v", total)
 	require.Less(t, total.StoredSeed, total.Pairs, "the edits must hide some failures from their stored seeds")
-	// Only luck finds a failure again that no variation repeats. Such a case must not count as fixed, which recheck
-	// asserts, and must stay an exception.
-	require.GreaterOrEqual(t, 100*total.Failing, 95*(total.Pairs-total.Unrepeated))
-	require.LessOrEqual(t, 10*total.Unrepeated, total.Pairs)
+	require.GreaterOrEqual(t, 100*total.Failing, 95*total.Pairs)
 }
 
 // survival runs the present subtest again in a build that has the bug.
@@ -183,13 +178,11 @@ func recheck(t *testing.T, known *campaign.Known, of *subject.Subject) survival 
 	failing, runs, evidence := search(t, known, of)
 	require.False(t, evidence.Sufficient(), "the bug is not fixed")
 	s := survival{Pairs: 1, Runs: runs}
-	switch {
-	case failing != nil && runs == 1:
-		s.Failing, s.StoredSeed = 1, 1
-	case failing != nil:
+	if failing != nil {
 		s.Failing = 1
-	case known.Test.Recurrence.Failed == 0:
-		s.Unrepeated = 1
+		if runs == 1 {
+			s.StoredSeed = 1
+		}
 	}
 	return s
 }
