@@ -87,7 +87,7 @@ var inHunts = []bug{
 	{"the bound on a new behaviour is wrong twice as often", guard{pkg: "internal/campaign/confidence", test: "TestNovelty", says: "0.05^(1/100)"},
 		in("internal/campaign/confidence/confidence.go", "math.Log(risk)", "math.Log(2*risk)")},
 	{"a strike takes faults that the user has left out", everySort.at("faults"),
-		in("internal/campaign/hunt/target.go", "May: w.MayTarget", "May: func(nemesis.Spec) bool { return true }")},
+		in("internal/campaign/hunt/target.go", "w.MayTarget", "func(nemesis.Spec) bool { return true }")},
 	{"a hunt damages disks unasked", everySort.at("no damage unless it is named"),
 		in("internal/campaign/planner/pool.go", "return traits.Any(harness.NotHunted) &&", "return false &&")},
 }
