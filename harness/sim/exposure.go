@@ -69,7 +69,7 @@ type watch struct {
 	room   [16]Copy
 }
 
-// shortfall is what an exposure's name is made of.
+// shortfall is what an exposure's name is made of. Regression cases store these names, so they must not change.
 type shortfall struct {
 	have, of  int
 	how, when string

@@ -139,7 +139,7 @@ func (k *Known) specToVary(s experiment.Spec) (_ variable, measured bool) {
 		t.Claims, t.Checker, t.Release = s.Claims, s.Checker, s.Release
 		// This plan may have faults that the subject no longer supports, or that its promise now excepts.
 		spec, err := currentSpec(t, s.Subject)
-		if err == nil && (Promised(&spec) || !Promised(&s)) {
+		if err == nil && (Promised(&spec) || !Promised(&s)) && (rate.Exposure == "" || reportsExposures(&spec)) {
 			spec.Budget = s.Budget
 			return variable{spec: spec, exposure: rate.Exposure}, true
 		}

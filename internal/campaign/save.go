@@ -88,8 +88,8 @@ func (s *Saved) measure(ctx context.Context, original experiment.Spec, o *SaveOp
 	original.UntilExcepted = s.Spec.UntilExcepted
 
 	specs := []variable{{spec: original}, {spec: Widened(s.Spec, s.Claim)}}
-	if unstruck, ok := beforeStrike(ctx, original, o.Run); ok {
-		specs = append(specs, unstruck)
+	if untargeted, ok := withoutTargetedFaults(ctx, original, o.Run); ok {
+		specs = append(specs, untargeted)
 	}
 	return measure(ctx, kind, o.Run, o.Jobs, specs...)
 }

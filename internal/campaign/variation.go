@@ -68,7 +68,7 @@ func variationLimits(s *experiment.Spec) (least, most int) {
 // A variable is a spec whose seed is varied.
 type variable struct {
 	spec     experiment.Spec
-	exposure string // If it is not "", each variation gets a strike at an exposure of this name.
+	exposure string // If it is not "", each variation targets an exposure of this name.
 }
 
 // nth returns a variation, from 1.
@@ -77,13 +77,14 @@ func (v variable) nth(ctx context.Context, n int) experiment.Spec {
 	if v.exposure == "" {
 		return varied
 	}
-	return struck(ctx, varied, v.exposure)
+	return withTargetedFaults(ctx, varied, v.exposure)
 }
 
 // describe makes a rate name what was varied, given the record of any variation.
 func (v variable) describe(rate *rundir.Recurrence, varied rundir.Test) {
 	varied.Seed = v.spec.Seed
 	if v.exposure != "" {
+		varied.Plan.Nemesis = v.spec.Nemesis // A variation without an exposure lists fewer faults than the others need.
 		varied.Reread = v.spec.Reread
 		varied.Schedule, _ = nemesis.Encode(v.spec.Schedule) // The variation has recorded these faults.
 	}

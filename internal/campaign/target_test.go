@@ -12,12 +12,13 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Reads that do not write back return values which one replica has. On a quick network, only a strike shows that.
-func TestVariationsStrikeTheirOwnExposures(t *testing.T) {
+// Reads that do not write back return values which one replica has. On a quick network, only targeting shows that.
+func TestVariationsTargetTheirOwnExposures(t *testing.T) {
 	buggy, fixed := storeSystem(t, "majority-query-tag"), storeSystem(t, "abd")
-	known := saveStruckFailure(t, buggy)
+	known := saveTargetedFailure(t, buggy)
 
 	rate := known.Test.Recurrence
 	require.NotEmpty(t, rate.Exposure)
@@ -42,10 +43,22 @@ func TestVariationsStrikeTheirOwnExposures(t *testing.T) {
 	}
 	require.Equal(t, ledger.StillFailing, standing(buggy))
 	require.Equal(t, ledger.Fixed, standing(fixed))
+
+	withoutExposures := struct{ sim.System }{buggy}
+	require.NotEqual(t, ledger.Fixed, standing(withoutExposures))
 }
 
-// saveStruckFailure returns the regression case of a run that fails only with a strike.
-func saveStruckFailure(t *testing.T, system sim.System) *Known {
+func TestRateKeepsTheFaultsOfTargeting(t *testing.T) {
+	v := variable{exposure: "any"}
+	v.spec.Nemesis = "kill"
+
+	var rate rundir.Recurrence
+	v.describe(&rate, rundir.Test{}) // The first variation had no exposure, and so no faults.
+	require.Equal(t, "kill", rate.Plan.Nemesis)
+}
+
+// saveTargetedFailure returns the regression case of a run that fails only with targeted faults.
+func saveTargetedFailure(t *testing.T, system sim.System) *Known {
 	calm := experiment.Default(subjectOf(system), experiment.Sim)
 	calm.Setting, calm.Nemesis, calm.Schedule = "only", "kill", []harness.Episode{}
 	calm.Rate, calm.Keys, calm.OpTimeout = 1000, 4, 50*time.Millisecond
@@ -54,9 +67,9 @@ func saveStruckFailure(t *testing.T, system sim.System) *Known {
 
 	var failing experiment.Spec
 	for calm.Seed = 1; failing.Subject == nil; calm.Seed++ {
-		require.Less(t, calm.Seed, uint64(20), "no strike has broken the claim")
+		require.Less(t, calm.Seed, uint64(20), "no targeted fault has broken the claim")
 
-		s := struck(t.Context(), calm, "copies:1 of 3 written when told")
+		s := withTargetedFaults(t.Context(), calm, "copies:1 of 3 written when told")
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)
 		if len(s.Schedule) > 0 && len(out.Broken()) > 0 {

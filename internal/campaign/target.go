@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
 
-// A strike hits an exposure to the nanosecond. With another seed, the same faults at the same time hit nothing, so
-// each variation of such a failure gets a strike at an exposure of its own.
+// Targeted faults hit an exposure to the nanosecond. With another seed, the same faults at the same time hit nothing,
+// so each variation of such a failure targets an exposure of its own.
 
 // Exposures returns the exposures of a run, with times that are relative to the start of its fault phase.
 func Exposures(out *trial.Outcome) []harness.Exposure {
@@ -24,12 +25,12 @@ func Exposures(out *trial.Outcome) []harness.Exposure {
 	return all
 }
 
-// StrikeAt returns a strike at an exposure of a run, which lasts long enough for a read to time out and be repeated.
+// StrikeAt returns the faults that target an exposure. They last long enough for a read to time out and be repeated.
 func StrikeAt(s *experiment.Spec, x harness.Exposure, may func(nemesis.Spec) bool) nemesis.Strike {
 	return nemesis.Strike{Exposure: x, For: 2 * s.OpTimeout, May: may}
 }
 
-// Rereading returns s with clients that read only the exposed key during a strike, or s if its workload cannot do that.
+// Rereading returns s with clients that read only the exposed key during the faults, or s if its workload cannot.
 func Rereading(s experiment.Spec, strike nemesis.Strike) experiment.Spec {
 	key := s.KeyNumber(strike.Key) // In a longer run, a write-once key has another number.
 	from := s.Before + strike.Begin()
@@ -42,9 +43,16 @@ func Rereading(s experiment.Spec, strike nemesis.Strike) experiment.Spec {
 	return rereading
 }
 
-// beforeStrike returns a run without its strike, and the name of the exposure that the strike hit. It returns false if
-// the run has no strike.
-func beforeStrike(ctx context.Context, s experiment.Spec, o experiment.Options) (variable, bool) {
+// reportsExposures reports whether a run would note its exposures. Otherwise their absence is no evidence of a fix.
+func reportsExposures(s *experiment.Spec) bool {
+	d, _ := s.Deployed() // An invalid spec has no system.
+	_, ok := d.System.(sim.Replicator)
+	return ok
+}
+
+// withoutTargetedFaults returns a run without its targeted faults, and the name of the exposure that they hit. It
+// returns false if the run has none.
+func withoutTargetedFaults(ctx context.Context, s experiment.Spec, o experiment.Options) (variable, bool) {
 	if !experiment.WorldNamed(s.World).StateMachines { // Only they have exposures.
 		return variable{}, false
 	}
@@ -67,9 +75,9 @@ func beforeStrike(ctx context.Context, s experiment.Spec, o experiment.Options) 
 	return variable{}, false
 }
 
-// struck returns s with a strike at its first exposure of the given name. It uses only faults that s lists. It adds
-// none if there is no such exposure, or if s fails as it is, so that the caller sees that failure.
-func struck(ctx context.Context, s experiment.Spec, exposure string) experiment.Spec {
+// withTargetedFaults returns s with faults at its first exposure of the given name. It uses only faults that s lists.
+// It adds none if there is no such exposure, or if s fails as it is, so that the caller sees that failure.
+func withTargetedFaults(ctx context.Context, s experiment.Spec, exposure string) experiment.Spec {
 	run, err := s.Resolve()
 	if err != nil {
 		return s
