@@ -65,6 +65,8 @@ promises:
   - {claim: no-lost-write, except: "kill:all,pause,power,disk"}
   - {claim: recovers, except: "partition,link,kill,pause,power,disk"}
 recover-within: 2m
+# The pattern identifies the known bug in assay-accepted.yaml.
+log-expect: [not_a_dets_file]
 
 # Each setting overrides the keys above. The last is the default.
 settings:
