@@ -2,7 +2,7 @@
 #
 #   docker build -t assay .
 #   docker run -p 127.0.0.1:7801:7801 assay node --listen-client :7801
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 ENV CGO_ENABLED=0
 WORKDIR /src
 COPY . .

@@ -38,7 +38,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod would select 1.26.0, without the later fixes
+          go-version: "1.27" # go.mod would select 1.27.0, without the later fixes
           check-latest: true
           cache: false
       - uses: docker/setup-buildx-action@v3

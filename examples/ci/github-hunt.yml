@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.8" # all jobs need the same release
+          go-version: "1.27.5" # all jobs need the same release
       - run: CGO_ENABLED=0 go build -o assay "$PROGRAM"
       # A shard writes its report when it ends. The interrupt ends it before the job is killed.
       - env:
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.8" # all jobs need the same release
+          go-version: "1.27.5" # all jobs need the same release
       - run: CGO_ENABLED=0 go build -o assay "$PROGRAM"
       - uses: actions/download-artifact@v8
         with:

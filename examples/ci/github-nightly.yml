@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       # The cache has the known failures, which run first, and the summaries for the trend.
       - uses: actions/cache/restore@v5
         with:

@@ -1,7 +1,7 @@
 # A hunt in shards on GitLab: include it in .gitlab-ci.yml, and add a schedule.
 # Commit the cases that you want run first to testdata/known.
 .hunt:
-  image: golang:1.26
+  image: golang:1.27
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
 

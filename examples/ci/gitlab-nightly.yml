@@ -1,7 +1,7 @@
 # A nightly fault run on GitLab: include it in .gitlab-ci.yml, and add a schedule.
 # The runner needs Docker-in-Docker, or "--world sim" below.
 nightly:
-  image: golang:1.26
+  image: golang:1.27
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   services:
