@@ -87,7 +87,7 @@ func (c bucketClient) latest(ctx context.Context, key string) (message, error) {
 
 func (c bucketClient) Get(ctx context.Context, key string) (string, error) {
 	m, err := c.latest(ctx, key)
-	return string(m.Data), err
+	return m.value(), err
 }
 
 func (c bucketClient) Put(ctx context.Context, key, value string) error {
@@ -111,8 +111,8 @@ const errCodeConcurrentUpdate jetstream.ErrorCode = 10164
 // Swap changes a key if it still has the revision in which it had the value old.
 func (c bucketClient) Swap(ctx context.Context, key, old, value string) (done bool, seen string, err error) {
 	m, err := c.latest(ctx, key)
-	if err != nil || string(m.Data) != old {
-		return false, string(m.Data), harness.Definite(err)
+	if err != nil || m.value() != old {
+		return false, m.value(), harness.Definite(err)
 	}
 	_, err = c.publish(ctx, key, value, nats.Header{jetstream.ExpectedLastSubjSeqHeader: {fmt.Sprint(m.Seq)}})
 	if hasCode(err, jetstream.JSErrCodeStreamWrongLastSequence) || hasCode(err, errCodeConcurrentUpdate) {

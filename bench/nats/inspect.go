@@ -50,7 +50,7 @@ func (c *client) held(ctx context.Context, key string) (r harness.Replica, err e
 		return r, err
 	}
 	m, err := c.fromOwnReplica(ctx, query{LastOf: c.subjectOf(key)})
-	kv.Held(&r, string(m.Data))
+	kv.HeldFor(&r, key, m.value())
 	if m.Seq != 0 {
 		r.Stamp = fmt.Sprint("revision ", m.Seq)
 	}

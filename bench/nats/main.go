@@ -1,6 +1,6 @@
 // Command nats tests any release of NATS JetStream, built from its Go module.
 //
-// The default release is the latest that builds with Go 1.26.
+// The default release is the one whose open bugs assay-accepted.yaml lists.
 //
 // # Promises
 //
@@ -92,6 +92,7 @@ func setting(name, says string, base System) assay.Setting {
 			`JetStream cluster new stream leader`,
 			`Catchup for stream`,
 			`Expected first catchup entry`,
+			`error reading compression reader`,
 			`Resetting stream cluster state|Resetting WAL state`,
 			`Stream state (outdated|detected prior state|encountered internal inconsistency)`,
 		},

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -26,6 +28,16 @@ type query struct {
 type message struct {
 	Seq  uint64
 	Data []byte
+	// deletes means that the message is a deletion marker.
+	deletes bool
+}
+
+// value returns what a key holds whose last message this is. Neither a marker nor an empty value has data.
+func (m message) value() string {
+	if m.Seq == 0 || m.deletes {
+		return ""
+	}
+	return cmp.Or(string(m.Data), kv.EmptyValue)
 }
 
 // A reader answers a query. The client library's own methods cannot be used, because they send
@@ -34,12 +46,20 @@ type reader func(context.Context, query) (message, error)
 
 // fromLeader is the reader that asks the stream's leader.
 func (c *client) fromLeader(ctx context.Context, q query) (message, error) {
-	var response struct{ Message message }
+	var response struct {
+		Message struct {
+			Seq     uint64
+			Data    []byte
+			Headers []byte `json:"hdrs"`
+		}
+	}
 	err := request(ctx, c.conn, "$JS.API.STREAM.MSG.GET."+c.stream(), q, &response)
 	if hasCode(err, jetstream.JSErrCodeMessageNotFound) {
 		return message{}, nil
 	}
-	return response.Message, err
+
+	m := response.Message
+	return message{Seq: m.Seq, Data: m.Data, deletes: bytes.Contains(m.Headers, []byte(operationHeader))}, err
 }
 
 // fromAnyReplica is the reader with which client libraries get a key. It supports only LastOf.
@@ -65,7 +85,7 @@ func (c *client) direct(ctx context.Context, subject string, body []byte) (messa
 	switch status := reply.Header.Get("Status"); status {
 	case "":
 		seq, err := strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
-		return message{seq, reply.Data}, err
+		return message{Seq: seq, Data: reply.Data, deletes: reply.Header.Get(operationHeader) != ""}, err
 	case "404":
 		return message{}, nil
 	default:

@@ -16,20 +16,20 @@ reason: |-
 measured:
   world: program
   version: Go package in bbolt
-  runs: 3
-  broken: 3
-  finds: 3
-  per-run: 0.088 s CPU
-  first-find: 0.084 s CPU
-  commit: c7e6445d
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  runs: 7
+  broken: 7
+  finds: 7
+  per-run: 0.089 s CPU
+  first-find: 0.086 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f bench/engines/bbolt.yaml --world program --nemesis none --with no_freelist_sync=true --duration 2s --claims no-forbidden-log --release v1.3.3 --runs 3 --keep-going
   held: 3
 regression-case:
   command: |-
-    go run ./cmd/assay replay -f bench/engines/bbolt.yaml bench/track-record/bugs/bbolt-152/no-forbidden-log-3-af12f0.json
-  operations: 11
+    go run ./cmd/assay replay -f bench/engines/bbolt.yaml bench/track-record/bugs/bbolt-152/no-forbidden-log-1-35a185.json
+  operations: 8
   faults: 0
   shrunk: true

@@ -15,20 +15,20 @@ reason: |-
 measured:
   world: program
   version: Go package in buntdb
-  runs: 4
-  broken: 4
-  finds: 3
-  per-run: 0.37 s CPU
-  first-find: 0.43 s CPU
-  commit: c7e6445d
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  runs: 8
+  broken: 8
+  finds: 4
+  per-run: 0.28 s CPU
+  first-find: 0.20 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f bench/engines/buntdb.yaml --world program --nemesis power:torn@1x --duration 4s --recover-within 3s --claims recovers --release v1.3.2 --runs 4 --keep-going
   held: 4
 regression-case:
   command: |-
-    go run ./cmd/assay replay -f bench/engines/buntdb.yaml bench/track-record/bugs/buntdb-71/recovers-1-13db7f.json
-  operations: 543
+    go run ./cmd/assay replay -f bench/engines/buntdb.yaml bench/track-record/bugs/buntdb-71/recovers-1-9608f9.json
+  operations: 90
   faults: 1
   shrunk: true

@@ -7,7 +7,7 @@ command: |-
   go -C bench/etcd run . run --nodes 1 --nemesis kill:quick@1x --claims no-crash --duration 4s --clients 2 --rate 8 --recover-within 2s --start-timeout 5s --with value-size=10500000,max-request-bytes=16000000,quota-backend-bytes=400000000,heartbeat-interval=20,election-timeout=200 --release v3.5.4 --runs 4 --keep-going
 claim: no-crash
 evidence:
-  - log: '0.718 n0 | {"level":"fatal","ts":"2026-01-01T00:00:00.766Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wal: max entry size limit exceeded","stacktrace":"go.etcd.io/etcd/server/v3/etcdmain.startEtcdOrProxyV2\n\tgo.etcd.io/etcd/server/v3@v3.5.4/etcdmain/etcd.go:204\ngo.etcd.io/etcd/server/v3/etcdmain.Main\n\tgo.etcd.io/etcd/server/v3@v3.5.4/etcdmain/main.go:40\nmain.main\n\tgo…'
+  - log: '0.717 n0 | {"level":"fatal","ts":"2026-01-01T00:00:00.825Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wal: max entry size limit exceeded","stacktrace":"go.etcd.io/etcd/server/v3/etcdmain.startEtcdOrProxyV2\n\tgo.etcd.io/etcd/server/v3@v3.5.4/etcdmain/etcd.go:204\ngo.etcd.io/etcd/server/v3/etcdmain.Main\n\tgo.etcd.io/etcd/server/v3@v3.5.4/etcdmain/main.go:40\nmain.main\n\tgo…'
 reason: |-
   A kill loses no written data, so the log is intact. The fatal error is the decoder's fixed limit of 10 MiB,
   which the write path does not enforce.
@@ -17,17 +17,17 @@ measured:
   runs: 4
   broken: 3
   finds: 3
-  per-run: 2.4 s CPU
+  per-run: 2.8 s CPU
   first-find: 1.6 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/etcd run . run --nodes 1 --nemesis kill:quick@1x --claims no-crash --duration 4s --clients 2 --rate 8 --recover-within 2s --start-timeout 5s --with value-size=10500000,max-request-bytes=16000000,quota-backend-bytes=400000000,heartbeat-interval=20,election-timeout=200 --release v3.5.5 --runs 4 --keep-going
   held: 4
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-14025/no-crash-1-3712dc.json
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-14025/no-crash-1-f5e47f.json
   operations: 1
   faults: 1
   shrunk: true

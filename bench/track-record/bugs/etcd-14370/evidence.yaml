@@ -18,17 +18,17 @@ measured:
   runs: 6
   broken: 5
   finds: 5
-  per-run: 1.0 s CPU
-  first-find: 1.7 s CPU
-  commit: 901eca5c
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 3.7 s CPU
+  first-find: 4.7 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/etcd run . run --nodes 1 --nemesis power:torn:100ms@1x --claims no-lost-write --duration 3s --rate 60 --reads 0.1 --keys 200 --with value-size=1500,heartbeat-interval=20,election-timeout=200,backend-batch-interval=1m --release v3.5.5 --runs 6 --keep-going
   held: 6
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-14370/no-lost-write-5-0978c2.json
-  operations: 2
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-14370/no-lost-write-1-e8112d.json
+  operations: 7
   faults: 1
   shrunk: true

@@ -7,7 +7,7 @@ command: |-
   go -C bench/etcd run . run --workload watch --nodes 1 --nemesis none --duration 3s --rate 300 --clients 12 --claims watch-complete --release v3.5.7 --runs 12 --keep-going
 claim: watch-complete
 evidence:
-  - report: '✗ watch-complete broken Premature progress notice: watch 2 (keys w*, from revision 1) received a progress notice for revision 13 ahead of 15 events, starting with put w4=1 at revision 2; 3 violations in all.'
+  - report: '✗ watch-complete broken Premature progress notice: watch 25 (keys w*, from revision 152) received a progress notice for revision 170 ahead of 23 events, starting with put w1=153 at revision 152.'
 reason: |-
   The overtaken event arrives later on the same watch, and the run has no fault and no compaction. Only
   requested notices occur, because the periodic ones take ten minutes. The release sends them on a control
@@ -17,18 +17,18 @@ measured:
   version: etcd 3.5.7
   runs: 12
   broken: 10
-  finds: 4
-  per-run: 2.2 s CPU
-  first-find: 2.9 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  finds: 5
+  per-run: 3.7 s CPU
+  first-find: 16 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/etcd run . run --workload watch --nodes 1 --nemesis none --duration 3s --rate 300 --clients 12 --claims watch-complete --release v3.5.8 --runs 12 --keep-going
   held: 12
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-15220/watch-complete-1-256c6d.json
-  operations: 71
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-15220/watch-complete-4-f05ff0.json
+  operations: 926
   faults: 0
-  shrunk: true
+  shrunk: false

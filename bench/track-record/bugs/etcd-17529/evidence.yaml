@@ -7,8 +7,8 @@ command: |-
   go -C bench/etcd run . run --workload watch --nodes 1 --nemesis action:compact@700ms --with value-size=20000 --duration 8s --rate 250 --clients 10 --claims watch-complete --release v3.5.8 --runs 5 --keep-going
 claim: watch-complete
 evidence:
-  - log: 1.021 n0 | {"level":"info","ts":"2026-01-01T00:00:01.150169Z","caller":"mvcc/kvstore_compaction.go:66","msg":"finished scheduled compaction","compact-revision":140,"took":"300ns","hash":4200550274}
-  - report: '✗ watch-complete broken Missed event: watch 36 (keys w*, from revision 494) went from revision 639 to delete w1 at revision 719, and skipped 108 events, starting with put w4=659 at revision 640; the revisions before 716 were compacted, but the watch was not refused; 7 violations in all.'
+  - log: 1.023 n0 | {"level":"info","ts":"2026-01-01T00:00:01.45109Z","caller":"mvcc/kvstore_compaction.go:66","msg":"finished scheduled compaction","compact-revision":141,"took":"300ns","hash":3879168475}
+  - report: '✗ watch-complete broken Missed event: watch 13 (keys w*, from now) went from revision 232 to put w4=282 at revision 270, and skipped 48 events, starting with put w1=243 at revision 233; the revisions before 253 were compacted, but the watch was not refused; 4 violations in all.'
 reason: |-
   An open stream jumps over a compacted revision instead of being canceled. Large values fill the server's queue
   of 128 responses, and the release skips the watcher ahead if the refusal does not fit into that queue. The fix
@@ -19,18 +19,18 @@ measured:
   version: etcd 3.5.8
   runs: 5
   broken: 5
-  finds: 5
-  per-run: 6.9 s CPU
-  first-find: 7.2 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  finds: 4
+  per-run: 8.7 s CPU
+  first-find: 11 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/etcd run . run --workload watch --nodes 1 --nemesis action:compact@700ms --with value-size=20000 --duration 8s --rate 250 --clients 10 --claims watch-complete --release v3.5.16 --runs 5 --keep-going
   held: 5
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-17529/watch-complete-3-2ee33c.json
-  operations: 1134
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-17529/watch-complete-2-394d6a.json
+  operations: 1565
   faults: 1
   shrunk: true

@@ -7,7 +7,7 @@ command: |-
   go -C bench/etcd run . run --setting serializable --nemesis partition:one:follower@0s-2s --claims linearizable --duration 4s --rate 40 --op-timeout 200ms --release v3.7.3 --runs 4 --keep-going
 claim: linearizable
 evidence:
-  - report: '✗ linearizable broken Stale read: process 13 read 10, but 16 had been acknowledged 574 ms earlier.'
+  - report: '✗ linearizable broken Stale read: client 13 read 10, but 16 had been acknowledged 575 ms earlier.'
 reason: The same runs hold with linearizable reads.
 measured:
   world: program
@@ -15,17 +15,17 @@ measured:
   runs: 4
   broken: 4
   finds: 4
-  per-run: 1.6 s CPU
-  first-find: 2.3 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 1.3 s CPU
+  first-find: 1.4 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/etcd run . run --setting serializable --nemesis partition:one:follower@0s-2s --claims linearizable --duration 4s --rate 40 --op-timeout 200ms --setting linearizable --release v3.7.3 --runs 4 --keep-going
   held: 4
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-serializable-reads/linearizable-1-b520a4.json
-  operations: 21
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-serializable-reads/linearizable-1-8219cb.json
+  operations: 12
   faults: 1
   shrunk: true

@@ -6,8 +6,8 @@ command: |-
   go -C bench/etcd run . run --nemesis 'kill:follower@0s-1.5s,power:reorder:same:files=*.snap.db@2.5s-3s' --claims linearizable --duration 5s --rate 120 --reads 0.2 --recover-within 2s --settle 1s --with snapshot-catchup-entries=1 --release v3.7.3 --runs 4 --keep-going
 claim: linearizable
 evidence:
-  - log: 2.241 n1 | {"level":"info","ts":"2026-01-01T00:00:04.891216Z","caller":"etcdserver/server.go:1088","msg":"closed old backend file"}
-  - log: 3.682 n1 | {"level":"info","ts":"2026-01-01T00:00:06.332529Z","caller":"storage/backend.go:108","msg":"Skipping snapshot backend","consistent-index":213,"snapshot-index":213}
+  - log: 2.246 n1 | {"level":"info","ts":"2026-01-01T00:00:04.897006Z","caller":"etcdserver/server.go:1088","msg":"closed old backend file"}
+  - log: 3.682 n1 | {"level":"info","ts":"2026-01-01T00:00:06.332820Z","caller":"storage/backend.go:108","msg":"Skipping snapshot backend","consistent-index":214,"snapshot-index":214}
   - report: 'Lost to power faults: a change of the directory entry of "/data/member/snap/db" on node 1.'
 reason: |-
   OpenSnapshotBackend renames INDEX.snap.db to db and does not sync the directory. The member then closes its
@@ -21,15 +21,15 @@ measured:
   world: program
   version: etcd 3.7.3
   runs: 4
-  broken: 4
-  finds: 4
-  per-run: 5.0 s CPU
-  first-find: 4.9 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 3
+  finds: 3
+  per-run: 4.2 s CPU
+  first-find: 4.5 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/etcd run . replay ../track-record/bugs/etcd-snapshot-rename/linearizable-1-e32501.json
+    go -C bench/etcd run . replay ../track-record/bugs/etcd-snapshot-rename/linearizable-1-f75dd6.json
   operations: 633
   faults: 2
   shrunk: true

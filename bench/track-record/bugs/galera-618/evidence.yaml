@@ -8,7 +8,7 @@ command: |-
 claim: snapshot-isolation
 evidence:
   - report: No faults.
-  - report: 'but T1107 → T1109 (rw): T1107 read key "k15" without 1291, which T1109 appended'
+  - report: 'but T1 → T2 (rw): T1 read key "k3" without 4, which T2 appended'
   - report: This is lost-update; the history also has G-single.
 reason: |-
   As in the report, each node has one client, so concurrent transactions are always on different nodes. A
@@ -22,10 +22,10 @@ measured:
   runs: 3
   broken: 3
   finds: 3
-  per-run: 33 s elapsed
-  first-find: 33 s elapsed
-  commit: df143642
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 17 s elapsed
+  first-find: 18 s elapsed
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f examples/galera/assay.yaml --world local --with snapshot_isolation=OFF --clients 3 --rate 300 --duration 5s --claims snapshot-isolation --with snapshot_isolation=ON --release 10.11 --runs 3 --keep-going

@@ -7,8 +7,8 @@ command: |-
   go run ./cmd/assay run -f examples/galera/assay.yaml --world local --setting lazy-flush --nemesis kill:all@1x --rate 100 --duration 6s --claims no-lost-write --release 10.11 --runs 3 --keep-going
 claim: no-lost-write
 evidence:
-  - report: 'followed by kill #0 (n0 n1 n2), 0.809–2.705 s'
-  - report: 'followed by action #1 (bootstrap: n0, after a total outage), 2.777–22.401 s'
+  - report: '2. 0.810–2.525 s kill #0 (n0 n1 n2)'
+  - report: 'followed by action #1 (bootstrap: n0, after a total outage), 2.551–18.978 s'
 reason: |-
   All nodes are killed at once, and the cluster restarts from the most advanced one, which had not written the
   latest commits either. The setting `defaults` differs only in flushing at each commit. Jepsen tested 12.1.2 to
@@ -19,10 +19,10 @@ measured:
   runs: 3
   broken: 3
   finds: 3
-  per-run: 103 s elapsed
-  first-find: 99 s elapsed
-  commit: df143642
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 73 s elapsed
+  first-find: 73 s elapsed
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f examples/galera/assay.yaml --world local --setting lazy-flush --nemesis kill:all@1x --rate 100 --duration 6s --claims no-lost-write --setting defaults --release 10.11 --runs 3 --keep-going

@@ -8,8 +8,8 @@ command: |-
 claim: no-stale-read
 evidence:
   - report: No faults.
-  - report: 2. 0.071–0.085 s process 0 wrote 16 through node 0
-  - report: 3. 0.093–0.094 s process 2 read 10 through node 2, although 16 had been acknowledged 8.21 ms earlier
+  - report: 2. 3.678013–3.683639 s client 0 wrote 914 through node 0
+  - report: 3. 3.683704–3.684565 s client 5 read 908 through node 2, although 914 had been acknowledged 65.7 µs earlier
 reason: |-
   There is no fault, the read began after the commit was acknowledged, and the two used different nodes.
   `wsrep_sync_wait = 1`, which is not the default, makes a read wait for its node to catch up, and the violation
@@ -19,12 +19,12 @@ measured:
   world: local
   version: 10.11.19-MariaDB-0+deb12u1
   runs: 3
-  broken: 3
-  finds: 3
-  per-run: 32 s elapsed
-  first-find: 30 s elapsed
-  commit: df143642
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 1
+  finds: 1
+  per-run: 16 s elapsed
+  first-find: 33 s elapsed
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f examples/galera/assay.yaml --world local --workload register --duration 5s --claims no-stale-read --with sync_wait=1 --release 10.11 --runs 3 --keep-going

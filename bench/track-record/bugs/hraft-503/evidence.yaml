@@ -7,8 +7,8 @@ command: |-
   go -C bench/hraft run . run --nemesis disk:hang:leader@0.5s-10.5s --duration 18s --rate 20 --recover-within 8s --claims progresses --release v1.8.0 --runs 4 --keep-going
 claim: progresses
 evidence:
-  - log: '2.755 fault * disk #0 (hang n2 on write, sync; leader n2) begins'
-  - log: '12.755 heal * disk #0 (hang n2 on write, sync; leader n2) is healed'
+  - log: '2.755 fault * disk #0 (hang n0 on write, sync; leader n0) begins'
+  - log: '12.755 heal * disk #0 (hang n0 on write, sync; leader n0) is healed'
 reason: |-
   No node logs anything between the start and the end of the hang. The followers never reach their heartbeat
   timeout of 300 ms and the leader never loses its lease, so heartbeats continue for 10 s while every operation
@@ -18,13 +18,13 @@ measured:
   runs: 4
   broken: 4
   finds: 4
-  per-run: 1.7 s CPU
-  first-find: 1.7 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 2.6 s CPU
+  first-find: 2.5 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/hraft run . replay ../track-record/bugs/hraft-503/progresses-1-c2a564.json
-  operations: 28
+    go -C bench/hraft run . replay ../track-record/bugs/hraft-503/progresses-3-ca97d5.json
+  operations: 10
   faults: 1
   shrunk: true

@@ -7,8 +7,8 @@ command: |-
   go -C bench/hraft run . run --nodes 5 --nemesis disk:eio:sync:leader:files=log.db@0s-4s,disk:eio:sync:leader:files=log.db@4.5s-8.5s,disk:eio:sync:leader:files=log.db@9s-13s --duration 21s --rate 50 --clients 10 --op-timeout 300ms --recover-within 3s --claims progresses --release v1.8.0 --runs 7 --keep-going
 claim: progresses
 evidence:
-  - log: '7.265 step * step 1 begins: process 9 failed to read through node 4 (GET http://10.0.0.5:8080/kv/r6: 503 Service Unavailable: nod…)'
-  - log: 10.193 step * step 3 ends
+  - log: '2.693 step * step 1 begins: client 4 failed to read through node 4 (GET http://10.0.0.5:8080/kv/r5: 503 Service Unavailable: nod…)'
+  - log: 5.331 step * step 3 ends
 reason: |-
   During the stall, at least four elections are each followed by the winner's failure to store an entry, and
   only one node has a failing disk. Another node wins eventually, as in the report, so the bound is ten election
@@ -16,15 +16,15 @@ reason: |-
 measured:
   world: program
   runs: 7
-  broken: 4
-  finds: 4
-  per-run: 5.4 s CPU
-  first-find: 7.0 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 5
+  finds: 5
+  per-run: 8.7 s CPU
+  first-find: 13 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/hraft run . replay ../track-record/bugs/hraft-614/progresses-8-35b8e6.json
-  operations: 273
-  faults: 1
-  shrunk: true
+    go -C bench/hraft run . replay ../track-record/bugs/hraft-614/progresses-1-60129f.json
+  operations: 1044
+  faults: 3
+  shrunk: false

@@ -18,10 +18,10 @@ measured:
   runs: 3
   broken: 3
   finds: 3
-  per-run: 9.3 s elapsed
-  first-find: 9.7 s elapsed
-  commit: df143642
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 4.8 s elapsed
+  first-find: 4.9 s elapsed
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go run ./cmd/assay run -f examples/mysql/assay.yaml --world local --setting repeatable-read --with snapshot_isolation=OFF --duration 3s --claims snapshot-isolation --with snapshot_isolation=ON --release 10.11 --runs 3 --keep-going

@@ -15,19 +15,19 @@ measured:
   world: program
   version: nats-server 2.12.1
   runs: 4
-  broken: 4
-  finds: 4
-  per-run: 3.6 s CPU
-  first-find: 3.7 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 3
+  finds: 3
+  per-run: 3.3 s CPU
+  first-find: 3.3 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/nats run . run --setting direct --nemesis none --clients 1 --keys 1 --write-once 0 --rate 0 --duration 8s --claims read-your-writes --setting sync-always --release v2.12.1 --runs 4 --keep-going
   held: 4
 regression-case:
   command: |-
-    go -C bench/nats run . replay ../track-record/bugs/nats-6557/read-your-writes-1-6334db.json
-  operations: 701
+    go -C bench/nats run . replay ../track-record/bugs/nats-6557/read-your-writes-1-ee68d4.json
+  operations: 672
   faults: 0
   shrunk: true

@@ -7,8 +7,8 @@ command: |-
   go -C bench/nats run . run --setting sync-always --nemesis 'disk:bitflip:count=1:minority:files=KV_assay/msgs/*.blk@4s-5s,kill:stop:same@after=disk' --keys 100 --write-once 0.5 --reads 0.1 --rate 10 --duration 12s --recover-within 20s --claims converges --release v2.12.1 --runs 5 --keep-going
 claim: converges
 evidence:
-  - report: 'Hit by disk faults: 1 bit flip in "/data/jetstream/app/streams/KV_assay/msgs/1.blk" on node 0 at offset 1553.'
-  - report: '✗ converges broken Diverged replicas: replicas differ on 1 of 120 keys, first on key "r95": node 0 holds nothing and node 1 holds 113 (revision 110).'
+  - report: 'Hit by disk faults: 1 bit flip in "/data/jetstream/app/streams/KV_assay/msgs/1.blk" on node 0 at offset 315.'
+  - report: '✗ converges broken Diverged replicas: replicas differ on 1 of 120 keys, first on key "r-once5": node 0 holds nothing and node 1 holds 7 (revision 7).'
 reason: |-
   The only damage is one bit of the stream's block file on one node, which then restarts cleanly. That node
   answers that an acknowledged key does not exist, while the others have it. The report has five replicas, and
@@ -20,13 +20,13 @@ measured:
   runs: 5
   broken: 5
   finds: 5
-  per-run: 2.7 s CPU
-  first-find: 3.4 s CPU
-  commit: bfc498b1
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  per-run: 3.5 s CPU
+  first-find: 4.2 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/nats run . replay ../track-record/bugs/nats-7549/converges-1-35e192.json
-  operations: 165
+    go -C bench/nats run . replay ../track-record/bugs/nats-7549/converges-1-0072cc.json
+  operations: 7
   faults: 2
   shrunk: true

@@ -7,8 +7,8 @@ command: |-
   go -C bench/nats run . run --setting sync-always --nemesis 'kill:stop:all@0s-1s,disk:bitflip:count=1:minority:files=_meta_/snapshots/*@3s-4s,kill:same@after=disk' --rate 10 --duration 12s --recover-within 40s --claims no-forbidden-log --release v2.12.1 --runs 5 --keep-going
 claim: no-forbidden-log
 evidence:
-  - log: 11.103 n2 | [3] 2026/01/01 00:00:21.782240 [WRN] RAFT [LrEq5buP - _meta_] Snapshot corrupt, checksums did not match
-  - log: 41.203 n2 | [3] 2026/01/01 00:00:51.882250 [WRN] Detected orphaned stream 'app > KV_assay', will cleanup
+  - log: 11.662 n1 | [3] 2026/01/01 00:00:14.387827 [WRN] RAFT [GIvRG5Xf - _meta_] Snapshot corrupt, checksums did not match
+  - log: 41.762 n1 | [3] 2026/01/01 00:00:44.487837 [WRN] Detected orphaned stream 'app > KV_assay', will cleanup
 reason: |-
   The node discards the corrupt snapshot, continues with the rest of its log, and deletes the stream 30 s later,
   with the log line of the report. The deletion also breaks `converges`. The row uses the log, because since
@@ -18,19 +18,19 @@ measured:
   world: program
   version: nats-server 2.12.1
   runs: 5
-  broken: 4
-  finds: 4
-  per-run: 1.5 s CPU
-  first-find: 3.8 s CPU
-  commit: cc670df4
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 5
+  finds: 5
+  per-run: 3.8 s CPU
+  first-find: 3.4 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 fix:
   command: |-
     go -C bench/nats run . run --setting sync-always --nemesis 'kill:stop:all@0s-1s,disk:bitflip:count=1:minority:files=_meta_/snapshots/*@3s-4s,kill:same@after=disk' --rate 10 --duration 12s --recover-within 40s --claims no-forbidden-log --release v2.15.3 --runs 5 --keep-going
   held: 5
 regression-case:
   command: |-
-    go -C bench/nats run . replay ../track-record/bugs/nats-7556/no-forbidden-log-2-d40786.json
-  operations: 226
+    go -C bench/nats run . replay ../track-record/bugs/nats-7556/no-forbidden-log-1-fa4782.json
+  operations: 212
   faults: 3
   shrunk: true

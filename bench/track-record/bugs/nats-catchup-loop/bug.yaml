@@ -4,7 +4,7 @@ title: After one partition, the former leader of a stream restarts its catch-up 
 dir: bench/nats
 args: [--setting, sync-always, --nemesis, 'partition:one:leader@1s-8s', --with, 'history=2,padding=60000,ping-interval=1s',
   --clients, "12", --keys, "4", --rate, "15", --burst, "4", --reads, "0.1", --duration, 14s, --claims, converges]
-runs: 30
+runs: 90
 affected: v2.15.3
 claim: converges
 evidence:

@@ -3,10 +3,10 @@
 system: NATS
 title: After one partition, the former leader of a stream restarts its catch-up again and again, and is still stale a minute later. It also occurs in local processes.
 command: |-
-  go -C bench/nats run . run --setting sync-always --nemesis partition:one:leader@1s-8s --with history=2,padding=60000,ping-interval=1s --clients 12 --keys 4 --rate 15 --burst 4 --reads 0.1 --duration 14s --claims converges --release v2.15.3 --runs 30 --keep-going
+  go -C bench/nats run . run --setting sync-always --nemesis partition:one:leader@1s-8s --with history=2,padding=60000,ping-interval=1s --clients 12 --keys 4 --rate 15 --burst 4 --reads 0.1 --duration 14s --claims converges --release v2.15.3 --runs 90 --keep-going
 claim: converges
 evidence:
-  - log: 51.732 n1 | [3] 2026/01/01 00:00:54.216838 [WRN] RAFT [GIvRG5Xf - S-R3F-mXJmypad] Expected first catchup entry to be a snapshot and peerstate, will retry
+  - log: 50.568 n0 | [3] 2026/01/01 00:00:54.095571 [WRN] RAFT [aVQul9Yd - S-R3F-ERV4XVNd] Expected first catchup entry to be a snapshot and peerstate, will retry
 reason: |-
   The node still logs a rejected catch-up 40 s after the partition has healed. In a traced run,
   `processAppendEntry` started and cancelled 550 catch-ups and truncated the log 32 times in a minute, and the
@@ -17,16 +17,16 @@ reason: |-
 measured:
   world: program
   version: nats-server 2.15.3
-  runs: 30
-  broken: 1
-  finds: 1
-  per-run: 2.4 s CPU
-  first-find: 35 s CPU
-  commit: dac2c197
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  runs: 90
+  broken: 3
+  finds: 3
+  per-run: 4.1 s CPU
+  first-find: 211 s CPU
+  commit: ca97af57
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/nats run . replay ../track-record/bugs/nats-catchup-loop/converges-14-54c66e.json
-  operations: 235
+    go -C bench/nats run . replay ../track-record/bugs/nats-catchup-loop/converges-52-a8f884.json
+  operations: 223
   faults: 1
   shrunk: true

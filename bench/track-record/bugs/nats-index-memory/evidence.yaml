@@ -7,7 +7,7 @@ command: |-
 claim: no-crash
 evidence:
   - log: '7.073 n0 | fatal error: out of memory'
-  - log: n0 | github.com/nats-io/nats-server/v2/server.(*msgBlock).indexCacheBuf(0xfd4000, {0x1040000, 0x9e5, 0x40000})
+  - log: n0 | github.com/nats-io/nats-server/v2/server.(*msgBlock).indexCacheBuf(0x1162000, {0x11c0000, 0xcf5, 0x40000})
 reason: |-
   `indexCacheBuf` reads each record's sequence number before any checksum is verified, and appends an index
   entry for every number that it skips. It compares the result with the block's last sequence number only
@@ -23,15 +23,15 @@ measured:
   world: program
   version: nats-server 2.15.3
   runs: 16
-  broken: 5
-  finds: 5
-  per-run: 2.5 s CPU
-  first-find: 16 s CPU
-  commit: cc670df4
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  broken: 6
+  finds: 6
+  per-run: 4.5 s CPU
+  first-find: 11 s CPU
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
 regression-case:
   command: |-
-    go -C bench/nats run . replay ../track-record/bugs/nats-index-memory/no-crash-7-373b8a.json
-  operations: 185
+    go -C bench/nats run . replay ../track-record/bugs/nats-index-memory/no-crash-4-c08996.json
+  operations: 162
   faults: 2
   shrunk: true

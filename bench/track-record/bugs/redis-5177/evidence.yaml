@@ -7,8 +7,8 @@ command: |-
   go run ./cmd/assay run -f examples/redis/standalone.yaml --world local --setting always --nemesis power:padded@1x --duration 5s --start-timeout 5s --recover-within 3s --claims recovers --release 7.0 --runs 4 --keep-going
 claim: recovers
 evidence:
-  - log: '2.360159 n0 | 1:M 27 Dec 2026 10:17:15.738 # Bad file format reading the append only file appendonly.aof.1.incr.aof: make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>'
-  - report: 'preceded by power #0 (padded: n0), 0.672–2.286 s, on node 0; lost: 30 bytes of "/data/appendonlydir/appendonly.aof.1.incr.aof" on node 0'
+  - log: '2.095275 n0 | 1:M 08 Jan 2027 21:33:56.184 # Bad file format reading the append only file appendonly.aof.1.incr.aof: make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>'
+  - report: 'preceded by power #0 (padded: n0), 0.673–2.078 s, on node 0; lost: 30 bytes of "/data/appendonlydir/appendonly.aof.1.incr.aof" on node 0'
 reason: |-
   The only fault takes the data of an append that was never synced or acknowledged, and the file keeps its
   length. The server then exits with the message of the report, although `aof-load-truncated` is on by default.
@@ -17,10 +17,10 @@ reason: |-
 measured:
   world: local
   version: redis 7.0.15
-  runs: 4
-  broken: 4
-  finds: 4
-  per-run: 13 s elapsed
-  first-find: 14 s elapsed
-  commit: df143642
-  hardware: 2 cores of AMD EPYC, linux, go1.26.8
+  runs: 8
+  broken: 8
+  finds: 8
+  per-run: 12 s elapsed
+  first-find: 12 s elapsed
+  commit: ae85cb36
+  hardware: 2 cores of AMD EPYC, linux, go1.27.5
