@@ -65,14 +65,6 @@ func TestNoCrash(t *testing.T) {
 	}
 }
 
-// Nightly runs have stored this signature.
-func TestQuotedLineIsNotTheSignature(t *testing.T) {
-	crash := harness.Crash{How: "exited with status 1", Fatal: "[ERROR] bad page", Log: "[ERROR] bad page\n[ERROR] Aborting\n"}
-	r := system.CheckNoCrash(Input{History: checktest.Run(), Account: &harness.Account{Crashes: []harness.Crash{crash}}}, Budget{})
-	require.Contains(t, r.Reason, "bad page")
-	require.Equal(t, "exited with status 1; [ERROR] Aborting", r.Detail)
-}
-
 // The disk is healed at 1 s, and the process exits at 9 s.
 func TestLateExitAfterADiskError(t *testing.T) {
 	account := &harness.Account{

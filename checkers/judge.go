@@ -123,6 +123,9 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			continue
 		}
 		r := withdrawIfAborted(in, excuse(in, check(in, b)))
+		if slices.Contains(claimsThatShowRemovals, c) && !isCustom(c) {
+			r = weak.DoubtRejectedRemovals(in.History, r)
+		}
 		results = append(results, answered(in, withdrawIfCutShort(in, r)))
 	}
 	for i := range results {
@@ -139,6 +142,10 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	return results
 }
+
+// claimsThatShowRemovals require the effect of acknowledged removals only, so a node that rejects them all would pass.
+// The checker of [NoLostWrites] guards against that itself.
+var claimsThatShowRemovals = []Claim{FreshReads, BoundedStaleness, ReadYourWrites, NoResurrections}
 
 // ensureCode makes the code fit the verdict. A registered checker may set no code, or may change
 // the verdict of another checker and leave its code.

@@ -127,6 +127,30 @@ func TestFreshSiblings(t *testing.T) {
 	}
 }
 
+// A recording may begin after a value was written, and after another replica has replaced it.
+func TestSiblingWithoutAWriteMayDisappear(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		then func(s *several)
+		want Verdict
+	}{
+		{"deleted before the recording", func(s *several) { s.read(1) }, Held},
+		{"replaced before the recording", func(s *several) { s.read(1, 8) }, Held},
+		{"its recorded replacement goes missing", func(s *several) { s.write(1, 1); s.read(1, 1); s.read(1) }, Broken},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newSeveral()
+			s.read(1, 7)
+			c.then(s)
+			s.write(3, 9)
+
+			results := Check(Input{History: &s.h}, []Claim{MonotonicReads, NoPhantoms}, Budget{}, JudgeOptions{})
+			require.Equal(t, c.want, results[0].Verdict, results[0].Reason)
+			require.Equal(t, Broken, results[1].Verdict, results[1].Reason)
+		})
+	}
+}
+
 func TestLinearizableSiblings(t *testing.T) {
 	judge := func(f func(s *several)) Result {
 		s := newSeveral()

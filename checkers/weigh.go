@@ -32,11 +32,11 @@ func weigh(in Input, r Result, met func() int) Result {
 	return r
 }
 
-// judgeable counts the ok operations of a history that a claim is about.
+// judgeable counts the acknowledged operations of a history that a claim is about.
 func judgeable(h *history.History, counts func(*history.Op) bool) int {
 	n := 0
 	for i := range h.Ops {
-		if o := &h.Ops[i]; counts != nil && o.Outcome == history.OK && counts(o) {
+		if o := &h.Ops[i]; counts != nil && o.Acknowledged() && counts(o) {
 			n++
 		}
 	}

@@ -38,6 +38,8 @@ type Account struct {
 	Planned []PlannedFault `json:"planned,omitempty"`
 	// Script is nil unless a [Script] directed the run. Clients then includes its client for each node.
 	Script *ScriptRecord `json:"script,omitempty"`
+	// ProbeKeys are the keys that the runner wrote during a script, to verify that an added node stores records.
+	ProbeKeys []string `json:"probe_keys,omitempty"`
 	// Upgradable are the nodes that have the variant [Upgraded], if the run has an upgrade.
 	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
@@ -64,6 +66,8 @@ type Account struct {
 	Losses []Loss `json:"losses,omitempty"`
 	// Overloads are in time order, and nil unless the world is an [OverloadWatcher].
 	Overloads []Overload `json:"overloads,omitempty"`
+	// Spikes are those that are long enough to fail a request. They are nil unless the world is a [SpikeWatcher].
+	Spikes []LatencySpike `json:"spikes,omitempty"`
 	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
 	// for a run without faults, and unless the world is a [FileWatcher].
 	Disks []DiskUse `json:"disks,omitempty"`

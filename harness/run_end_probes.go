@@ -89,9 +89,10 @@ func probesOf(h *history.History, w *Workload) []*keyProbe {
 	return slices.DeleteFunc(all, func(p *keyProbe) bool { return p == nil || p.f == 0 })
 }
 
-// shownBy reports whether an answer reflects the latest acknowledged change. It returns true if p.latest is nil.
+// shownBy reports whether an answer reflects the latest acknowledged change. It returns true if p.latest is nil,
+// or a delete that need not have had an effect.
 func (p *keyProbe) shownBy(seen *Replica) bool {
-	if p.latest == nil {
+	if p.latest == nil || p.latest.FoundAbsent() {
 		return true
 	}
 	left := leftBy(p.latest)

@@ -159,12 +159,11 @@ func firstOutdated(h *history.History, replicas [][]Replica) int {
 		if k.held == nil || op.Outcome == history.Fail || op.F != history.Write && op.F != history.CAS && op.F != history.Delete {
 			continue
 		}
-		end := history.Never
-		if op.Outcome == history.OK {
-			end, k.replaced = op.Return, max(k.replaced, op.Call)
+		if op.Acknowledged() {
+			k.replaced = max(k.replaced, op.Call)
 		}
 		if left := leftBy(op); left == k.held.Value && k.held.Present || left == history.Nil && !k.held.Present {
-			k.since = max(k.since, end)
+			k.since = max(k.since, op.End())
 		}
 	}
 	return slices.IndexFunc(keys, func(k register) bool { return k.replaced > k.since && (k.since >= 0 || !k.held.Present) })

@@ -31,6 +31,7 @@ type manifest struct {
 	large      *largeWrites
 	failFast   *failFast
 	stepper    *stepper
+	director   *director
 	script     *ScriptRecord // nil without a script
 }
 
@@ -42,6 +43,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Roles:         m.roster.roles,
 		Clients:       len(m.clients.slots),
 		Script:        m.script,
+		ProbeKeys:     m.director.probeKeys,
 		OpTimeout:     m.test.OpTimeout,
 		Invoked:       int(m.clients.invoked),
 		Phases:        m.test.planned(m.script),
@@ -56,6 +58,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		Aborted:       m.stopping.aborted,
 		EndedEarly:    m.stopping.reason,
 		Overloads:     m.overloads.intervals,
+		Spikes:        m.overloads.spikes,
 		Settle:        m.test.Settle,
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
 

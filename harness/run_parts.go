@@ -131,7 +131,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		env: env, roster: roster, episodes: episodes, delay: delay, replicas: replicas, crashes: crashes,
 		ready: ready, leaders: leaders, invariants: invariants, versions: versions, logs: logs, files: files,
 		overloads: overloads, outage: outage, quiet: quiet, stopping: stopping, clients: clients, failFast: failFast,
-		script: script, stepper: stepper, large: &load.large,
+		script: script, director: director, stepper: stepper, large: &load.large,
 	}
 	return &run{
 		env: env, roster: roster, bursts: bursts, leaders: leaders, progress: progress, sampler: sampler,

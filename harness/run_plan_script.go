@@ -32,6 +32,8 @@ type director struct {
 	ended    []StepResult    // of calls, until the script has received them
 	record   *ScriptRecord
 	err      error // ends the run
+
+	probeKeys []string // see [Account.ProbeKeys]
 }
 
 // run performs the phases before and during the faults. It calls phase to begin each.

@@ -135,12 +135,15 @@ func (d *director) heal(ctx context.Context, h *heldFault) error {
 	suspended := d.load.suspended
 	defer func() { d.load.suspended = suspended }()
 	deadline := d.now() + int64(d.faultPatience())
-	for !d.await(ctx, probeInterval, h.ended.Load) {
+	for round := 1; !d.await(ctx, probeInterval, h.ended.Load); round++ {
 		if d.over() || d.now() >= deadline {
 			return fmt.Errorf("the fault was not healed within %s", textfmt.Span(d.faultPatience()))
 		}
 		if h.healing.Load() && h.via == nil && !d.test.NoClients {
 			d.probe(ctx, h.probed())
+			if round%roundsPerWrite == 0 {
+				d.writeAtNewNodes(ctx, h)
+			}
 		}
 	}
 	if h.Traits.Any(Restarts) { // otherwise the script's next operation would fail on a dead connection
@@ -163,6 +166,26 @@ func (d *director) probe(ctx context.Context, nodes []int) {
 	for _, node := range nodes {
 		// No client writes this key, so the read cannot cause a violation that the script's own steps lack.
 		d.operate(ctx, Step{Node: node, Key: ProbeKey + "-absent", F: history.Read})
+	}
+}
+
+// roundsPerWrite limits the writes to about one per second, so a change that is verified at once gets none.
+const roundsPerWrite = 20
+
+// writeAtNewNodes writes a new key at each added node that serves, although its change is not verified yet. A store may
+// move a record to only a quorum of its replicas, so without a load a correct node could stay empty for ever.
+func (d *director) writeAtNewNodes(ctx context.Context, h *heldFault) {
+	change, reconfigures := h.injected.(Reconfiguration)
+	if !reconfigures || !d.hasRegisters() {
+		return
+	}
+
+	for _, node := range change.Change().Add {
+		if d.roster.hasServed(node) && !h.ended.Load() {
+			key := fmt.Sprintf("%s-%d", ProbeKey, len(d.keys())) // The node is not a replica of every key.
+			d.probeKeys = append(d.probeKeys, key)
+			d.operate(ctx, Step{Node: node, Key: key, F: history.Write, Arg: 1})
+		}
 	}
 }
 

@@ -189,25 +189,3 @@ func (m *fileMonitor) diskUse(ctx context.Context) (all []DiskUse) {
 	}
 	return all
 }
-
-// overloadMonitor collects [Account.Overloads].
-type overloadMonitor struct {
-	*env
-
-	intervals []Overload
-}
-
-// watch starts the measurement of [Account.Overloads].
-func (m *overloadMonitor) watch() (stop func()) {
-	w, ok := m.world.(OverloadWatcher)
-	if !ok {
-		return func() {}
-	}
-	measured := w.WatchOverload()
-	return func() {
-		for _, o := range measured() {
-			o.From, o.To = o.From-m.start, o.To-m.start
-			m.intervals = append(m.intervals, o)
-		}
-	}
-}

@@ -54,6 +54,19 @@ type OverloadWatcher interface {
 	WatchOverload() (stop func() []Overload)
 }
 
+// A LatencySpike is a sync or a message that a simulator has delayed far longer than usual, without any fault.
+type LatencySpike struct {
+	// From and To are nanoseconds on the world's clock, and in an [Account] on the history's.
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+}
+
+// A SpikeWatcher is a [World] whose random delays have no upper bound.
+type SpikeWatcher interface {
+	// WatchSpikes collects the delays of at least some length until stop is called, once.
+	WatchSpikes(least time.Duration) (stop func() []LatencySpike)
+}
+
 // A FileWatcher is a [World] that observes the nodes' file operations. Its methods return
 // [errors.ErrUnsupported] while it cannot.
 type FileWatcher interface {

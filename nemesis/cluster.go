@@ -16,7 +16,9 @@ import (
 type Cluster struct {
 	System harness.System // nil: a system without optional interfaces
 	Nodes  int
-	Roles  []harness.Role
+	// Added is how many further nodes a script adds. Its faults may name them.
+	Added int
+	Roles []harness.Role
 	// Zones place the initial nodes. They depend on the run, so [ClusterOf] does not set them.
 	Zones harness.Zones
 	// Upgradable are the nodes that have the variant [harness.Upgraded]. That depends on the world, so
@@ -235,8 +237,8 @@ func (c Cluster) checkTarget(s Spec) error {
 		return errors.New("a cluster of one node has no follower")
 	case hasZone && len(named) == 0:
 		return fmt.Errorf("the zone %s has no such node in a cluster of %d", zone, c.Nodes)
-	case named != nil && slices.Max(named) >= c.Nodes:
-		return fmt.Errorf("there is no node n%d: the last one is n%d", slices.Max(named), c.Nodes-1)
+	case named != nil && slices.Max(named) >= c.Nodes+c.Added:
+		return fmt.Errorf("there is no node n%d: the last one is n%d", slices.Max(named), c.Nodes+c.Added-1)
 	case named != nil && s.StrikesClients() && len(harness.Serving(c.Roles, named)) == 0:
 		return errors.New("its target serves no clients")
 	}

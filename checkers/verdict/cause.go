@@ -12,5 +12,6 @@ const (
 	UnverifiedFaults Cause = "faults were not verified"
 	TooFewOperations Cause = "too few operations succeeded"
 	IdleClients      Cause = "clients were idle or did not reach every node"
+	StalledHarness   Cause = "the machine stalled the harness"
 	UnobservedWrites Cause = "too few writes were observed by reads"
 )

@@ -31,6 +31,7 @@ var causeRemedies = map[Cause]string{
 	TooFewOperations: "Raise --duration, --rate or --op-timeout, or add survivable to --nemesis.",
 	IdleClients: "Check that every node serves clients or redirects them; see the client errors. " +
 		"If the store is only slow, use fewer clients or raise --duration.",
+	StalledHarness:   codeRemedies[code.Overloaded],
 	UnobservedWrites: "Check that the client returns the reads of a transaction, and that transactions commit.",
 }
 

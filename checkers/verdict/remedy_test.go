@@ -21,6 +21,7 @@ func TestEveryUnknownCodeHasARemedy(t *testing.T) {
 func TestTheMainCauseChoosesTheRemedy(t *testing.T) {
 	for _, cause := range []Cause{
 		ShortTimeout, IncompleteRun, NoConcurrency, UnverifiedFaults, TooFewOperations, IdleClients, UnobservedWrites,
+		StalledHarness,
 	} {
 		r := Result{Claim: Tested, Verdict: Unknown, Code: code.Untested, Causes: []Cause{cause, NoConcurrency}}
 		require.NotEmpty(t, cause.Remedy(), cause)

@@ -14,7 +14,7 @@ import (
 // texts, transactions, lists, errors, faults with their proofs, phases, and whether it
 // is cut. Two simulated runs of one test and seed have the same hash. The links of faults are
 // left out, so that a replay has the hash that was stored by a version without them; the
-// Detail of a fault says the same in words. [Op.PartialContext] is left out for the same reason.
+// Detail of a fault says the same in words. [Op.PartialContext] and [Op.FoundAbsent] are left out for the same reason.
 //
 // Compare a stored hash with [History.HasHash], which also knows earlier versions of the hash.
 func (h *History) Hash() [32]byte { return h.hash(formats.HistoryHash.Current) }
@@ -135,7 +135,7 @@ func (s *summer) string(t string) {
 func (s *summer) op(o *Op) {
 	s.room(56)
 	out := o.Out
-	if o.PartialContext() {
+	if o.marked() {
 		out = Nil
 	}
 

@@ -230,7 +230,7 @@ func (r *Recorder) Complete(id int, out Value, outcome Outcome, at int64, err st
 		return
 	}
 	done := Op{F: o.f, Call: o.call, Return: at, Out: out, Outcome: outcome}
-	if !hasOut(o.f, outcome) && !done.PartialContext() {
+	if !hasOut(o.f, outcome) && !done.marked() {
 		done.Out = Nil
 	}
 	if err := r.tables.validComplete(&done); err != nil {

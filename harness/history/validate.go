@@ -123,7 +123,7 @@ func (h *History) validComplete(o *Op) error {
 		return fmt.Errorf("ok, but the output of the %v is unknown", o.F)
 	case o.F.Open() && o.Outcome == OK:
 		return h.validOpen(o.Out)
-	case o.Out == Nil, o.PartialContext():
+	case o.Out == Nil, o.marked():
 		return nil
 	case !hasOut(o.F, o.Outcome) && !o.keepsOut():
 		return fmt.Errorf("%v: a %v has no output", o.Outcome, o.F)

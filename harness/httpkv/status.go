@@ -16,8 +16,8 @@ const (
 	// Unchanged: nothing was changed and never will be. 307, 308, 400, 401, 403, 405, 410, 411, 413 to
 	// 415, 421 and 422.
 	Unchanged
-	// Absent: the key has no value. 404. A read has seen that, and a deletion is done; for other
-	// operations it is as Unchanged.
+	// Absent: the key has no value. 404. A read has seen that, and a deletion has found nothing to
+	// remove (see history.Op.SetFoundAbsent); for other operations it is as Unchanged.
 	Absent
 	// Mismatch: a compare-and-set found a different value; for other operations it is as Unchanged. 412.
 	//

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,4 +38,16 @@ func TestOnlyItsOwnKeysHaveTheEmptyValue(t *testing.T) {
 func TestPlainKeysArePaddedAtTheEnd(t *testing.T) {
 	large := harness.WithOpOptions(t.Context(), harness.OpOptions{Size: 5})
 	require.Equal(t, "12   ", encode(large, "r0", 12))
+}
+
+func TestReplicasHoldTheNumbersOfEveryForm(t *testing.T) {
+	for _, key := range []string{"r0", "r0-as-padded", "r0-as-empty", "r0-as-control", "r0-as-binary"} {
+		for _, written := range []history.Value{0, 12} {
+			stored := cmp.Or(encode(t.Context(), key, written), EmptyValue)
+
+			var r harness.Replica
+			HeldFor(&r, key, stored)
+			require.Equal(t, harness.Replica{Present: true, Value: written}, r, key)
+		}
+	}
 }

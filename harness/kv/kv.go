@@ -87,7 +87,7 @@ func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harnes
 			return nil, fmt.Errorf("key %q: %w", key, err)
 		}
 		replylog.NoteStored(ctx, text)
-		Held(&held[i], valueform.Plain(key, text))
+		HeldFor(&held[i], key, text)
 	}
 	return held, nil
 }
@@ -143,7 +143,7 @@ func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
 		}
 		return c.Put(ctx, key, encode(ctx, key, op.Arg))
 	case history.Delete:
-		return c.Delete(ctx, key)
+		return c.Delete(replylog.WithRemoval(ctx, op), key)
 	case history.CAS:
 		return c.swap(ctx, key, op)
 	}

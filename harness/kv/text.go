@@ -71,6 +71,7 @@ func EncodeList(list history.List) string {
 }
 
 // Held sets r from a stored text. "" is an absent key, and a text that no client can have written is [history.Garbage].
+// See also [HeldFor].
 func Held(r *harness.Replica, text string) {
 	if r.Present = text != ""; !r.Present {
 		r.Value = history.Nil

@@ -100,7 +100,7 @@ func buildNamed(ctx context.Context, cfg Config, names []string, compile compile
 	if _, ok := s.(Direct); ok {
 		return p, nil
 	}
-	candidates, err := clientsOf(s, programs, cfg.Args)
+	candidates, err := clientsOf(ctx, s, programs, cfg.Args)
 	if err != nil {
 		return p, err
 	}

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ type WithClients interface {
 
 // clientsOf returns the client programs to try: the running one, unless the system names another. They include
 // the servers' fixes, since both may import the same module.
-func clientsOf(s System, servers []Program, args []string) ([]Program, error) {
+func clientsOf(ctx context.Context, s System, servers []Program, args []string) ([]Program, error) {
 	var fixes []Fix
 	for _, p := range servers {
 		fixes = append(fixes, build.Optional(p.Fixes)...)
@@ -36,13 +37,18 @@ func clientsOf(s System, servers []Program, args []string) ([]Program, error) {
 			"because the running program does not record its package: " +
 			"build it as a package (go run . or go test .), not from file names")
 	}
+	command := Program{Package: self.Package, Tags: self.Tags, Fixes: fixes}
+	test := command
+	test.Test = true
+
 	// A main package has a command and a test binary. The arguments show which one is meant.
 	selectsTest := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-test.run") })
-	running := Program{Package: self.Package, Test: self.Test, Tags: self.Tags, Fixes: fixes}
-	if !selectsTest || self.Test {
-		return []Program{running}, nil
+	switch {
+	case !self.HasCommand(ctx):
+		return []Program{test}, nil
+	case selectsTest:
+		return []Program{test, command}, nil // the tests may import packages that do not build for wasip1
 	}
-	test := running
-	test.Test = true
-	return []Program{test, running}, nil // the tests may import packages that do not build for wasip1
+
+	return []Program{command}, nil
 }

@@ -11,7 +11,7 @@ import (
 func TestClientsGetTheFixesOfTheServers(t *testing.T) {
 	fixes := []Fix{{Module: "example.org/db@", Build: []string{"lock_unix.go"}}}
 	for _, s := range []System{kv{}, struct{ System }{kv{}}} { // with and without a separate program
-		p, err := clientsOf(s, []Program{{Fixes: fixes}}, nil)
+		p, err := clientsOf(t.Context(), s, []Program{{Fixes: fixes}}, nil)
 		require.NoError(t, err)
 		require.Equal(t, build.Optional(fixes), p[0].Fixes)
 	}

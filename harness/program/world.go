@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/internal/distance"
+	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
@@ -42,6 +43,7 @@ type World struct {
 	remote           *remote.System
 	life             *lifecycle.Cluster
 	wideArea         *distance.Network
+	spikes           latency.Spikes
 	tracer           *tracer // nil without Config.Trace
 	meters           *meters // nil: no code is counted
 	sites            sites.Table
@@ -86,6 +88,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	on := machine.Config{
 		Clock: clock{&w.loop}, Names: append(names, "clients"), Seed: cfg.Seed, Epoch: virtual.Epoch, Fail: w.loop.Fail,
 		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record, Files: cfg.files, ShuttingDown: cfg.shuttingDown,
+		Sync: w.syncDelays(),
 	}
 	if cfg.files != nil {
 		cfg.files.Nodes = make([][]*filelog.Event, len(w.nodes))

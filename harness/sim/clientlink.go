@@ -36,7 +36,7 @@ func (l *link) passes() bool {
 
 func (w *World) sendRequest(m *machine, id uint64, req any) {
 	l := w.fromClients(m)
-	at := w.Now() + l.distance.Delay() + w.clientDelay.Draw(m.toRand.Uint64())
+	at := w.Now() + l.distance.Delay() + w.drawDelay(w.clientDelay, m.toRand.Uint64())
 	l.traffic.Sent++
 	bad := l.bad
 	if bad == nil {
@@ -67,7 +67,7 @@ func (w *World) requestAt(at int64, m *machine, id uint64, req any) {
 
 func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
 	l := w.toClients(m)
-	at := w.Now() + l.distance.Delay() + w.clientDelay.Draw(m.fromRand.Uint64())
+	at := w.Now() + l.distance.Delay() + w.drawDelay(w.clientDelay, m.fromRand.Uint64())
 	l.traffic.Sent++
 	if bad := l.bad; bad != nil {
 		fate := bad.Send(w.Now(), messageBytes)

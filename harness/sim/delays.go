@@ -2,7 +2,9 @@ package sim
 
 import (
 	"math"
+	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/latency"
 )
 
@@ -27,4 +29,14 @@ func (w *World) Delays(n int) (link, client, sync []int64) {
 		sync = append(sync, w.syncDelay.Draw(u))
 	}
 	return link, client, sync
+}
+
+// WatchSpikes implements [harness.SpikeWatcher].
+func (w *World) WatchSpikes(least time.Duration) (stop func() []harness.LatencySpike) {
+	return w.spikes.Watch(least)
+}
+
+// drawDelay returns the duration of a sync or a message that begins now.
+func (w *World) drawDelay(of *latency.Sampler, random uint64) int64 {
+	return w.spikes.Note(w.Now(), of.Draw(random))
 }

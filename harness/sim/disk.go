@@ -108,7 +108,7 @@ func (d *Disk) appendTo(f *file, p []byte) {
 func (d *Disk) Sync(token uint64) {
 	w := d.m.w
 	delay := d.model.Delay(d.whole())
-	at := max(w.Now()+w.syncDelay.Draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
+	at := max(w.Now()+w.drawDelay(w.syncDelay, d.syncRand.Uint64())+int64(delay), d.lastSync)
 	d.lastSync = at
 	d.m.passes(harness.WhileSyncing)
 	d.model.CountSync(d.whole(), time.Duration(at-w.Now()))

@@ -38,7 +38,7 @@ func (w *World) send(from, to int, msg any) {
 	net := &w.cfg.Net
 	index := w.linkIndex(from, to)
 	l := &w.links[index]
-	at := w.Now() + l.distance.Delay() + l.delay.Draw(l.rand.Uint64())
+	at := w.Now() + l.distance.Delay() + w.drawDelay(l.delay, l.rand.Uint64())
 	lost := net.Loss > 0 && random.Chance(&l.rand, net.Loss)
 	twin := int64(-1)
 	if net.Duplicate > 0 {

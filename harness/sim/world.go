@@ -39,6 +39,7 @@ type World struct {
 	syncDelay   *latency.Sampler
 	clientDelay *latency.Sampler
 	bootDelay   *latency.Sampler
+	spikes      latency.Spikes
 	probeRand   rand.PCG
 	messages    uint64 // ids given to messages
 	stats       Stats
@@ -56,8 +57,9 @@ type World struct {
 type controls = lifecycle.Controls
 
 var (
-	_ harness.World       = (*World)(nil)
-	_ harness.FileWatcher = (*World)(nil)
+	_ harness.World        = (*World)(nil)
+	_ harness.FileWatcher  = (*World)(nil)
+	_ harness.SpikeWatcher = (*World)(nil)
 )
 
 // The kinds of items that a world has.

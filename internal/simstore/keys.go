@@ -54,8 +54,8 @@ func (p *Profile) workloadKey(key string) string {
 		}
 	}
 	if p.binaryKeys {
-		if i := strings.LastIndex(name, keyFiller); i >= 0 {
-			name = name[i+len(keyFiller):]
+		if _, rest, ok := strings.CutLast(name, keyFiller); ok {
+			name = rest
 		}
 	}
 	if space < 0 {

@@ -38,12 +38,12 @@ var rates = sync.OnceValue(func() map[string]subject.Rate {
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
-		at := strings.LastIndex(line, " | ")
+		name, rate, _ := strings.CutLast(line, " | ")
 		var r subject.Rate
-		if _, err := fmt.Sscanf(line[max(at, 0):], " | %d/%d", &r.Broken, &r.Runs); err != nil {
+		if _, err := fmt.Sscanf(rate, "%d/%d", &r.Broken, &r.Runs); err != nil {
 			panic(fmt.Sprintf("theory: rates.txt, %q: %v", line, err)) // it is part of the program
 		}
-		all[line[:at]] = r
+		all[name] = r
 	}
 	return all
 })

@@ -108,7 +108,7 @@ func (c *Checker) trace(e *element, visit func(observation, *knowledge)) {
 	var updates []*update
 	for kind := range e.updates {
 		for i := range e.updates[kind] {
-			if u := &e.updates[kind][i]; e.acknowledged(u.op) {
+			if u := &e.updates[kind][i]; e.op(u.op).Outcome == history.OK {
 				updates = append(updates, u)
 			}
 		}
@@ -116,7 +116,7 @@ func (c *Checker) trace(e *element, visit func(observation, *knowledge)) {
 	slices.SortFunc(updates, func(a, b *update) int { return a.op - b.op })
 	applyUpTo := func(op int) {
 		for len(updates) > 0 && updates[0].op < op {
-			sessionOf(updates[0].op).perform(updates[0], kindOf(e.op(updates[0].op)))
+			sessionOf(updates[0].op).perform(updates[0], e.op(updates[0].op))
 			updates = updates[1:]
 		}
 	}
@@ -132,12 +132,17 @@ func (c *Checker) trace(e *element, visit func(observation, *knowledge)) {
 	applyUpTo(len(c.h.Ops))
 }
 
-// perform records an acknowledged update of the session.
-func (k *knowledge) perform(u *update, kind state) {
-	k.replaced[kind.opposite()] = k.seen[kind.opposite()]
+// perform records a completed update of the session.
+func (k *knowledge) perform(u *update, o *history.Op) {
+	kind := kindOf(o)
 	k.seen[kind]++
-	k.last[kind] = u.op
 	u.witnesses = append(u.witnesses, witness{op: u.op, after: none})
+
+	// Later adds replace a remove that found nothing, but it need not have replaced anything itself.
+	if o.Acknowledged() {
+		k.replaced[kind.opposite()] = k.seen[kind.opposite()]
+		k.last[kind] = u.op
+	}
 }
 
 // learn records that a session has seen the source of its read, if there is only one.
@@ -221,6 +226,9 @@ var noReplacement = replacement{since: history.Never}
 // replacementBy returns the replacement of an update by an acknowledged one, if that has seen it. old may be nil.
 func (c *Checker) replacementBy(op int, old *update) replacement {
 	r := replacement{since: c.h.Ops[op].End(), by: op, old: none, witness: witness{none, none}, observer: none}
+	if !c.h.Ops[op].Acknowledged() {
+		r.since = history.Never
+	}
 	if old == nil {
 		return r
 	}

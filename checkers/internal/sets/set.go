@@ -101,7 +101,7 @@ func kindOf(update *history.Op) state {
 
 func (s *set) op(i int) *history.Op { return &s.h.Ops[i] }
 
-func (s *set) acknowledged(op int) bool { return s.h.Ops[op].Outcome == history.OK }
+func (s *set) acknowledged(op int) bool { return s.h.Ops[op].Acknowledged() }
 
 func (s *set) describe(op int) string { return view.Describe(s.h, op) }
 

@@ -20,6 +20,10 @@ import (
 // lawBudget bounds the searches independently of the machine.
 var lawBudget = checkers.Budget{Work: 20_000}
 
+// levelBudget replaces it for random transactions. No law applies to a search that gives up, and lawBudget decides
+// only 0.4% more of their levels, in seven times the time.
+var levelBudget = checkers.Budget{Work: 2_000}
+
 func TestLawsHoldForRandomHistories(t *testing.T) {
 	t.Parallel()
 	for _, f := range families {
@@ -28,15 +32,21 @@ func TestLawsHoldForRandomHistories(t *testing.T) {
 		}
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
+			ofLevels := checkers.IsLevel(f.claims()[0])
+			budget := lawBudget
+			if ofLevels {
+				budget = levelBudget
+			}
+
 			r := rand.New(rand.NewPCG(3, 3))
 			for range testsize.Pick(3, 40) {
 				for _, size := range []int{8, 8, 12, 12, 20, 20, 40, 40, 300} {
 					in := f.random(r, size)
 					t.Run(strconv.Itoa(size), func(t *testing.T) {
-						if size == 300 && checkers.IsLevel(f.claims()[0]) {
+						if size == 300 && ofLevels {
 							testsize.Long(t) // Each level searches until its budget is spent.
 						}
-						checkLaws(t, &f, f.claims(), in)
+						checkLaws(t, &f, f.claims(), in, budget)
 					})
 				}
 			}
@@ -50,11 +60,12 @@ type laws struct {
 	family  *family
 	claims  []checkers.Claim
 	in      checkers.Input
+	budget  checkers.Budget
 	results []checkers.Result
 }
 
-func checkLaws(t *testing.T, f *family, claims []checkers.Claim, in checkers.Input) {
-	l := laws{T: t, family: f, claims: claims, in: in}
+func checkLaws(t *testing.T, f *family, claims []checkers.Claim, in checkers.Input, budget checkers.Budget) {
+	l := laws{T: t, family: f, claims: claims, in: in, budget: budget}
 	l.results = l.check(in, claims)
 	l.appendingRepairsNothing()
 	l.implicationsHold()
@@ -63,7 +74,7 @@ func checkLaws(t *testing.T, f *family, claims []checkers.Claim, in checkers.Inp
 }
 
 func (l laws) check(in checkers.Input, claims []checkers.Claim) []checkers.Result {
-	return checkers.Check(in, claims, lawBudget, l.family.judgeOptions())
+	return checkers.Check(in, claims, l.budget, l.family.judgeOptions())
 }
 
 func (l laws) fail(law string, got, other checkers.Result) {
@@ -93,11 +104,28 @@ func (l laws) appendingRepairsNothing() {
 	for i := 1; i < len(ops); i += 1 + len(ops)/10 {
 		prefix := checkers.Input{History: recordedBefore(l.in.History, ops[i].Call)}
 		for _, early := range l.check(prefix, safety) {
-			if early.Verdict == checkers.Broken && !mayReadLaterWrite(early.Claim, prefix.History, l.in.History) {
+			if early.Verdict != checkers.Broken || mayReadLaterWrite(early.Claim, prefix.History, l.in.History) {
+				continue
+			}
+			if !l.lostUnwrittenSibling(early.Claim, prefix) {
 				l.fail("in a prefix", early, checkers.ResultOf(l.results, early.Claim))
 			}
 		}
 	}
+}
+
+// lostUnwrittenSibling reports whether a prefix may break monotonic-reads only because it is taken for a history of
+// sets, as one of siblings is until its first write. An element without a recorded addition must remain, but such a
+// sibling need not. The finding is not erased, because the whole history breaks no-phantom.
+func (l laws) lostUnwrittenSibling(c checkers.Claim, prefix checkers.Input) bool {
+	if c != checkers.MonotonicReads || checkers.SeveralValues(prefix.History) || !checkers.SeveralValues(l.in.History) {
+		return false
+	}
+
+	hasPhantom := func(in checkers.Input) bool {
+		return l.check(in, []checkers.Claim{checkers.NoPhantoms})[0].Verdict == checkers.Broken
+	}
+	return hasPhantom(prefix) && hasPhantom(l.in)
 }
 
 // mayReadLaterWrite reports whether a level lets a transaction of a prefix read from one that follows the prefix.
@@ -193,9 +221,9 @@ func (l laws) streamsAgree() {
 		switch {
 		case claim == checkers.Linearizable && registers:
 			results = make([]checkers.Result, 1)
-			results[0], _, err = checkers.CheckStream(read, options, lawBudget)
+			results[0], _, err = checkers.CheckStream(read, options, l.budget)
 		case checkers.IsLevel(claim):
-			results, _, err = checkers.CheckTxnStream(read, []checkers.Claim{claim}, options, lawBudget)
+			results, _, err = checkers.CheckTxnStream(read, []checkers.Claim{claim}, options, l.budget)
 		}
 		if errors.Is(err, history.ErrNoStream) { // the command then loads the file
 			continue

@@ -41,7 +41,7 @@ func TestLawsHoldForRecordedHistories(t *testing.T) {
 			}
 			claims := f.judgeOptions().Judgeable(in)
 			require.Contains(t, claims, checkers.Linearizable)
-			checkLaws(t, &f, claims, in)
+			checkLaws(t, &f, claims, in, lawBudget)
 		}
 	}
 }

@@ -213,7 +213,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 	if opts.MinOps == 0 {
 		opts.MinOps = 10
 	}
-	return unlessCallsWereDelayed(func(in verdict.Input, _ verdict.Budget) verdict.Result {
+	check := func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res, fit := view.Answer(verdict.Available, in.History)
 		if !fit {
 			return res
@@ -272,7 +272,8 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			}
 		}
 		return res
-	})
+	}
+	return unlessLatencySpiked(unlessCallsWereDelayed(check))
 }
 
 // percent prints a ratio; it rounds down, so that 100 % means all.

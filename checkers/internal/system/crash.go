@@ -166,7 +166,7 @@ func crashes(all []harness.Crash) string {
 var variable = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
 
 // signature identifies a crash regardless of its node, its time and the values in its message. Nightly runs store
-// signatures, so it must keep choosing the same line, even where [quoteLog] finds a better one.
+// signatures, so it must keep choosing the same line. A better one can only follow it.
 func signature(c *harness.Crash) string {
 	text, message, ok := strings.Cut(c.How, ": ")
 	if ok {
@@ -175,12 +175,29 @@ func signature(c *harness.Crash) string {
 	_, lastWords := harness.LastWords(c.Log)
 	cause := cmp.Or(lastWords, textfmt.Clip(crashsig.FatalLine(c.Log), 200), logquote.LastLine(c.Log))
 	if call := panickedIn(c); call != "" {
-		text += "; " + call
-	} else if !strings.Contains(c.How, cause) {
-		text += "; " + variable.ReplaceAllString(cause, "#")
+		return text + "; " + call
 	}
-	return text
+	if strings.Contains(c.How, cause) {
+		return text
+	}
+	text += "; " + variable.ReplaceAllString(cause, "#")
+
+	// Without the fatal message, an entry that accepts one crash of a server could accept them all.
+	fatal := fatalMessage(c)
+	if lastWords != "" || loggedByWorld(c) || textfmt.Clip(fatal, 200) == cause || !logquote.Identifies(c.Log, fatal) {
+		return text
+	}
+	if strings.Contains(fatal, "{") { // An Erlang term has no spaces, so one digit would make all of it a value.
+		fatal = strings.ReplaceAll(fatal, ",", ", ")
+	}
+	return crashsig.Refine(text, variable.ReplaceAllString(fatal, "#"))
 }
+
+// loggedByWorld reports whether the world has logged the crash itself, and so has put the cause last. Such a log
+// includes the node's earlier processes.
+func loggedByWorld(c *harness.Crash) bool { return c.Fatal == "" && strings.Contains(c.Log, c.How) }
+
+func fatalMessage(c *harness.Crash) string { return cmp.Or(c.Fatal, logquote.Fatal(c.Log)) }
 
 func crashCount(n int) string {
 	if n == 1 {
@@ -203,9 +220,8 @@ func panickedIn(c *harness.Crash) string {
 
 // quoteLog returns the fatal message of a crashed process, and the last line of its log.
 func quoteLog(c *harness.Crash) string {
-	// A world that logs the crash itself has put the cause last. That log includes the node's earlier processes.
-	if c.Fatal == "" && strings.Contains(c.Log, c.How) {
+	if loggedByWorld(c) {
 		return logquote.LastLine(c.Log)
 	}
-	return logquote.End(c.Log, cmp.Or(c.Fatal, logquote.Fatal(c.Log)))
+	return logquote.End(c.Log, fatalMessage(c))
 }

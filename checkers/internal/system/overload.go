@@ -124,10 +124,10 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 		if r.Verdict != verdict.Broken || r.Code != code.Unavailable || all == nil || in.Account.OpTimeout == 0 {
 			return r
 		}
-		whole, rest, timeout := in.History, *in.History, in.Account.OpTimeout
+		whole, timeout := in.History, in.Account.OpTimeout
 		calm := calmWithin(verdict.Input{History: whole}, -1, view.Beginning, history.Never) // overload also slows restarts
 		var longest time.Duration
-		rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), func(o history.Op) bool {
+		rest := withoutCalls(in, func(o history.Op) bool {
 			end := min(o.Return, o.Call+int64(timeout))
 			sum, _ := all.within(o.Call, end)
 			if o.Served() || patience*sum.Longest < timeout || end-o.Call < int64(timeout/2) && !calm(o.Call, end) {
@@ -136,10 +136,18 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 			longest = max(longest, sum.Longest)
 			return true
 		})
-		if in.History = &rest; check(in.Shared(), b).Verdict == verdict.Broken {
+		if check(rest, b).Verdict == verdict.Broken {
 			return r
 		}
 		const why = "the machine was overloaded (the harness was delayed for up to %s, and calls time out after %s)"
 		return overloaded(whole, r, fmt.Sprintf(why, view.Span(int64(longest)), view.Span(int64(timeout))))
 	}
+}
+
+// withoutCalls returns a copy of an input that lacks the selected operations.
+func withoutCalls(in verdict.Input, selected func(history.Op) bool) verdict.Input {
+	rest := *in.History
+	rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), selected)
+	in.History = &rest
+	return in.Shared()
 }

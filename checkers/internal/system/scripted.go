@@ -34,11 +34,15 @@ func workloadKinds(in verdict.Input) []history.F {
 	return kindsOf(&history.History{Ops: h.Ops[max(first, 0):]})
 }
 
-// scriptWrites returns the operations of a script, and of its background load, that may change data.
-func scriptWrites(h *history.History) (writes []*history.Op) {
+// scriptWrites returns the operations of a script, and of its background load, that may change data. The runner's own
+// writes are no evidence of what the script tested.
+func scriptWrites(in verdict.Input) (writes []*history.Op) {
+	h := in.History
 	phase := faultPhase(h)
 	for i := range h.Ops {
-		if o := &h.Ops[i]; !o.F.ReadOnly() && phase.Start <= o.Call && o.Call < phase.End {
+		o := &h.Ops[i]
+		during := phase.Start <= o.Call && o.Call < phase.End
+		if during && !o.F.ReadOnly() && !slices.Contains(in.Account.ProbeKeys, h.KeyName(o.Key)) {
 			writes = append(writes, o)
 		}
 	}
@@ -55,7 +59,7 @@ func scriptWroteNothing(in verdict.Input) []string {
 	}
 	h := in.History
 	stored := func(o *history.Op) bool { return o.F != history.Delete && changesData(h, o) }
-	if slices.ContainsFunc(scriptWrites(h), stored) {
+	if slices.ContainsFunc(scriptWrites(in), stored) {
 		return nil
 	}
 	return []string{"no write of the script was acknowledged, so there was nothing to lose or to read"}
@@ -72,7 +76,7 @@ func (i *injected) missingInScript(in verdict.Input) (why []string) {
 			why = append(why, k.why)
 		}
 	}
-	writes := scriptWrites(h)
+	writes := scriptWrites(in)
 	if why != nil || len(h.Faults) == 0 || (len(writes) == 0 && !own) {
 		return why
 	}

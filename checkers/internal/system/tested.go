@@ -101,7 +101,9 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 			note(verdict.NoConcurrency, alone(in, opts))
 			note(verdict.UnverifiedFaults, faults.missing(opts), tooFewFaults(h, opts), masks)
 			note(verdict.TooFewOperations, tooFewOps(h, opts))
-			note(verdict.IdleClients, deadAnswers(in), silent(in, busy, opts.Interval), notAsked(in))
+			idle, stalled := silentPhases(in, busy, opts.Interval)
+			note(verdict.IdleClients, deadAnswers(in), idle, notAsked(in))
+			note(verdict.StalledHarness, stalled)
 		}
 		note(verdict.UnobservedWrites, unseen(h, opts))
 		if len(why) > 0 {
@@ -296,28 +298,6 @@ func kindsAsked(h *history.History, opts TestedOptions) []string {
 		}
 	}
 	return names
-}
-
-// silent finds phases of which a quarter or more passed without an operation in
-// flight: clients that stood still, or a harness that did. The pauses of a low rate do
-// not count, only those of a tenth of the phase and of ten mean intervals between calls.
-func silent(in verdict.Input, busy activity, slowest time.Duration) []string {
-	if in.Account == nil {
-		return nil
-	}
-	var why []string
-	pauses := pausesOf(in)
-	busy = busy.union(pauses)
-	interval := max(int64(slowest), in.History.End()/int64(max(len(in.History.Ops), 1)))
-	for _, p := range in.History.Phases {
-		length := min(p.End, in.History.End()) - p.Start
-		end := p.Start + length
-		length -= pauses.overlap(p.Start, end)
-		if quiet := busy.silence(p.Start, end, max(length/10, 10*interval)); length > 0 && 4*quiet >= length {
-			why = append(why, fmt.Sprintf("no operation was in flight for %s of the %s of phase %q", view.Span(quiet), view.Span(length), p.Name))
-		}
-	}
-	return why
 }
 
 // idleByChance is how many clients, or nodes, may have had no work although all took

@@ -98,14 +98,14 @@ func lackingContext(h *history.History) map[int]bool {
 
 // removesSomething reports whether a delete was acknowledged, and its process had read a value.
 func (c *causes) removesSomething(del int) bool {
-	return c.At(del).Outcome == history.OK && len(c.seenBy(c.context[del])) > 0
+	return c.At(del).Acknowledged() && len(c.seenBy(c.context[del])) > 0
 }
 
 // certainlyDeletes reports whether an operation is an acknowledged delete whose client had read a write, or one that
 // replaced it.
 func (c *causes) certainlyDeletes(op, write int) bool {
 	o := c.At(op)
-	return o.F == history.Delete && o.Outcome == history.OK && !c.contextless[c.Index(op)] &&
+	return o.F == history.Delete && o.Acknowledged() && !c.contextless[c.Index(op)] &&
 		c.lineage(c.context[op], write) != nil
 }
 

@@ -36,7 +36,7 @@ func (d *durability) comeback(k view.KeyView, final history.Value) *verdict.Resu
 		if !known {
 			value, known = d.opts.Observes(o)
 		}
-		if !known || o.Outcome != history.OK || value == final || o.Call <= settled {
+		if !known || !o.Acknowledged() || value == final || o.Call <= settled {
 			continue
 		}
 		return &verdict.Result{

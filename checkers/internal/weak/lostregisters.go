@@ -105,7 +105,7 @@ func (d *durability) register(k view.KeyView, l *keyLoss) {
 	}
 	for i := range k.Len() {
 		o := k.At(i)
-		if _, wrote := view.Writes(o); !wrote || o.Outcome != history.OK {
+		if _, wrote := view.Writes(o); !wrote || !o.Acknowledged() {
 			continue
 		}
 		l.acknowledged++

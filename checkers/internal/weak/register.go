@@ -148,7 +148,7 @@ func (x *indexer) index(k view.KeyView) *register {
 		for _, w := range r.of(number) {
 			if !w.initial() {
 				r.accesses[w.place].wrote = true
-				r.accesses[w.place].acknowledged = w.end != history.Never
+				r.accesses[w.place].acknowledged = w.end != history.Never && !r.op(w.place).FoundAbsent()
 				r.accesses[w.place].value = number
 			}
 		}

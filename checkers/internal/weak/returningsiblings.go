@@ -12,7 +12,8 @@ import (
 func (rule comebackRule) staysRemoved(c *causes, read int) (checked bool, _ *wrongListing) {
 	removedBefore := func(w int) bool {
 		o := c.At(w)
-		return (o.F == history.Delete) == rule.deletes && o.End() < c.At(read).Call && len(c.seenBy(c.context[w])) > 0
+		completed := o.End() < c.At(read).Call && !o.FoundAbsent()
+		return (o.F == history.Delete) == rule.deletes && completed && len(c.seenBy(c.context[w])) > 0
 	}
 	for i, value := range c.listOf(read) {
 		source := c.seenBy(read)[i]

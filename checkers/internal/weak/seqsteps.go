@@ -43,7 +43,7 @@ func newSeqProblem(r *register, opts verdict.Options) seqProblem {
 		o, s := r.At(i), &p.steps[i]
 		*s = seqStep{call: o.Call, end: o.End(), expects: none, stores: none, differs: !a.read && opts.Differs(o)}
 		if a.wrote {
-			s.stores, s.optional = a.value, o.Outcome == history.Info
+			s.stores, s.optional = a.value, !o.Acknowledged()
 		}
 		if a.read {
 			s.expects = a.value

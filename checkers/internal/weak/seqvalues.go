@@ -78,7 +78,7 @@ func (b *blocks) linkSwaps() *linear.Ruling {
 func (b *blocks) store(value, witness int32) *linear.Ruling {
 	for value != initially {
 		w, l := &b.writes[value], &b.links[value]
-		if w.end != history.Never && w.place != witness {
+		if b.acknowledged(w.place) && w.place != witness {
 			return nil // an acknowledged write is its own witness
 		}
 		if l.witness != none && b.op(l.witness).Return <= b.op(witness).Return {

@@ -53,7 +53,9 @@ func (d *durability) setsWithRemoves(in verdict.Input) (datatype, string) {
 	likely := sets.NewChecker(in, assume)
 
 	judge := func(_ *durability, k view.KeyView, l *keyLoss) {
-		if !l.expect(len(opsOf(k, history.OK, history.Add, history.Remove))) {
+		rejected := func(op int) bool { return d.h.Ops[op].FoundAbsent() }
+		acknowledged := slices.DeleteFunc(opsOf(k, history.OK, history.Add, history.Remove), rejected)
+		if !l.expect(len(acknowledged)) {
 			return
 		}
 

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
-	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // ask sends an optional request on a new connection to a node.
@@ -88,7 +87,7 @@ func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []
 		for i, v := range r.Values {
 			var replica harness.Replica
 			replylog.NoteStored(ctx, v.text)
-			kv.Held(&replica, valueform.Plain(batch[i], v.text))
+			kv.HeldFor(&replica, batch[i], v.text)
 			replica.Elsewhere = slices.Contains(r.NotAReplica, batch[i])
 			held = append(held, replica)
 		}

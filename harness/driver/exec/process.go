@@ -208,13 +208,13 @@ func (p *process) abort(what error) error {
 	p.kill()
 	p.awaitExit() // for the rest of the standard error
 	text := strings.TrimSpace(strings.ToValidUTF8(string(p.stderr.Bytes()), ""))
-	switch i := strings.LastIndexByte(text, '\n'); {
+	switch _, lastLine, several := strings.CutLast(text, "\n"); {
 	case text == "":
 		return fmt.Errorf("the client %s %w", p.name, what)
-	case i < 0:
+	case !several:
 		return fmt.Errorf("the client %s %w; its standard error ends with: %s", p.name, what, text)
 	default: // a history keeps only the beginning of an error, and the last line often has the cause
-		return fmt.Errorf("the client %s %w: %s\nIts standard error ends with:\n%s", p.name, what, textfmt.Clip(text[i+1:], 200), text)
+		return fmt.Errorf("the client %s %w: %s\nIts standard error ends with:\n%s", p.name, what, textfmt.Clip(lastLine, 200), text)
 	}
 }
 

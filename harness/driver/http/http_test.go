@@ -98,6 +98,30 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+func TestOnlyARejectedRemovalHasFoundNothing(t *testing.T) {
+	var d Driver
+	d.Absent = "no such key"
+	d.Set = driver.Set{Add: "PUT /set/{key}/{value}", Remove: "DELETE /set/{key}/{value}", Read: "GET /set/{key}"}
+
+	for _, tc := range []struct {
+		status   int
+		response string
+		absent   bool
+	}{{204, "", false}, {200, "no such key", false}, {404, "", true}, {500, "no such key", true}} {
+		for dataType, f := range map[harness.DataType]history.F{harness.TypeRegister: history.Delete, harness.TypeSet: history.Remove} {
+			ctx := harness.WithDataType(t.Context(), dataType)
+			cluster, _ := serve(t, tc.status, tc.response)
+			c, err := d.Open(ctx, cluster, 1)
+			require.NoError(t, err)
+
+			op := history.Op{F: f, Arg: 7}
+			require.NoError(t, c.Invoke(ctx, "k", &op))
+			assert.Equal(t, tc.absent, op.FoundAbsent(), "%v: %d %s", f, tc.status, tc.response)
+			require.NoError(t, c.Close())
+		}
+	}
+}
+
 func TestLeader(t *testing.T) {
 	ask := func(answer string, ids ...string) (int, error) {
 		cluster, _ := serve(t, 200, `{"raft": {"leader": `+answer+`}}`)

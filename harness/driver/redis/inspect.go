@@ -13,7 +13,6 @@ import (
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
-	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // inspectBatch is the number of keys in one pipeline.
@@ -109,7 +108,7 @@ func asReplica(ctx context.Context, command, key string, reply any) (r harness.R
 	if command == "GET" {
 		text, err := asText(reply, nil)
 		replylog.NoteStored(ctx, text)
-		kv.Held(&r, valueform.Plain(key, text))
+		kv.HeldFor(&r, key, text)
 		return r, err
 	}
 	r.Values, err = asList(reply, nil)

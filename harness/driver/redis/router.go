@@ -139,8 +139,14 @@ func redirection(err error) (host string, ok bool) {
 	}
 	reply, _ := errors.AsType[redigo.Error](err)
 	words := strings.Fields(string(reply))
-	if len(words) != 3 || !strings.Contains(words[2], ":") {
+	if len(words) != 3 {
 		return "", false
 	}
-	return words[2][:strings.LastIndex(words[2], ":")], true // an IPv6 address has no brackets here
+
+	host, _, ok = strings.CutLast(words[2], ":") // an IPv6 address has no brackets here
+	if !ok {
+		return "", false
+	}
+
+	return host, true
 }

@@ -216,7 +216,7 @@ func (x *exporter) ednOp(m moment, lists map[int32]bool) {
 	x.field("value", x.of(o, returned))
 	if returned {
 		x.seen(o)
-		x.partialContext(o)
+		x.marks(o)
 	}
 	if name := x.h.KeyName(o.Key); name != "" {
 		x.field("key", text(name))
@@ -352,7 +352,7 @@ func (x *exporter) jsonOp(m moment) {
 		x.field("value", x.of(o, true))
 	}
 	x.seen(o)
-	x.partialContext(o)
+	x.marks(o)
 	if o.Err != 0 {
 		x.field("error", text(x.h.Error(o)))
 	}

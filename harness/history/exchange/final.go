@@ -2,7 +2,6 @@ package exchange
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -20,29 +19,18 @@ func markFinal(o *history.Op, e *foreign.Event) error {
 	fields := e.Whole.Items
 	for i := 1; i < len(fields); i += 2 {
 		name, _ := fields[i-1].Word()
-		if !isFinalMark(name) || fields[i].IsNil() {
+		if !foreign.IsFinalMark(name) || fields[i].IsNil() {
 			continue
 		}
-		switch strings.ToLower(strings.Trim(fields[i].String(), `": `)) {
-		case "true", "t", "yes", "y", "1", "1.0", "final":
-			o.SetFinal()
-		case "false", "f", "no", "n", "0", "0.0", "":
-		default:
+		final, ok := truthOf(fields[i], "final")
+		if !ok {
 			return fmt.Errorf("the field %q marks final reads, so it must be true or false, not %v", name, fields[i])
+		}
+		if final {
+			o.SetFinal()
 		}
 	}
 	return nil
-}
-
-var nameSeparators = strings.NewReplacer("-", "", "_", "", " ", "", "?", "")
-
-// isFinalMark reports whether a field is named like final?, final-read?, is_final or finalRead.
-func isFinalMark(name string) bool {
-	if len(name) < len("final") || !strings.ContainsAny(name, "fF") { // It runs for every field of every read.
-		return false
-	}
-	name = strings.TrimPrefix(nameSeparators.Replace(strings.ToLower(name)), "is")
-	return name == "final" || name == "finalread"
 }
 
 // final adds the mark of a final read.

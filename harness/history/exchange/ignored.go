@@ -23,7 +23,7 @@ type ignoredValue struct {
 
 // workloadFields have no role, but are read from [foreign.Event.Whole].
 var workloadFields = []string{
-	"query", "seek-to-beginning?", "rebalance-log", ednModel, ednExpiring, partialContextField,
+	"query", "seek-to-beginning?", "rebalance-log", ednModel, ednExpiring, partialContextField, foundAbsentField,
 }
 
 // note records the values of an ok operation for which its function has no place.
@@ -66,7 +66,7 @@ func (v ignoredValues) describe(unknownFields []string) (phrases []string) {
 	}
 	var names []string
 	for _, name := range unknownFields {
-		if !slices.Contains(workloadFields, strings.ToLower(name)) && !isFinalMark(name) {
+		if !slices.Contains(workloadFields, strings.ToLower(name)) && !foreign.IsFinalMark(name) {
 			names = append(names, strconv.Quote(foreign.Short(name)))
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/versioned"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
-	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // ReadyKey is the key that a readiness check reads.
@@ -71,8 +70,14 @@ func (r *Reply) sessionToken() (token string) {
 // change performs a request that is not a compare-and-set.
 func (c *Client) change(ctx context.Context, op Op, o Operands) error {
 	r, err := c.send(ctx, op, o)
-	if err != nil || (r.Meaning == Absent && op.removes()) {
+	if err != nil {
 		return err
+	}
+	if r.Meaning == Absent && op.removes() {
+		if !r.success { // A store may confirm a removal with the same body that a read of an absent key gets.
+			replylog.NoteAbsent(ctx)
+		}
+		return nil
 	}
 	if r.Meaning != Done {
 		return r.Err()
@@ -120,7 +125,7 @@ func (c *Client) Invoke(ctx context.Context, key string, op *history.Op) (err er
 	case op.F == history.Add:
 		return c.change(ctx, rows.change, o)
 	case op.F == history.Remove && rows.name == harness.TypeSet:
-		return c.change(ctx, SetRemove, o)
+		return c.change(replylog.WithRemoval(ctx, op), SetRemove, o)
 	case op.F == history.Read && rows.name == harness.TypeCounter:
 		op.Out, err = c.total(ctx, CounterRead, key)
 		return harness.Definite(err)
@@ -237,7 +242,7 @@ func (c *Client) inspect(ctx context.Context, op Op, key string, into *harness.R
 		var text string
 		text, err = c.localText(ctx, key)
 		replylog.NoteStored(ctx, text)
-		kv.Held(into, valueform.Plain(key, text))
+		kv.HeldFor(into, key, text)
 	}
 
 	if !into.Present {

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
+	"github.com/assay-chaos/assay/internal/domain/replylog"
 )
 
 // Read is the result of a read. An absent key has no values, but it may have a token.
@@ -104,7 +105,7 @@ func (c Siblings) Invoke(ctx context.Context, key string, op *history.Op) error 
 		_, err := s.store.Fetch(ctx, key)
 		return harness.Definite(err)
 	case op.F == history.Delete:
-		return s.Delete(ctx, key)
+		return s.Delete(replylog.WithRemoval(ctx, op), key)
 	}
 	return harness.Definite(fmt.Errorf("a key with siblings has no %v: use the workload siblings", op.F))
 }

@@ -1,6 +1,6 @@
 // Package crashsig reduces the description of a crash to what its repetitions have in common, also after
 // an edit of the program. A signature has the form "HOW" or "HOW; CAUSE", where CAUSE is the function that
-// panicked or a line of the log.
+// panicked or a line of the log. If that line names no cause, the fatal message follows; see [Refine].
 package crashsig
 
 import (
@@ -37,9 +37,11 @@ func FatalLine(log string) string {
 // Normalize removes source positions and dates from a signature, and the line that a killed process
 // happened to log last. It also converts the signatures that earlier releases stored.
 func Normalize(signature string) string {
-	how, cause, _ := strings.Cut(signature, "; ")
-	if killed.MatchString(how) && !fatal.MatchString(cause) {
-		signature = how
+	if p := parse(signature); killed.MatchString(p.how) && !fatal.MatchString(p.line) {
+		signature = p.how
+		if p.message != "" {
+			signature += refinement + p.message
+		}
 	}
 	return values.ReplaceAllString(position.ReplaceAllString(signature, ""), "#")
 }

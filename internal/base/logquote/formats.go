@@ -18,6 +18,7 @@ var (
 		`^F\d{4} \d\d:`, // glog
 		`(?i:(^|[^\w-])(fatal( error)?:|\[fatal\]|panic: ))`, // free text
 		`(^|\s)Fatal error `,
+		`\[(emerg|emergency|crit|critical)\] `, `<Fatal> `, `"s":"F"`, // nginx and Erlang, ClickHouse, MongoDB
 		` # .*([Ee]xiting|[Aa]borting|Bad file format|Unrecoverable error)`, // Redis marks only warnings
 		`[Aa]ssertion .*failed`, `panicked at `, `^terminate called `,
 	)
@@ -63,7 +64,7 @@ type entry struct {
 	line      string
 	traceback bool   // the line ends a traceback of Python, so it names an exception
 	cause     string // the innermost cause of an exception of Java
-	next      string // the following line, if the message goes on there
+	next      string // the following lines, if the message goes on there
 }
 
 const pythonTraceback = "Traceback (most recent call last):"
@@ -79,8 +80,11 @@ func entriesOf(log string) (all []entry) {
 		if len(all) > 0 {
 			previous = &all[len(all)-1]
 		}
+		header := erlangHeader.FindString(line)
 
 		switch {
+		case previous != nil && header != "" && strings.HasPrefix(previous.line, header) && !isFatal(line):
+			previous.extend(line[len(header):])
 		case line == pythonTraceback:
 			inTraceback = true
 		case previous != nil && previous.next == "" && endsEarly.MatchString(previous.line):
@@ -95,7 +99,16 @@ func entriesOf(log string) (all []entry) {
 	return all
 }
 
-func (e entry) isFatal() bool { return fatalLevel.MatchString(e.line) && !harmless.MatchString(e.line) }
+// extend adds a line to the message, as far as a quotation has room.
+func (e *entry) extend(line string) {
+	if len(e.next) < fatalWidth {
+		e.next = strings.TrimSpace(e.next + " " + strings.TrimSpace(line))
+	}
+}
+
+func isFatal(line string) bool { return fatalLevel.MatchString(line) && !harmless.MatchString(line) }
+
+func (e entry) isFatal() bool { return isFatal(e.line) }
 
 func (e entry) isException() bool { return e.traceback || exception.MatchString(e.line) }
 

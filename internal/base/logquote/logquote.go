@@ -66,7 +66,22 @@ func Fatal(log string) string {
 	if message := latestFatal(all); message != "" {
 		return message
 	}
+	if cause := erlangCause(log, all); cause != "" {
+		return cause
+	}
 	return closingError(all)
+}
+
+// Identifies reports whether a result of [Fatal] is certain enough to identify the crash. An error or an exception
+// near the end of a log may be unrelated, unless the last line cannot be the cause itself.
+func Identifies(log, fatal string) bool {
+	if fatal == "" || aborting.MatchString(fatal) {
+		return false
+	}
+
+	last := lastLine(log)
+	namesNoCause := aborting.MatchString(last) || dumping.MatchString(last) || continuation.MatchString(last)
+	return namesNoCause || isFatal(fatal) || crashReport.MatchString(fatal)
 }
 
 // End returns one line about the end of a log: the fatal message, and the last line if that adds to it.
@@ -102,8 +117,8 @@ func Clause(log string) string {
 
 // latestFatal returns the last fatal line or exception, unless the process went on for long after it.
 func latestFatal(all []entry) string {
+	later := 0
 	for i, e := range slices.Backward(all) {
-		later := len(all) - 1 - i
 		switch {
 		case later > afterFatal:
 			return ""
@@ -113,6 +128,8 @@ func latestFatal(all []entry) string {
 			return all[i-1].quote() + gap + e.quote()
 		case e.isException() && later <= afterException:
 			return e.quote()
+		case !e.isErlangError():
+			later++
 		}
 	}
 	return ""

@@ -11,6 +11,10 @@ const (
 	pg    = "2026-01-01 10:00:00.000 UTC [1] "
 	maria = "2026-01-01 10:00:00 0 "
 	redis = "1:M 01 Jan 2026 10:00:00.000 "
+
+	erlang      = "2026-01-01 10:00:00.000000+00:00 [error] <0.241.0> "
+	erlangLater = "2026-01-01 10:00:10.000000+00:00 [error] <0.247.0> "
+	dump        = "Crash dump is being written to: erl_crash.dump...done\n"
 )
 
 var noise = strings.Repeat("served a request\n", 40)
@@ -61,6 +65,15 @@ var logs = map[string]string{
 	"an old exception": "java.io.IOException: reset\n\tat a.B.c(B.java:1)\n" + noise + "> stopping\n",
 	"not fatal":        "a non-fatal error: retrying\n> stopping\n",
 
+	"Erlang": "> " + erlang + "** FATAL ** the table is damaged\n" +
+		strings.Repeat(erlangLater+"** Generic server a terminating\n"+erlang+"  crasher:\n", 40) +
+		"Kernel pid terminated (application_controller) (killed)\n\n> " + dump,
+	"Erlang, no fatal level": erlang + "BOOT FAILED\n" +
+		"> Kernel pid terminated (application_controller) ({cannot_read_file,\"a\"})\r\n\r\n> " + dump,
+	"Erlang, an old fatal line": erlang + "** FATAL ** earlier\n" + noise + "> eheap_alloc: Cannot allocate 8 bytes\n\n> " + dump,
+
+	"nginx": "> 2026/01/01 10:00:00 [emerg] 7#7: bind() to 0.0.0.0:80 failed\n> closing\n",
+
 	"Java": "> Exception in thread \"main\" java.lang.RuntimeException: cannot start\n\tat a.B.main(B.java:1)\n" +
 		"Caused by: java.lang.IllegalStateException: no log\n\tat a.B.open(B.java:2)\n" +
 		"> Caused by: java.io.EOFException\n" + strings.Repeat("\tat a.B.read(B.java:3)\n", 100) + "\t... 12 more\n",
@@ -94,6 +107,23 @@ func TestMessageOnTwoLines(t *testing.T) {
 func TestLongJSONKeepsItsMessage(t *testing.T) {
 	log := `{"level":"fatal","ts":1.5,"caller":"` + strings.Repeat("a/", 200) + `","msg":"failed","error":"crc","stacktrace":"a\n\t\"b\""}`
 	require.Equal(t, `{"level":"fatal","msg":"failed","error":"crc"}`, End(log, Fatal(log)))
+}
+
+func TestFatalJoinsTheLinesOfAnErlangMessage(t *testing.T) {
+	log := erlang + "** ERROR ** (core dumped)\n" +
+		erlang + " ** FATAL ** crashed: {\"Cannot read schema\",\n" +
+		erlang + "                       not_a_dets_file}\n" +
+		erlangLater + "** Generic server a terminating\n"
+	require.Equal(t, erlang+` ** FATAL ** crashed: {"Cannot read schema", not_a_dets_file}`, Fatal(log))
+}
+
+func TestFatalNamesTheChildThatEndedAnErlangApplication(t *testing.T) {
+	report := func(reason string) string {
+		return "=SUPERVISOR REPORT====\n    errorContext: child_terminated\n    reason: " + reason + "\n"
+	}
+	log := report("timeout") + report("{badarith,[{app,f,2}]}") + report("shutdown") +
+		"Kernel pid terminated (application_controller) ({application_terminated,store,shutdown})\n\n" + dump
+	require.Equal(t, "a process exited with {badarith,[{app,f,2}]}", Fatal(log))
 }
 
 func FuzzEnd(f *testing.F) {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -34,10 +35,19 @@ func TestProvider(t *testing.T) {
 	}
 }
 
-func TestFind(t *testing.T) {
-	if compiledIn() == "" {
-		t.Skip("built with -trimpath")
+// skipIfTrimmed goes by the build's flags and not by compiledIn, so that a fault in that function fails a test.
+func skipIfTrimmed(t *testing.T) {
+	t.Helper()
+	info, ok := debug.ReadBuildInfo()
+	require.True(t, ok)
+
+	if slices.Contains(info.Settings, debug.BuildSetting{Key: "-trimpath", Value: "true"}) {
+		t.Skip("built with -trimpath, so the binary does not record where its sources are")
 	}
+}
+
+func TestFind(t *testing.T) {
+	skipIfTrimmed(t)
 	t.Chdir(t.TempDir())
 	dir, err := Find(t.Context(), Module+"/cmd/assay")
 	require.NoError(t, err)

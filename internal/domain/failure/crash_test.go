@@ -7,13 +7,13 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 )
 
-func crashKind(how, log string) Kind {
-	account := &harness.Account{Crashes: []harness.Crash{{How: how, Log: log}}}
-	in := checkers.Input{History: new(history.History), Account: account}
-	return Of(&checkers.Check(in, []checkers.Claim{checkers.NoCrash}, checkers.Budget{}, checkers.JudgeOptions{})[0])
+func crashKind(how, log string) Kind { return OfCrash(harness.Crash{How: how, Log: log}) }
+
+func TestExcusedCrashHasItsKind(t *testing.T) {
+	crash := harness.Crash{How: "exited with status 1", Log: "FATAL: bad record\nbye", Damaged: true}
+	require.Equal(t, "exited with status 1; FATAL: bad record", OfCrash(crash).Detail)
 }
 
 func TestCrashSurvivesEdits(t *testing.T) {
@@ -58,4 +58,58 @@ func FuzzCrashSignature(f *testing.F) {
 		require.False(t, exited.Covers(killed))
 		require.False(t, killed.Covers(exited))
 	})
+}
+
+// Nightly runs and accepted failures have stored signatures without the fatal message.
+func TestFatalMessageTellsCrashesApart(t *testing.T) {
+	const (
+		exited = "exited with status 1"
+		dump   = "Crash dump is being written to: erl_crash.dump...done"
+		footer = "  Some other issues could be detected by redis-server --check-system"
+		client = "FATAL:  the database system is in recovery mode"
+	)
+	for _, c := range []struct{ how, log, same, different, stored string }{{
+		how:       exited,
+		log:       "[ERROR] bad page 7\n[ERROR] Aborting",
+		same:      "[ERROR] bad page 81\n[ERROR] Aborting",
+		different: "[ERROR] no lock\n[ERROR] Aborting",
+		stored:    exited + "; [ERROR] Aborting",
+	}, {
+		how:       exited,
+		log:       "Kernel pid terminated ({page,7})\n\n" + dump,
+		same:      "Kernel pid terminated ({page,81})\n\n" + dump,
+		different: "Kernel pid terminated ({lock,7})\n\n" + dump,
+		stored:    exited + "; " + dump,
+	}, {
+		how:       "was killed by signal 11",
+		log:       "7:M # ==> db.c:188 'de != NULL' is not true\n" + footer,
+		same:      "9:M # ==> db.c:190 'de != NULL' is not true\n.O.O.O.",
+		different: "7:M # Guru Meditation: Redis aborting for OUT OF MEMORY\n" + footer,
+		stored:    "was killed by signal 11",
+	}, {
+		how:       exited,
+		log:       "[8] PANIC:  wrong magic 0\n[9] " + client + "\nshut down",
+		same:      "[5] PANIC:  wrong magic 3\nshut down",
+		different: "[8] PANIC:  no checkpoint\n[9] " + client + "\nshut down",
+		stored:    exited + "; # " + client,
+	}, {
+		how:       exited,
+		log:       "java.io.EOFException: short header\n\tat a.B.main(B.java:1)",
+		same:      "java.io.EOFException: short header\n\tat a.B.main(B.java:1)\n\t... 3 more",
+		different: "java.lang.NullPointerException\n\tat a.B.main(B.java:1)",
+		stored:    exited + "; at #",
+	}, {
+		how:       exited,
+		log:       "ERROR a peer is unreachable\nthe disk is full",
+		same:      "ERROR a client has left\nthe disk is full",
+		different: "ERROR a peer is unreachable\nthe log is damaged",
+		stored:    exited + "; the disk is full",
+	}} {
+		kind, same, other := crashKind(c.how, c.log), crashKind(c.how, c.same), crashKind(c.how, c.different)
+		require.True(t, kind.Covers(same), same)
+		require.True(t, same.Covers(kind), kind)
+		require.False(t, kind.Covers(other), other)
+		require.False(t, other.Covers(kind), other)
+		require.True(t, Kind{Claim: checkers.NoCrash, Detail: c.stored}.Covers(kind), kind)
+	}
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/crashsig"
 )
 
@@ -32,6 +34,15 @@ func Of(r *checkers.Result) Kind {
 		k.Detail = r.Detail
 	}
 	return k.normalized()
+}
+
+// OfCrash returns the kind of failure that a run with this crash has, unless a fault excuses the crash.
+func OfCrash(c harness.Crash) Kind {
+	unexcused := harness.Crash{How: c.How, Log: c.Log, Fatal: c.Fatal}
+	in := checkers.Input{History: new(history.History), Account: &harness.Account{Crashes: []harness.Crash{unexcused}}}
+
+	results := checkers.Check(in, []checkers.Claim{checkers.NoCrash}, checkers.Budget{}, checkers.JudgeOptions{})
+	return Of(&results[0])
 }
 
 // normalized converts the signature of a crash that an earlier release stored.
@@ -57,7 +68,9 @@ func (k Kind) Covers(other Kind) bool {
 	if k.Claim == "" { // an error has nothing but its detail
 		return k == other
 	}
-	return k.Claim == other.Claim && (k.Code == "" || k.Code == other.Code) && (k.Detail == "" || k.Detail == other.Detail)
+
+	sameDetail := k.Detail == "" || crashsig.Covers(k.Detail, other.Detail)
+	return k.Claim == other.Claim && (k.Code == "" || k.Code == other.Code) && sameDetail
 }
 
 // Symptom returns the kind without its code, which depends on the load. A smaller or varied run has the same failure

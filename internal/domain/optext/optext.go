@@ -37,6 +37,9 @@ func formsOf(h *history.History, o *history.Op) forms {
 	case history.Add:
 		return with("add", "added", "add", "+", o.Arg)
 	case history.Remove:
+		if o.FoundAbsent() {
+			return with("rejected removal", "found nothing when removing", "remove", "−", o.Arg)
+		}
 		return with("removal", "removed", "remove", "−", o.Arg)
 	case history.Enqueue:
 		return with(name, "enqueued", name, "enq", o.Arg)
@@ -71,6 +74,9 @@ func formsOf(h *history.History, o *history.Op) forms {
 	case history.Update, history.Query:
 		return openForms(h, o)
 	case history.Delete:
+		if o.FoundAbsent() {
+			return forms{name + ", which found nothing", "found nothing to delete", name, "del"}
+		}
 		return forms{name, "deleted", name, "del"}
 	case history.Transact:
 		done := o.Arg

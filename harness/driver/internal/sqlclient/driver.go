@@ -11,7 +11,6 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
-	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 // Driver implements the methods of postgres.Driver and mysql.Driver.
@@ -199,7 +198,7 @@ func (d *Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys [
 	replicas := make([]harness.Replica, len(keys))
 	for i, key := range keys {
 		replylog.NoteStored(ctx, valueOf(cells[key]))
-		kv.Held(&replicas[i], valueform.Plain(key, valueOf(cells[key])))
+		kv.HeldFor(&replicas[i], key, valueOf(cells[key]))
 	}
 	return replicas, nil
 }

@@ -46,7 +46,7 @@ func undoOverlay(ctx context.Context, from, dir string) (string, error) {
 	for _, h := range undoHooks {
 		head := []byte("\nfunc " + h.function + " (r1, r2 uintptr, err Errno) {")
 		if bytes.Count(text, head) != 1 {
-			return "", fmt.Errorf("%s has no func %s: use Go 1.26", pkg, h.function)
+			return "", fmt.Errorf("%s has no func %s: use Go 1.27", pkg, h.function)
 		}
 		text = bytes.Replace(text, head, fmt.Appendf(nil, "%s if r1, r2, err, done := %s; done { return r1, r2, err }",
 			head, h.call), 1)

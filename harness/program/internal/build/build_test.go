@@ -65,7 +65,7 @@ func TestChangesAreSeen(t *testing.T) {
 		files[file] = hash
 		return hash
 	}
-	write("go.mod", "module example.org/program\n\ngo 1.26\n")
+	write("go.mod", "module example.org/program\n\ngo 1.27\n")
 	write("main.go", "package main\n\nimport _ \"embed\"\n\n//go:embed data/text\nvar text string\n\nfunc main() { println(text) }\n")
 	write("data/text", "one")
 	first := hash()
@@ -95,7 +95,7 @@ func TestInterruptedBuildLeavesNothing(t *testing.T) {
 	testsize.Long(t)
 	dir, tmp := t.TempDir(), t.TempDir()
 	t.Setenv("TMPDIR", tmp)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.org/program\n\ngo 1.26\n"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.org/program\n\ngo 1.27\n"), 0o644))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), fmt.Appendf(nil, "package main\n\nfunc main() { println(%d) }\n", time.Now().UnixNano()), 0o644))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -121,7 +121,7 @@ func TestOverlay(t *testing.T) {
 		require.NoError(t, os.WriteFile(file, []byte(content), 0o644))
 		return file
 	}
-	write("go.mod", "module example.org/program\n\ngo 1.26\n")
+	write("go.mod", "module example.org/program\n\ngo 1.27\n")
 	main := write("main.go", "package main\n\nfunc main() { println(1) }\n")
 	other := write("other.txt", "package main\n\nfunc main() { println(2) }\n")
 	list, err := json.Marshal(overlay{Replace: map[string]string{main: other}})

@@ -17,7 +17,7 @@ var guest embed.FS
 
 // testedGo are the releases of Go that the edits were tried with. To try another one:
 //
-//	ASSAY_TEST_SIZE=long GOTOOLCHAIN=go1.27.3 go test ./harness/program/...
+//	ASSAY_TEST_SIZE=long GOTOOLCHAIN=go1.28rc1 go test ./harness/program/...
 const testedGo = "Go 1.26 and 1.27"
 
 // edit changes a file of the standard library. Most rename a function, and one in

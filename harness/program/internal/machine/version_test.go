@@ -10,7 +10,8 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// A command caches machine code under the version in go.mod, so a test must use that version too.
+// wazero caches machine code under the version that it finds in the build information. If a test had none, it would
+// share no code with a command, and could load code that another version compiled.
 func TestMachineCodeIsSharedWithCommands(t *testing.T) {
 	version, err := exec.Command("go", "list", "-m", "-f", "{{.Version}}", "github.com/tetratelabs/wazero").Output()
 	require.NoError(t, err)

@@ -78,9 +78,10 @@ func (v *evidence) note(r *record, e *Event, answer, unpaired bool) {
 	}
 }
 
-// usageOf returns the usage of a field, or nil if the field is unset or maxNames fields are already tracked.
+// usageOf returns the usage of a field, or nil if the field is unset or marks final reads, or if maxNames fields are
+// already tracked.
 func (v *evidence) usageOf(s slot, line int) *usage {
-	if s.value.IsNil() {
+	if s.value.IsNil() || IsFinalMark(s.name) {
 		return nil
 	}
 	u := v.fields[s.name]
