@@ -1,6 +1,6 @@
 # Shared by the tiers run, nightly and release, and by readme:
 #
-#	.ci/TIER [--list] [--resume] [STEP...]
+#	.ci/TIER [--list] [--resume] [--skip=STEP]... [STEP...]
 #
 # A tier continues after a failed step, ends with a table of its steps, and exits 1 if one failed.
 # --resume skips the steps that have passed on the same sources. Logs and results are kept in
@@ -9,14 +9,14 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export ASSAY_TEST_STRICT=1 # a test that lacks a facility fails instead of skipping
 export CGO_ENABLED=0
-next_go=go1.27.3 # the release after the one in go.mod
 
-list= resume= only=() known=() rows=() failed=0
+list= resume= only=() skipped=() known=() rows=() failed=0
 for argument; do
 	case $argument in
 	--list) list=1 ;;
 	--resume) resume=1 ;;
-	-*) echo "unknown option $argument; usage: $0 [--list] [--resume] [STEP...]" >&2; exit 2 ;;
+	--skip=*) skipped+=("${argument#*=}") ;;
+	-*) echo "unknown option $argument; usage: $0 [--list] [--resume] [--skip=STEP]... [STEP...]" >&2; exit 2 ;;
 	*) only+=("$argument") ;;
 	esac
 done
@@ -37,6 +37,7 @@ step() {
 	shift
 	known+=("$name")
 	[[ ${#only[@]} == 0 || " ${only[*]} " == *" $name "* ]] || return 0
+	[[ " ${skipped[*]} " != *" $name "* ]] || return 0
 	if [[ $list ]]; then
 		printf '%-20s %s\n' "$name" "$*"
 		return
@@ -104,10 +105,11 @@ fuzz() {
 # end prints the table and exits.
 end() {
 	local name
-	for name in "${only[@]}"; do
+	for name in "${only[@]}" "${skipped[@]}"; do
 		[[ " ${known[*]} " == *" $name "* ]] || { echo "there is no step $name; the steps are: ${known[*]}" >&2; exit 2; }
 	done
 	[[ ! $list ]] || exit 0
+	[[ ${#rows[@]} != 0 ]] || { echo 'every step was skipped, so nothing was tested' >&2; exit 2; }
 	printf '\n%s on %s, %d s\n' "$0" "$commit" "$SECONDS"
 	printf '%s\n' "${rows[@]}"
 	echo "steps: $((${#rows[@]} - failed)) passed, $failed failed"

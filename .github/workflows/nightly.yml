@@ -7,8 +7,17 @@ permissions:
   contents: read
 concurrency: nightly
 jobs:
+  # The steps gauntlet and templates take hours, so they would leave no time for those that follow them.
   nightly:
+    strategy:
+      fail-fast: false
+      matrix:
+        steps:
+          - --skip=gauntlet --skip=templates
+          - packages gauntlet
+          - packages templates
     uses: ./.github/workflows/tier.yml
     with:
       tier: nightly
-      minutes: 240
+      steps: ${{ matrix.steps }}
+      minutes: 360

@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod would select 1.26.0, without the later fixes
+          go-version: "1.27" # go.mod would select 1.27.0, without the later fixes
           check-latest: true
       - name: Allow the user namespaces of the local world
         run: sudo sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
@@ -61,7 +61,8 @@ jobs:
       - name: Return the files to the runner's user
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" . "$(go env GOCACHE)" "$(go env GOMODCACHE)"
-      - if: always() && inputs.tier == 'nightly'
+      # The jobs of a workflow share the key, so only the one that has run the step store may save.
+      - if: always() && hashFiles('results/ci/nightly/store.log') != ''
         uses: actions/cache/save@v5
         with:
           path: |

@@ -15,9 +15,7 @@ const method = `Each command aims at a known bug, so its finds do not predict th
 A run is a *find* if it breaks the claim and its logs, report or explanation show the published cause.
 A bug counts only if it has a find and the same seeds hold with the fix, if one exists:
 no run is broken, and at most one in four is undecided.
-Another version of assay gives a seed another history, so a command may need more runs, and a regression case may pass.
-
-[A tool](../` + toolDir + `/README.md) measures the bugs and generates this page.`
+Another version of assay gives a seed another history, so a command may need more runs, and a regression case may pass.`
 
 // exampleRow is the bug that the overview shows, because it builds quickly and needs only Go.
 const exampleRow = "buntdb-71"
@@ -83,5 +81,5 @@ func hardware(rows []*Row) string {
 		}
 	}
 	slices.Sort(machines)
-	return fmt.Sprintf("The results were measured on %s.", strings.Join(slices.Compact(machines), "; "))
+	return fmt.Sprintf("[A tool](../%s/README.md) measured the results on %s.", toolDir, strings.Join(slices.Compact(machines), "; "))
 }

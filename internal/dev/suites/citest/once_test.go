@@ -25,7 +25,7 @@ func sampleTests(name, imports, code string) *fstest.MapFile {
 
 // sampleModule has a package for each reason to repeat a test, and one without a reason.
 var sampleModule = fstest.MapFS{
-	"go.mod":          {Data: []byte("module sample\ngo 1.26\n")},
+	"go.mod":          {Data: []byte("module sample\ngo 1.27\n")},
 	"plain/a_test.go": sampleTests("plain", "", ""),
 	"sized/a_test.go": sampleTests("sized", "", `func TestLong(t *testing.T) { t.Run("part", (*testing.T).SkipNow) }`),
 	"child/a_test.go": sampleTests("child", "", `const flag = "-test.run"`),

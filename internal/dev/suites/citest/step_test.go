@@ -54,4 +54,8 @@ func TestTierContinuesAndResumes(t *testing.T) {
 	require.NotContains(t, run(0, ".ci/tier --resume"), "earlier", "results are of other sources")
 	require.Contains(t, run(1, "EMPTY=1 .ci/tier empty"), "did not test what it is for")
 	require.Contains(t, run(2, ".ci/tier frist"), "there is no step frist")
+
+	require.Regexp(t, `first +\d+ s  passed\nlast +\d+ s  passed\nsteps: 2 passed`, run(0, ".ci/tier --skip=halfway"))
+	require.Contains(t, run(2, ".ci/tier --skip=frist"), "there is no step frist")
+	require.Contains(t, run(2, ".ci/tier --skip=first first"), "nothing was tested")
 }

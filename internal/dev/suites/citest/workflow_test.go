@@ -23,16 +23,34 @@ func TestSomeJobRunsEveryStep(t *testing.T) {
 	}
 	require.NotEmpty(t, steps)
 
-	text, err := os.ReadFile(root + "/.github/workflows/change.yml")
+	inJobs := argumentsOfJobs(t, "change.yml", "run")
+	slices.Sort(inJobs)
+
+	require.ElementsMatch(t, steps, slices.Compact(inJobs))
+}
+
+func TestSomeJobRunsEachSkippedNightlyStep(t *testing.T) {
+	arguments := argumentsOfJobs(t, "nightly.yml", "nightly")
+	require.NotEmpty(t, arguments)
+
+	for _, argument := range arguments {
+		if step, skipped := strings.CutPrefix(argument, "--skip="); skipped {
+			require.Contains(t, arguments, step)
+		}
+	}
+}
+
+// argumentsOfJobs returns what all jobs of a matrix pass to the script of their tier.
+func argumentsOfJobs(t *testing.T, file, job string) []string {
+	text, err := os.ReadFile(root + "/.github/workflows/" + file)
 	require.NoError(t, err)
+
 	var workflow struct {
 		Jobs map[string]struct {
 			Strategy struct{ Matrix struct{ Steps []string } }
 		}
 	}
 	require.NoError(t, yaml.Unmarshal(text, &workflow))
-	inJobs := strings.Fields(strings.Join(workflow.Jobs["run"].Strategy.Matrix.Steps, " "))
-	slices.Sort(inJobs)
 
-	require.ElementsMatch(t, steps, slices.Compact(inJobs))
+	return strings.Fields(strings.Join(workflow.Jobs[job].Strategy.Matrix.Steps, " "))
 }

@@ -1,7 +1,6 @@
 package defaults
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,21 +11,11 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/dev/suites/defaults/internal/child"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
-
-// allBugs returns the names in the table of a README.
-func allBugs(t *testing.T, readme string, count int) (names []string) {
-	text, err := os.ReadFile(readme)
-	require.NoError(t, err)
-	for _, row := range regexp.MustCompile(`(?m)^\| (\w+-[\w-]+) \|`).FindAllSubmatch(text, -1) {
-		names = append(names, string(row[1]))
-	}
-	require.Len(t, names, count)
-	return names
-}
 
 // TestStore passes unless the environment variable BUG names a bug.
 func TestStore(t *testing.T) {
@@ -37,9 +26,9 @@ func TestStore(t *testing.T) {
 func TestDefaultTestFindsTheBugs(t *testing.T) {
 	testsize.Long(t)
 	sample := []string{"ack-before-fsync", "log-error-ignored", "repair-wrong-owners", "tombstone-not-repaired"}
-	for _, bug := range testsize.Pick(sample, allBugs(t, "testdata/README.md", 22)) {
+	for _, bug := range testsize.Pick(sample, child.Bugs(t, "testdata/README.md", 22)) {
 		t.Run(bug, func(t *testing.T) {
-			broken, output := goTest(t, "TestStore", "BUG="+bug)
+			broken, output := child.Test(t, "TestStore", "BUG="+bug)
 			require.NotEmpty(t, broken, output)
 		})
 	}
@@ -60,7 +49,7 @@ func TestDefaultTestFindsUnsafeCompactions(t *testing.T) {
 	for _, variant := range testsize.Pick(variants[:1], variants) {
 		for _, test := range []string{"TestStore", "TestFiveReplicas"} {
 			t.Run(variant+"/"+test, func(t *testing.T) {
-				broken, output := goTest(t, test, "BUG="+variant)
+				broken, output := child.Test(t, test, "BUG="+variant)
 				require.NotEmpty(t, broken, output)
 			})
 		}
@@ -77,7 +66,7 @@ func TestUnreachedCompactionsAreReported(t *testing.T) {
 		"compacts-late":    `a power loss [^()]*\(after-rename/data/snapshot\).* did not reach that step`,
 		"compacts-rarely":  "snapshots or compactions .*200 writes., because no node renamed, shortened or removed a file",
 	} {
-		broken, output := goTest(t, "TestStore", "BUG="+variant)
+		broken, output := child.Test(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
 		require.Regexp(t, want, notice.FindString(strings.ReplaceAll(output, "\n          ", " ")), variant)
 	}
@@ -105,7 +94,7 @@ func TestStoreWithoutDeletesPasses(t *testing.T) {
 	testsize.Long(t)
 	variants := []string{"delete-reads", "delete-not-found", "delete-rejected"}
 	for _, variant := range testsize.Pick(variants[:1], variants) {
-		broken, output := goTest(t, "TestStore", "BUG="+variant)
+		broken, output := child.Test(t, "TestStore", "BUG="+variant)
 		require.Empty(t, broken, output)
 		require.Regexp(t, "deletes, because (no delete removed a value|the store has no such request)", output)
 	}
@@ -115,7 +104,7 @@ func TestStoreWithoutDeletesPasses(t *testing.T) {
 func TestCrashInAProbeIsAViolation(t *testing.T) {
 	testsize.Long(t)
 	t.Setenv("BUG", "delete-panics")
-	broken, output := goTest(t, "TestStore")
+	broken, output := child.Test(t, "TestStore")
 	require.Equal(t, "no-crash", broken, output)
 	require.Contains(t, output, "delete-probe")
 

@@ -102,11 +102,3 @@ func TestALogThatIsReusedAfterAFailedSyncLosesData(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, checkers.Broken, out.Verdict)
 }
-
-func TestDefaultTestFindsTheReusedLog(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("needs ASSAY_TEST_SIZE=full; the test above shows the bug with a single run")
-	}
-	broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/habits/fail-stop.yaml")
-	require.NotEmpty(t, broken, output)
-}

@@ -84,6 +84,12 @@ func TestServerPassesWithWeakerReads(t *testing.T) {
 	}
 }
 
+// A stale replica answers a delete with 404, and the value remains.
+func TestServerPassesWithDeletesThatFindNothing(t *testing.T) {
+	needFull(t)
+	testCorrect(t, "program", registers(behavior.ReadsOwnCopy, behavior.DeleteNeedsKey))
+}
+
 func TestServerIsShownTheLineThatAHabitNeeds(t *testing.T) {
 	needFull(t)
 	for _, h := range slices.Sorted(maps.Keys(neededLines)) {

@@ -18,7 +18,6 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/dev/suites/gauntlet/store"
-	"github.com/assay-chaos/assay/internal/domain/valueform"
 )
 
 const serverPackage = "github.com/assay-chaos/assay/internal/dev/suites/gauntlet/server"
@@ -94,7 +93,7 @@ func (s system) Inspect(ctx context.Context, w harness.World, node int, keys []s
 
 	replicas := make([]harness.Replica, len(keys))
 	for i, result := range answer {
-		kv.Held(&replicas[i], valueform.Plain(keys[i], textOf(result)))
+		kv.HeldFor(&replicas[i], keys[i], textOf(result))
 	}
 	return replicas, nil
 }

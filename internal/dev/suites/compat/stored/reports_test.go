@@ -45,15 +45,19 @@ func TestMatrix(t *testing.T) {
 }
 
 // knownStage runs the known failures of a nightly directory, and stops before the other stages. Unless
-// whole is set, it stops before the first variation.
+// whole is set, it stops after the first stored run.
 func knownStage(t *testing.T, dir string, whole bool) (total nightly.Cell, notes []string) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
+	const reportsOfFirstRun = 2 // one for the failure, and one for its run
+	reports := 0
 	s, err := nightly.Run(ctx, nightly.Config{
 		Subject: sut.Subject("node"), Budget: 10 * time.Hour, Date: "2026-01-02", Dir: dir, Workers: 1,
 		Worlds: []string{"sim"}, Settings: []string{"abd"}, DockerDuration: time.Second,
 		Progress: func(_ float64, on string) {
-			if !strings.HasPrefix(on, "known failures") || (!whole && strings.Contains(on, "varying")) {
+			reports++
+			if !strings.HasPrefix(on, "known failures") || (!whole && reports > reportsOfFirstRun) {
 				cancel()
 			}
 		},
@@ -110,6 +114,7 @@ func TestNightly(t *testing.T) {
 		dir = filepath.Join(unpack(t, r), "nightly") // The first copy may now record the failure as fixed.
 		replace(t, filepath.Join(dir, "failing.json"), `"world"`, `"history_hash": "00", "world"`)
 		_, notes = knownStage(t, dir, false)
+		require.Len(t, notes, 1)
 		require.Contains(t, notes[0], "its history differs from the recorded one")
 	})
 }

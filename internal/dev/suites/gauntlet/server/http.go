@@ -118,10 +118,21 @@ func (n *node) delete(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	// A server that reads its own copy may not know the key yet, and then deletes nothing.
+	if config.Has(behavior.DeleteNeedsKey) && config.Has(behavior.ReadsOwnCopy) && n.lacksKey(r) {
+		w.WriteHeader(http.StatusNotFound)
+		return
+	}
+
 	result, ok := n.performFor(w, r, stepOf(r, "delete"))
 	if ok && config.Has(behavior.DeleteNeedsKey) && !result.Found {
 		w.WriteHeader(http.StatusNotFound)
 	}
+}
+
+func (n *node) lacksKey(r *http.Request) bool {
+	answer := n.inspect([]store.Step{stepOf(r, "read")})
+	return len(answer[0].Values) == 0
 }
 
 func unknownRequest(w http.ResponseWriter) {

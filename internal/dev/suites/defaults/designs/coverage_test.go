@@ -1,4 +1,4 @@
-package defaults
+package designs
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
+	"github.com/assay-chaos/assay/internal/dev/suites/defaults/internal/child"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject/subjectfile"
@@ -20,16 +21,16 @@ import (
 
 // The tests of the packages gotest and nightly cannot load a subject file: every module that uses assay would then need
 // the checksums of all drivers.
-const withoutSnapshots = "testdata/coverage/assay.yaml"
+const withoutSnapshots = "../testdata/coverage/assay.yaml"
 
 func TestDetailsNameTheCodeThatNeverRan(t *testing.T) {
 	testsize.Long(t)
 	dir := t.TempDir()
 	output := func(flags ...string) string {
 		flags = append(flags, "-test.v", "-test.run=^TestOtherStore$", "-assay.nemesis=pause", "-assay.runs=1", "-assay.out="+dir)
-		child := exec.CommandContext(t.Context(), os.Args[0], flags...)
-		child.Env = append(os.Environ(), childEnv+"="+withoutSnapshots)
-		text, err := child.CombinedOutput()
+		cmd := exec.CommandContext(t.Context(), os.Args[0], flags...)
+		cmd.Env = append(os.Environ(), child.Env+"="+withoutSnapshots)
+		text, err := cmd.CombinedOutput()
 		require.NoError(t, err, string(text))
 		return string(text)
 	}

@@ -1,4 +1,4 @@
-package defaults
+package designs
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/internal/dev/suites/defaults/internal/child"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
@@ -16,15 +17,15 @@ import (
 // TestOtherStore tests the correct Raft store, or the subject file that a parent test names.
 func TestOtherStore(t *testing.T) {
 	testsize.Long(t)
-	assay.Test(t, subjectfile.Must(t, cmp.Or(os.Getenv(childEnv), "testdata/raft/assay.yaml")), "register")
+	assay.Test(t, subjectfile.Must(t, cmp.Or(os.Getenv(child.Env), "../testdata/raft/assay.yaml")), "register")
 }
 
 func TestDefaultTestFindsTheRaftBugs(t *testing.T) {
 	testsize.Long(t)
 	sample := []string{"deposed-leader-reads", "no-quorum-check"}
-	for _, bug := range testsize.Pick(sample, allBugs(t, "testdata/raft/README.md", 10)) {
+	for _, bug := range testsize.Pick(sample, child.Bugs(t, "../testdata/raft/README.md", 10)) {
 		t.Run(bug, func(t *testing.T) {
-			broken, output := goTest(t, "TestOtherStore", "BUG="+bug)
+			broken, output := child.Test(t, "TestOtherStore", "BUG="+bug)
 			require.NotEmpty(t, broken, output)
 		})
 	}
@@ -32,16 +33,16 @@ func TestDefaultTestFindsTheRaftBugs(t *testing.T) {
 
 func TestRedirectsHideNoRaftBug(t *testing.T) {
 	testsize.Long(t)
-	broken, output := goTest(t, "TestOtherStore", "REDIRECT=true")
+	broken, output := child.Test(t, "TestOtherStore", "REDIRECT=true")
 	require.Empty(t, broken, output)
 
 	// Only a forwarded request is ever repeated, so that bug cannot occur.
-	bugs := slices.DeleteFunc(allBugs(t, "testdata/raft/README.md", 10), func(bug string) bool {
+	bugs := slices.DeleteFunc(child.Bugs(t, "../testdata/raft/README.md", 10), func(bug string) bool {
 		return bug == "sessions-not-in-snapshot"
 	})
 	for _, bug := range testsize.Pick([]string{"deposed-leader-reads"}, bugs) {
 		t.Run(bug, func(t *testing.T) {
-			broken, output := goTest(t, "TestOtherStore", "REDIRECT=true", "BUG="+bug)
+			broken, output := child.Test(t, "TestOtherStore", "REDIRECT=true", "BUG="+bug)
 			require.NotEmpty(t, broken, output)
 		})
 	}
@@ -53,7 +54,7 @@ func TestDefaultTestFollowsTheStore(t *testing.T) {
 	stores := []string{"slow-election", "torn", "matrix"}
 	for _, store := range testsize.Pick(stores[:1], stores) {
 		t.Run(store, func(t *testing.T) {
-			broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/misses/"+store+".yaml")
+			broken, output := child.Test(t, "TestOtherStore", child.Env+"=../testdata/misses/"+store+".yaml")
 			require.NotEmpty(t, broken, output)
 		})
 	}
@@ -61,6 +62,14 @@ func TestDefaultTestFollowsTheStore(t *testing.T) {
 
 func TestDeclaredDeleteMustRemoveTheValue(t *testing.T) {
 	testsize.Long(t)
-	broken, output := goTest(t, "TestOtherStore", childEnv+"=testdata/declared-delete.yaml", "BUG=delete-reads")
+	broken, output := child.Test(t, "TestOtherStore", child.Env+"=../testdata/declared-delete.yaml", "BUG=delete-reads")
 	require.Equal(t, "linearizable", broken, output)
+}
+
+func TestDefaultTestFindsTheReusedLog(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("needs ASSAY_TEST_SIZE=full; package defaults shows the bug with a single run")
+	}
+	broken, output := child.Test(t, "TestOtherStore", child.Env+"=../testdata/habits/fail-stop.yaml")
+	require.NotEmpty(t, broken, output)
 }

@@ -1,4 +1,4 @@
-package defaults
+package promises
 
 import (
 	"context"
@@ -20,6 +20,7 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/dev/suites/defaults/internal/child"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -39,7 +40,7 @@ func (c cell) String() string {
 }
 
 func brokenCells(t *testing.T) map[string]cell {
-	text, err := os.ReadFile("../../../../results/reference/matrix.json")
+	text, err := os.ReadFile("../../../../../results/reference/matrix.json")
 	require.NoError(t, err)
 	var reference struct{ Cells []cell }
 	require.NoError(t, json.Unmarshal(text, &reference))
@@ -80,7 +81,7 @@ func (c cell) promising(t *testing.T) *subject.Subject {
 func TestFalsePromisesFail(t *testing.T) {
 	testsize.Long(t)
 	cells := brokenCells(t)
-	if name := os.Getenv(childEnv); name != "" {
+	if name := os.Getenv(child.Env); name != "" {
 		assay.Test(t, cells[name].promising(t), "")
 		return
 	}
@@ -92,7 +93,7 @@ func TestFalsePromisesFail(t *testing.T) {
 		require.Contains(t, cells, name)
 		claim, store := cells[name].Claim, cells[name].promising(t)
 		t.Run(name+"/test", func(t *testing.T) {
-			broken, output := goTest(t, "TestFalsePromisesFail", childEnv+"="+name)
+			broken, output := child.Test(t, "TestFalsePromisesFail", child.Env+"="+name)
 			require.EqualValues(t, claim, broken, output)
 		})
 		t.Run(name+"/matrix", func(t *testing.T) { requireBroken(t, claim, runMatrix(t, store, claim)) })

@@ -1,6 +1,7 @@
-package defaults
+package designs
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -14,12 +15,13 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/ledger"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
+	"github.com/assay-chaos/assay/internal/dev/suites/defaults/internal/child"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
-const ring, inSync = "testdata/ring/assay.yaml", "testdata/insync/assay.yaml"
+const ring, inSync = "../testdata/ring/assay.yaml", "../testdata/insync/assay.yaml"
 
 func specOf(t *testing.T, file string) experiment.Spec {
 	s, _ := campaign.Defaults(subjectfile.Must(t, file), experiment.Program)
@@ -50,8 +52,9 @@ func TestEachActionIsPlannedAndExpected(t *testing.T) {
 	for _, action := range []string{"action:cleanup", "action:decommission", "action:join"} {
 		require.Equal(t, 7, strings.Count(runs["each-action"].Spec.Nemesis, action))
 		require.Regexp(t, action+"@[^,]*underway", runs["interrupted-actions"].Spec.Nemesis)
-		require.Regexp(t, "the action "+strings.TrimPrefix(action, "action:")+".* it failed in every run", l.Omissions())
+		require.Regexp(t, "the action "+strings.TrimPrefix(action, "action:")+".* for lack of time", l.Omissions())
 	}
+	require.NotRegexp(t, "failed in every run", l.Omissions(), "no run has been tried")
 	require.NotContains(t, runs, "extreme-options")
 }
 
@@ -125,16 +128,16 @@ func TestActionIsSkippedWithoutANodeInItsState(t *testing.T) {
 func TestActionsThatNeverSucceed(t *testing.T) {
 	testsize.Long(t)
 	run := func(file string) (string, error) {
-		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^TestOtherStore$", "-assay.details",
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^TestOtherStore$", "-assay.details",
 			"-assay.out="+t.TempDir())
-		child.Env = append(os.Environ(), childEnv+"=testdata/coverage/"+file)
-		text, err := child.CombinedOutput()
+		cmd.Env = append(os.Environ(), child.Env+"=../testdata/coverage/"+file)
+		text, err := cmd.CombinedOutput()
 		return strings.Join(strings.Fields(string(text)), " "), err
 	}
 
 	output, err := run("impossible-action.yaml")
 	require.NoError(t, err, output)
-	require.Regexp(t, `Not tested: .*snapshot\b`, output)
+	require.Regexp(t, `Not tested: .*snapshot, because it failed in every run`, output)
 
 	output, err = run("misspelled-action.yaml")
 	require.Error(t, err, output)
@@ -145,7 +148,7 @@ func TestOtherDesignsPass(t *testing.T) {
 	testsize.Long(t)
 	stores := []string{ring, inSync}
 	for _, store := range testsize.Pick(stores[:1], stores) {
-		broken, output := goTest(t, "TestOtherStore", childEnv+"="+store)
+		broken, output := child.Test(t, "TestOtherStore", child.Env+"="+store)
 		require.Empty(t, broken, output)
 		require.NotRegexp(t, "Not tested: .*(the action |values)", output, "nothing that is declared may be left untested")
 	}
@@ -153,27 +156,31 @@ func TestOtherDesignsPass(t *testing.T) {
 
 func TestDefaultTestFindsTheRingBugs(t *testing.T) {
 	testsize.Long(t)
-	for _, bug := range testsize.Pick([]string{"empty-value-is-tombstone"}, allBugs(t, "testdata/ring/README.md", 8)) {
+	for _, bug := range testsize.Pick([]string{"empty-value-is-tombstone"}, child.Bugs(t, "../testdata/ring/README.md", 8)) {
 		t.Run(bug, func(t *testing.T) {
-			broken, output := goTest(t, "TestOtherStore", childEnv+"="+ring, "BUG="+bug)
+			broken, output := child.Test(t, "TestOtherStore", child.Env+"="+ring, "BUG="+bug)
 			require.NotEmpty(t, broken, output)
 		})
 	}
 }
 
-// The scenarios were not tuned on these bugs, so this test only counts them for docs/reference/benchmarks.md.
+// The scenarios were not tuned on these bugs, so this test only counts them for docs/reference/benchmarks.md. A test
+// finds two of them with only some seeds, and every new compiler changes which, so the count is over three seeds.
 func TestDefaultTestFindsMostUnseenBugs(t *testing.T) {
 	if !testsize.Full() {
 		t.Skip("needs ASSAY_TEST_SIZE=full")
 	}
 
-	found := 0
-	for _, bug := range allBugs(t, "testdata/insync/README.md", 12) {
-		broken, _ := goTest(t, "TestOtherStore", childEnv+"="+inSync, "BUG="+bug)
-		t.Logf("%s breaks %q", bug, broken)
-		if broken != "" {
-			found++
+	found := map[string]bool{}
+	for seed := 1; seed <= 3; seed++ {
+		flags := []string{fmt.Sprint("-assay.seed=", seed)}
+		for _, bug := range child.Bugs(t, "../testdata/insync/README.md", 12) {
+			broken, _ := child.TestWithFlags(t, "TestOtherStore", flags, child.Env+"="+inSync, "BUG="+bug)
+			t.Logf("with seed %d, %s breaks %q", seed, bug, broken)
+			if broken != "" {
+				found[bug] = true
+			}
 		}
 	}
-	require.GreaterOrEqual(t, found, 9)
+	require.GreaterOrEqual(t, len(found), 9)
 }
