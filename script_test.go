@@ -1,6 +1,7 @@
 package assay_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -59,6 +60,36 @@ func TestScriptOperations(t *testing.T) {
 	}, assay.In("caspaxos"))
 }
 
+func TestScriptInjectsFaultsIntoAnAddedNode(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		require.NoError(t, c.Node(0).Put("k", "v"))
+		c.Inject("join")()
+
+		restart := c.Inject("kill:n3")
+		require.Condition(t, reads(c.Node(1), "v"))
+		restart()
+
+		c.Inject("leave:n3")()
+		require.Condition(t, reads(c.Node(2), "v"))
+	}, assay.In("abd"))
+}
+
+// A store may move a record to only a quorum of its new replicas, so an added node can stay empty without a load.
+func TestScriptAddsANodeThatIsSentNoRecords(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		require.NoError(t, c.Node(0).Put("k", "v"))
+		c.Inject("join")()
+		require.Condition(t, reads(c.Node(3), "v"))
+	}, assay.In("caspaxos"))
+}
+
+func TestScriptMayNameItsKeysLikeTheProbes(t *testing.T) {
+	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
+		defer c.Isolate(2)()
+		require.NoError(t, c.Node(0).Put("assay-probe-1", "v"))
+	}, assay.In("abd"))
+}
+
 func TestAPendingCallBlocksNothing(t *testing.T) {
 	assay.Script(t, sut.Subject(), func(c *assay.Cluster) {
 		require.NoError(t, c.Node(0).Put("k", "old"))
@@ -90,7 +121,8 @@ func overpromised(t *testing.T, setting string) *assay.Subject {
 }
 
 type scriptCase struct {
-	overpromised string // the setting; "" for the reference store's abd
+	overpromised string // the setting; "" for the reference store as it is
+	setting      string // of that store; "" for abd
 	script       func(*testing.T, *assay.Cluster)
 	option       assay.Option
 	long         bool
@@ -199,6 +231,8 @@ var scriptCases = map[string]scriptCase{
 			put(t, c)
 			c.Pause(1)
 		}},
+	"only probes write": {setting: "caspaxos", want: "no write of the script was acknowledged",
+		script: func(_ *testing.T, c *assay.Cluster) { c.Inject("join")() }},
 	"own client": {script: func(_ *testing.T, c *assay.Cluster) { c.Client(0, 0) }, want: "use the docker or local world"},
 	"recorded calls": {option: assay.Breaks("linearizable"), passes: true, want: "as expected, linearizable is broken", script: func(t *testing.T, c *assay.Cluster) {
 		put(t, c)
@@ -233,7 +267,7 @@ func (c scriptCase) subject(t *testing.T) (*assay.Subject, assay.Option) {
 	if c.overpromised != "" {
 		return overpromised(t, c.overpromised), nil
 	}
-	return sut.Subject(), assay.In("abd")
+	return sut.Subject(), assay.In(cmp.Or(c.setting, "abd"))
 }
 
 // Each case runs in a child process, because most of them fail. Their saved runs must replay without the script.

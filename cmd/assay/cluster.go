@@ -36,7 +36,7 @@ and assay takes commands from a terminal or a pipe: put, get and delete at a
 node, faults such as "isolate n2" and "kill n1", heal, and check. Type help for
 a list. Other clients, such as curl, can use the printed addresses. Ctrl-C or
 the end of the input removes everything. The exit status is that of the worst
-check, or 2 if a piped command had an error.
+check. Piped commands give 2 after an error, and 130 if they are interrupted.
 
 Otherwise each node of the reference store is an ordinary process, whose ID is
 printed. Use kill -9 PID or kill -STOP PID to see how the others respond. The

@@ -114,6 +114,30 @@ func TestConsoleChangesTheMembers(t *testing.T) {
 	require.Equal(t, 0, p.end())
 }
 
+func TestConsoleAddsANodeThatIsSentNoRecords(t *testing.T) {
+	p := startConsole(t, "--setting", "caspaxos")
+	output := p.enter("put n0 k v", "join", "get n3 k", "check")
+	require.Contains(t, output, "> get n3 k\n\"v\"\n")
+	require.Equal(t, 0, p.end(), output)
+}
+
+func TestConsoleBreaksAnAddedNode(t *testing.T) {
+	p := startConsole(t, "--setting", "abd")
+	output := p.enter("put n0 k v", "join", "isolate n3", "get n3 k", "heal", "kill n3", "restart n3", "leave n3", "get n0 k", "check")
+	require.Contains(t, output, "> get n3 k\nfailed: ")
+	require.Contains(t, output, "leave:n3 completed")
+	require.Equal(t, 0, p.end(), output)
+}
+
+func TestConsoleDoesNotPassAnInterruptedScript(t *testing.T) {
+	p := startConsole(t)
+	p.enter("put n0 k v")
+	require.NoError(t, p.cmd.Process.Signal(os.Interrupt))
+
+	_ = p.cmd.Wait() // The exit status is checked.
+	require.Equal(t, 130, p.cmd.ProcessState.ExitCode())
+}
+
 func TestConsoleDoesNotPassAScriptWithAnError(t *testing.T) {
 	p := startConsole(t)
 	output := p.enter("leave n0", "put n0 k v", "get n1 k", "check")

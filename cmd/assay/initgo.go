@@ -42,7 +42,7 @@ promises: [linearizable, no-lost-write, recovers]
 `
 
 // goModule needs its go line: without one, go mod tidy loads the whole unpruned module graph.
-const goModule = "module " + sources.TestModule + "\n\ngo 1.26\n\n"
+const goModule = "module " + sources.TestModule + "\n\ngo 1.27\n\n"
 
 const goTest = `package assaytest
 

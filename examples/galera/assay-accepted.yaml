@@ -5,3 +5,7 @@
   reason: >-
     If two nodes crash while the third is paused, they may have applied a transaction that the third lacks.
     They abort when they rejoin it.
+- subject: galera
+  claims: [no-crash]
+  logged: State transfer cannot be completed
+  reason: A joining node aborts if its donor leaves the cluster during the state transfer, instead of asking another node.

@@ -106,8 +106,8 @@ not-applicable: [disk:eio, disk:full]
 
 survives: minority
 log-never: ['Inconsistency detected', 'InnoDB: Assertion failure']
-# The last pattern identifies the known bug in assay-accepted.yaml.
-log-expect: ['Receiving IST', 'SST succeeded', 'Reversing history']
+# The last two patterns identify the known crashes in assay-accepted.yaml.
+log-expect: ['Receiving IST', 'SST succeeded', 'Reversing history', 'State transfer cannot be completed']
 
 # Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
 # A crash of all nodes can also undo a commit that clients have read, because no node need have made it durable.

@@ -8,12 +8,12 @@
 # Quorum queues lose nothing, but a hunt breaks them too: RabbitMQ 3.10 confirms the declaration of a queue before
 # Mnesia's LATEST.LOG is synced. If all brokers crash within seconds, the queue is gone with its confirmed
 # messages, and the logs show that it is created again in term 1. The same can happen to a queue that is declared
-# just after a pause, while the brokers' copies of Mnesia disagree.
+# just after a pause or a short partition, while the brokers' copies of Mnesia disagree.
 #
 # A quorum queue that is declared while brokers restart may never get a leader, which breaks recovers. The logs then
 # have "ra: failed to start a server".
 #
-# The promises below exclude these known bugs. Remove an exception to see the bug.
+# The promises below and assay-accepted.yaml exclude these known bugs. Remove an exception or an entry to see its bug.
 #
 # After a partition, RabbitMQ 3.10 restarts a broker within its Erlang VM. That can hang, which breaks recovers:
 # the start may wait in global:sync (https://github.com/rabbitmq/rabbitmq-server/issues/6034), and the stop may
@@ -65,8 +65,8 @@ promises:
   - {claim: no-lost-write, except: "kill:all,pause,power,disk"}
   - {claim: recovers, except: "partition,link,kill,pause,power,disk"}
 recover-within: 2m
-# The pattern identifies the known bug in assay-accepted.yaml.
-log-expect: [not_a_dets_file]
+# The patterns identify the known bugs in assay-accepted.yaml.
+log-expect: [not_a_dets_file, inconsistent_database]
 
 # Each setting overrides the keys above. The last is the default.
 settings:

@@ -235,7 +235,7 @@ func readsOnlyNil(h *history.History) bool {
 		if o.F == history.Transact {
 			return slices.ContainsFunc(h.TxnOf(&o), func(m history.Mop) bool { return m.F != history.Read || m.Value != history.Nil })
 		}
-		return o.F != history.Read && o.F != history.Delete || o.Out != history.Nil
+		return o.F != history.Delete && (o.F != history.Read || o.Out != history.Nil)
 	})
 }
 

@@ -59,7 +59,7 @@ var kindsOfValues = map[string]string{
 	"intSlice": "whole numbers separated by commas",
 }
 
-// flagError rewrites an error of pflag, which quotes Go's parsing functions, for users.
+// flagError rewrites an error of pflag, so that it says which values the flag accepts.
 func flagError(c *cobra.Command, err error) error {
 	var (
 		unknown *pflag.NotExistError
@@ -91,10 +91,26 @@ func flagError(c *cobra.Command, err error) error {
 		kind += ", one, quorum or all"
 	case f.Name == "skew":
 		kind += " for the share of the hot key, or --nemesis skew for clock skew"
-	case errors.Is(err, strconv.ErrRange):
+	case errors.Is(err, strconv.ErrRange), overflows(f.Value.Type(), bad.GetValue()):
 		return fmt.Errorf("--%s %s: the number is too large", f.Name, bad.GetValue())
 	}
 	return fmt.Errorf("--%s %q: use %s", f.Name, bad.GetValue(), kind)
+}
+
+// overflows reports whether text is a number that a flag of the type cannot hold. For a single number,
+// pflag's error does not tell that from a syntax error.
+func overflows(flagType, text string) bool {
+	var err error
+	switch flagType {
+	case "int":
+		_, err = strconv.ParseInt(text, 0, 0)
+	case "uint64":
+		_, err = strconv.ParseUint(text, 0, 64)
+	case "float64":
+		_, err = strconv.ParseFloat(text, 64)
+	}
+
+	return errors.Is(err, strconv.ErrRange)
 }
 
 // changedFlags names the flags that the command line has.

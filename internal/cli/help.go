@@ -128,12 +128,25 @@ func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {
 	kept.SortFlags = all.SortFlags
 	all.VisitAll(func(f *pflag.Flag) {
 		if keep(f) {
-			kept.AddFlag(f)
+			kept.AddFlag(withoutBoolValues(f))
 		}
 	})
 	// pflag does not recognize the zero values of our own flag types.
 	text := strings.NewReplacer(" (default 0s)", "", " (default [])", "").Replace(kept.FlagUsages())
 	return secondDefault.ReplaceAllString(text, "$1")
+}
+
+// withoutBoolValues returns a flag to whose name pflag does not append [=true|false]. That would make
+// the list too wide, and appear only on the flags that are not wrapped in [strict].
+func withoutBoolValues(f *pflag.Flag) *pflag.Flag {
+	if f.Value.Type() != "bool" {
+		return f
+	}
+
+	plain := *f
+	plain.Value = struct{ pflag.Value }{f.Value} // hides the method IsBoolFlag
+
+	return &plain
 }
 
 // secondDefault matches the default that pflag appends to a usage that describes its own.

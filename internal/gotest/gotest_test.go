@@ -139,7 +139,7 @@ func TestFailureLeavesItsDirectory(t *testing.T) {
 
 	_, passed = planted(t, t.TempDir(), "majority-lww", "-test.artifacts", "-test.outputdir="+dir)
 	require.False(t, passed)
-	pages, err = filepath.Glob(filepath.Join(dir, "_artifacts", "*", "*", "index.html"))
+	pages, err = filepath.Glob(filepath.Join(dir, "_artifacts", "internal", "gotest", "Test*", "*", "*", "index.html"))
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
 }

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"fmt"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -15,11 +16,11 @@ import (
 // program. The test binary always can, but tests often import a whole server, which takes minutes to build for
 // the simulator, if it builds at all.
 func commandServes() bool {
-	self, callers := sources.Running(), testCallers()
-	if self.Test || len(callers) == 0 { // only the test binary of a main package is not recorded as a test
+	callers := testCallers()
+	if len(callers) == 0 {
 		return false
 	}
-	p, err := parseMainPackage(callers[0].dir, self.Tags)
+	p, err := parseMainPackage(callers[0].dir, sources.Running().Tags)
 	return err == nil && p.serves(callers[0].file, callers[0].line)
 }
 
@@ -38,6 +39,9 @@ func parseMainPackage(dir string, tags []string) (*mainPackage, error) {
 	listed, err := tagged.ImportDir(dir, 0)
 	if err != nil {
 		return nil, err
+	}
+	if !listed.IsCommand() {
+		return nil, fmt.Errorf("%s is not a main package", dir)
 	}
 	p := &mainPackage{positions: token.NewFileSet()}
 	p.command, err = p.parse(dir, listed.GoFiles)

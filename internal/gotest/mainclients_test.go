@@ -35,6 +35,15 @@ func TestCommandServesOnlyItsOwnSubjects(t *testing.T) {
 	}
 }
 
+func TestLibraryHasNoCommand(t *testing.T) {
+	dir := t.TempDir()
+	const library = `package kv; var kv T; func Main() { assay.Main(kv) }`
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "kv.go"), []byte(library), 0o644))
+
+	_, err := parseMainPackage(dir, nil)
+	require.ErrorContains(t, err, "not a main package")
+}
+
 // The tests of these examples import their servers or the whole harness.
 func TestExamplesAreServedByTheirCommands(t *testing.T) {
 	for _, example := range []string{"bench/etcd", "bench/hraft", "bench/nats", "examples/primarybackup", "examples/raft"} {

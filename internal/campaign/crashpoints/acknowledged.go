@@ -58,7 +58,7 @@ func (w *writes) at(crash time.Duration) (all []expectation) {
 	for key, ops := range w.byKey {
 		latest := int64(-1) // the last call of an acknowledged write
 		for _, op := range ops {
-			if op.Outcome == history.OK && op.Return <= int64(crash) {
+			if op.Acknowledged() && op.Return <= int64(crash) {
 				latest = max(latest, op.Call)
 			}
 		}

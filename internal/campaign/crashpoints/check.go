@@ -121,7 +121,7 @@ func (s *step) onBench(
 	case errors.As(err, &exit) && c.Damaged && !harness.Unintended([]byte(exit.Log)):
 		r.refused = true
 	case exit != nil:
-		r.suspicion = suspect(checkers.NoCrash, exit.signature(), exit.Error())
+		r.suspicion = suspect(checkers.NoCrash, failure.OfCrash(exit.Crash).Detail, exit.Error())
 	case !errors.As(err, &r.suspicion):
 		return r, fmt.Errorf("checking the crash point %s: %w", describe(c), err)
 	}
@@ -226,12 +226,6 @@ type node struct {
 type exited struct{ harness.Crash }
 
 func (e *exited) Error() string { return "the node " + e.How + ": " + logquote.End(e.Log, e.Fatal) }
-
-// signature identifies the exit. It does not depend on the line that reports quote, which may improve.
-func (e *exited) signature() string {
-	_, line := harness.LastWords(e.Log)
-	return failure.OfError(errors.New("the node " + e.How + ": " + cmp.Or(line, logquote.LastLine(e.Log)))).Detail
-}
 
 func (n *node) start(ctx context.Context) error {
 	n.starts++

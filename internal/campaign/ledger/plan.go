@@ -51,6 +51,13 @@ func (l *Ledger) Plan(s Series, p Plan) {
 	}
 }
 
+// Explain enters why a series may lack evidence, if the ledger expects that series.
+func (l *Ledger) Explain(s Series, obstacle string) {
+	if _, expected := l.Counts[s]; expected {
+		l.Counts.add(s, Count{Plan: Plan{Obstacle: obstacle}})
+	}
+}
+
 // Obstruct enters why a scope gets no further run. Series that already have an obstacle keep it.
 func (l *Ledger) Obstruct(scope Scope, obstacle string) {
 	for s, c := range l.Counts {

@@ -36,6 +36,23 @@ func (n *night) acceptsByName(g *group) bool {
 	return slices.ContainsFunc(n.accepted, func(a *accepted.Entry) bool { return a.Failure == g.entry.Label })
 }
 
+// acceptsByLog reports whether each run of a failure is accepted for a line that it has logged. No examination could
+// change that, because such an entry depends neither on a name nor on what the failure needs.
+func (n *night) acceptsByLog(f *Failure, g *group) bool {
+	byLog := xslices.Filter(n.accepted, func(a *accepted.Entry) bool {
+		return a.Logged != "" && a.Failure == "" && a.Needs == nil && a.Without == nil
+	})
+
+	// An examination might make any of the runs a failure of its own, so the entry must allow all of their claims.
+	c := n.candidate(f, g)
+	for _, s := range g.members {
+		c.Kinds = xslices.AppendNew(slices.Clip(c.Kinds), s.kinds...)
+	}
+
+	entries, _ := accepted.List(byLog).Accepting(c, n.cfg.Date)
+	return entries != nil
+}
+
 // accept marks the accepted failures, once all are known.
 func (n *night) accept() {
 	var candidates []accepted.Failure
@@ -63,6 +80,7 @@ func (n *night) accept() {
 		unexamined := lead.repeatable() && !lead.examined && !g.settled() && !campaign.SelfEvident(lead.symptom)
 		switch f := &n.summary.Failures[i]; {
 		case !unexamined && len(g.doubtful()) == 0 && len(n.missingControls(f, g)) == 0:
+		case n.acceptsByLog(f, g):
 		case f.Accepted != "":
 			n.ledger.Gap(doubt, f.Name, n.raiseFor(n.budgetToExamine(g)))
 		default:

@@ -1,6 +1,8 @@
 package nightly
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,5 +51,26 @@ func TestEveryRunMustLogTheAcceptedLine(t *testing.T) {
 		n.accept()
 		require.Len(t, n.summary.Failures, 1, name)
 		require.Equal(t, c.want, n.summary.Failures[0].Accepted, name)
+	}
+}
+
+func TestOnlyALoggedLineReplacesTheExamination(t *testing.T) {
+	for conditions, examine := range map[string]bool{
+		"logged: stuck":                   false,
+		"logged: stuck, needs: [restart]": true,
+		"needs: [restart]":                true,
+	} {
+		n := newNight(config(t))
+		var err error
+		n.accepted, err = accepted.Parse([]byte("[{" + conditions + ", claims: [linearizable], reason: known}]"))
+		require.NoError(t, err)
+
+		out := outcome(checkers.Broken, checkers.Linearizable)
+		out.Run.Account = &harness.Account{Logs: &harness.LogScan{Expect: []harness.LogMatches{{Pattern: "stuck", Lines: 1}}}}
+		record(n, abd("kill"), out)
+		n.accept()
+
+		require.Equal(t, "known", n.summary.Failures[0].Accepted, conditions)
+		require.Equal(t, examine, strings.Contains(fmt.Sprint(n.ledger.Gaps), "no time to check"), conditions)
 	}
 }

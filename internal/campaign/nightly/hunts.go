@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -39,7 +40,7 @@ func (n *night) huntIn(ctx context.Context, name, world string, settings []strin
 		case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		case err != nil:
 			n.ledger.Gap("the hunt of %s could not start: %v", label.Setting(n.cfg.Subject.Name, setting), err)
-		case !tooShort(report):
+		case !tooShort(report.Ledger(), report.Total().Runs):
 			n.ledger.Plan(part(world, huntPart, setting), ledger.Plan{Delegated: true})
 			sum := report.Ledger().AllCells()
 			sum.Elapsed = n.cfg.now().Sub(began)
@@ -53,15 +54,29 @@ func (n *night) huntIn(ctx context.Context, name, world string, settings []strin
 }
 
 // tooShort reports whether a hunt found nothing, and has no runs or so few that chance explains its undecided ones.
-func tooShort(report *hunt.Report) bool {
-	l := report.Ledger()
+func tooShort(l *ledger.Ledger, runs int) bool {
 	if len(l.Failures) > 0 || len(l.Gaps) > 0 {
 		return false
 	}
-	t := tally.Tally{Runs: report.Total().Runs, Undecided: l.Total().Undecided}
+
+	// The verdict depends on the ordinary runs, which may be a small part of a short hunt.
+	tallies := []tally.Tally{{Runs: runs, Undecided: l.Total().Undecided}}
+	for series, count := range l.Counts {
+		if count.FirstUnexplained.Reason != "" {
+			return false
+		}
+		if !series.Extra && count.Runs > 0 {
+			tallies = append(tallies, count.Tally)
+		}
+	}
+
+	unknown := xslices.Filter(tallies, func(t tally.Tally) bool { return t.Status() == tally.Unknown })
+	return len(unknown) > 0 && !slices.ContainsFunc(unknown, undecidedBeyondChance)
+}
+
+func undecidedBeyondChance(t tally.Tally) bool {
 	least, _ := checkers.Wilson(t.Undecided, t.Runs)
-	byChance := t.Runs < planner.EnoughRuns || tally.Tolerated(int(least*float64(t.Runs)), t.Runs)
-	return t.Status() == tally.Unknown && byChance
+	return t.Runs >= planner.EnoughRuns && !tally.Tolerated(int(least*float64(t.Runs)), t.Runs)
 }
 
 // mergeHunt adds the ledger of a hunt, and its failing runs.

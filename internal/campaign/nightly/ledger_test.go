@@ -89,7 +89,7 @@ func TestSuspectCrashStateIsAGap(t *testing.T) {
 	suspect := &crashpoints.Coverage{States: 1, Unconfirmed: 1, Suspect: "the node lost data"}
 	r := &hunt.Report{Blocks: []*hunt.Tally{{CrashPoints: suspect}}}
 	r.Partial = true
-	require.False(t, tooShort(r))
+	require.False(t, tooShort(r.Ledger(), r.Total().Runs))
 	n := newNight(config(t))
 	require.NoError(t, n.mergeHunt(t.Context(), n.summary.stage(huntStage), r))
 	require.Contains(t, strings.Join(n.report().Doubts, "\n"), suspect.Suspect)

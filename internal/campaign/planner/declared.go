@@ -54,13 +54,27 @@ func namedAction(action harness.Action, step nemesis.Spec) nemesis.Spec {
 // expectDeclared enters each action and membership change of a run. It is an omission of its own until
 // some run has decided a claim under it.
 func (r *Request) expectDeclared(l *ledger.Ledger, run *Run) {
+	for _, series := range r.declaredIn(run) {
+		l.Plan(series, ledger.Plan{})
+	}
+}
+
+// explainDeclared notes that a run has tried its actions and membership changes, so time has not ruled them out.
+func (r *Request) explainDeclared(l *ledger.Ledger, run *Run) {
+	for _, series := range r.declaredIn(run) {
+		l.Explain(series, "it failed in every run, or no node was in the state of its target")
+	}
+}
+
+// declaredIn returns the series of the actions and membership changes of a run.
+func (r *Request) declaredIn(run *Run) (all []ledger.Series) {
 	faults, _ := run.Spec.FaultList() // The run is valid.
 	for _, f := range faults {
 		if f.Kind == harness.ActionKind || f.Reconfigures() {
-			l.Plan(ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)),
-				ledger.Plan{Obstacle: "it failed in every run, or no node was in the state of its target"})
+			all = append(all, ledger.Part(r.scope(), ledger.Fault, ledger.FaultName(f)))
 		}
 	}
+	return all
 }
 
 // withLeastRedundancy returns a fitter for the smallest quorums that the setting's promises cover with a rule. It wants

@@ -122,7 +122,7 @@ func leavesEmptyValues(r *Result) bool {
 
 func isDelete(op history.Op) bool { return op.F == history.Delete }
 
-func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Outcome == history.OK }
+func isDeletion(op history.Op) bool { return op.F == history.Delete && op.Acknowledged() }
 
 // deletesWork reports whether reads found a key absent after it had had a value, and found nothing malformed. A server
 // without a DELETE route may acknowledge the request and ignore it, or store an empty value.

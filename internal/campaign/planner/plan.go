@@ -219,6 +219,7 @@ func (p *Plan) learn(run *Run, r *Result) {
 	}
 
 	p.ended++
+	p.explainDeclared(p.ledger, run)
 	p.noteForRetries(run, r)
 	if run.IsProbe() && !p.extendProbe(*run, r) {
 		run.Learn(r)

@@ -27,7 +27,7 @@ func (c *Console) check(ctx context.Context, args []string) error {
 		return errors.New("no-lost-write needs the end of a run: to see a lost write, type heal, check converges, get and check")
 	}
 	if slices.Contains(claims, checkers.Converges) {
-		verdict, reason := c.checkConvergence(ctx, c.journal.keys())
+		verdict, reason := c.checkConvergence(ctx)
 		c.verdict = checkers.Worst(c.verdict, verdict)
 		c.printf("%s is %s: %s", checkers.Converges, verdict, reason)
 	}

@@ -24,15 +24,24 @@ type command struct {
 
 func (k command) name() string { return strings.Fields(k.usage)[0] }
 
-func (k command) accepts(args []string) bool {
+// arguments parses the text after the command's name. A VALUE is the rest of the line.
+func (k command) arguments(text string) ([]string, error) {
 	all := strings.Fields(k.usage)[1:]
+	args, err := splitWords(text, slices.Index(all, "VALUE")+1)
+	if err != nil {
+		return nil, err
+	}
+
 	required := len(all) - strings.Count(k.usage, "[")
-	return len(args) >= required && (len(args) <= len(all) || strings.Contains(k.usage, "…"))
+	if len(args) < required || (len(args) > len(all) && !strings.Contains(k.usage, "…")) {
+		return nil, fmt.Errorf("usage: %s (%s)", k.usage, k.help)
+	}
+	return args, nil
 }
 
 func commands() []command {
 	return []command{
-		{"put NODE KEY VALUE…", "write a value through a node, as in: put n0 greeting hello", (*Console).put},
+		{"put NODE KEY VALUE", "write a value through a node, as in: put n0 greeting hello", (*Console).put},
 		{"get NODE KEY", "read a key through a node", (*Console).get},
 		{"delete NODE KEY", "delete a key through a node", (*Console).delete},
 		{"replicas KEY", "show each node's own copy of a key", (*Console).replicas},
@@ -67,7 +76,7 @@ func (c *Console) perform(ctx context.Context, line string) error {
 		return nil
 	}
 
-	name, args := strings.ToLower(words[0]), words[1:]
+	name := strings.ToLower(words[0])
 	if meant, ok := synonyms[name]; ok {
 		name = meant
 	}
@@ -78,8 +87,11 @@ func (c *Console) perform(ctx context.Context, line string) error {
 		if k.name() != name {
 			continue
 		}
-		if !k.accepts(args) {
-			return fmt.Errorf("usage: %s (%s)", k.usage, k.help)
+
+		_, text, _ := strings.Cut(line, words[0])
+		args, err := k.arguments(text)
+		if err != nil {
+			return err
 		}
 		return k.perform(c, ctx, args)
 	}
@@ -88,7 +100,7 @@ func (c *Console) perform(ctx context.Context, line string) error {
 	for _, known := range nemesis.Kinds() {
 		names = append(names, known.Name)
 		if known.Name == kind {
-			return c.inject(name, args)
+			return c.inject(name, words[1:])
 		}
 	}
 

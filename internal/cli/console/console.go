@@ -7,6 +7,7 @@ package console
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +66,8 @@ var errEnd = errors.New("the input has ended")
 
 // Run starts a cluster, performs commands until the input or ctx ends, and removes the cluster. It returns the worst
 // verdict of the checks, which is held if there were none. It is at best unknown if a command of a script has failed,
-// because the checks have then not tested what its author meant.
+// because the checks have then not tested what its author meant. For the same reason, it returns the error of ctx if
+// that ends a script, unless a claim was broken.
 func Run(ctx context.Context, config Config) (checkers.Verdict, error) {
 	c := &Console{Config: config, lines: readLines(ctx, config.In), verdict: checkers.Held}
 	err := experiment.ExecuteInteractive(ctx, c.Spec, c, c.Options)
@@ -73,15 +75,29 @@ func Run(ctx context.Context, config Config) (checkers.Verdict, error) {
 		c.cluster.close()
 	}
 
-	if errors.Is(err, errEnd) || (c.greeted && ctx.Err() != nil) {
-		c.printf("Removed the cluster and its data.")
-		if c.Echo && c.refused > 0 && c.verdict == checkers.Held {
-			c.printf("The result is unknown, because %s had an error.", textfmt.Plural(c.refused, "command"))
-			return checkers.Unknown, nil
-		}
+	interrupted := c.greeted && ctx.Err() != nil
+	if !errors.Is(err, errEnd) && !interrupted {
+		return c.verdict, err
+	}
+
+	c.printf("Removed the cluster and its data.")
+	return c.conclude(ctx, errors.Is(err, errEnd))
+}
+
+// conclude returns the result of a session. Ctrl-C is an ordinary way for a person to end one.
+func (c *Console) conclude(ctx context.Context, inputEnded bool) (checkers.Verdict, error) {
+	if !c.Echo || c.verdict == checkers.Broken {
 		return c.verdict, nil
 	}
-	return c.verdict, err
+
+	if !inputEnded {
+		return checkers.Unknown, fmt.Errorf("stopped before the end of the input: %w", ctx.Err())
+	}
+	if c.refused > 0 && c.verdict == checkers.Held {
+		c.printf("The result is unknown, because %s had an error.", textfmt.Plural(c.refused, "command"))
+		return checkers.Unknown, nil
+	}
+	return c.verdict, nil
 }
 
 // longestLine is far above any value that a person types.
@@ -100,10 +116,13 @@ func readLines(ctx context.Context, in io.Reader) <-chan string {
 				return
 			}
 
-			select {
-			case lines <- strings.TrimSpace(strings.TrimPrefix(line, "\ufeff")):
-			case <-ctx.Done():
-				return
+			// A carriage return alone ends a line too. The rest of a script would otherwise be the value of its first put.
+			for part := range strings.SplitSeq(strings.TrimRight(line, "\r\n"), "\r") {
+				select {
+				case lines <- strings.TrimSpace(strings.TrimPrefix(part, "\ufeff")):
+				case <-ctx.Done():
+					return
+				}
 			}
 		}
 	}()
@@ -167,6 +186,11 @@ func (c *Console) finishStep(ctx context.Context, result error) {
 }
 
 func (c *Console) prompt(ctx context.Context) (string, error) {
+	// The select below could otherwise choose a waiting line.
+	if err := ctx.Err(); err != nil {
+		return "", err
+	}
+
 	if !c.Echo {
 		fmt.Fprint(c.Out, "> ")
 	}
@@ -176,7 +200,7 @@ func (c *Console) prompt(ctx context.Context) (string, error) {
 		return "", ctx.Err()
 	case line, ok := <-c.lines:
 		if !ok {
-			return "", errEnd
+			return "", cmp.Or(ctx.Err(), errEnd)
 		}
 		if c.Echo && line != "" {
 			c.printf("> %s", textfmt.Clip(line, 200))

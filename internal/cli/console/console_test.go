@@ -69,7 +69,14 @@ func TestAMistakeChangesNothing(t *testing.T) {
 		"get n2 k":                   "the nodes are n0, n1",
 		"kill 2":                     "the nodes are n0, n1",
 		"clock n0 1":                 "needs a unit",
-		"heal":                       "no such active fault",
+		"heal":                       "no active fault was injected into the cluster",
+		"restart n1":                 "no active fault was injected into n1",
+		`put n0 "my key v`:           "a quote is not closed",
+		`put n0 k "my value`:         "a quote is not closed",
+		"clock -1h n1":               "the node comes first",
+		"link delay 50":              "an amount needs a unit",
+		"kill late n1":               "use kill, sleep and restart",
+		`put n0 "" v`:                "a word is empty",
 		"delete n0 k":                "cannot delete",
 		"check eventual-consistency": "did you mean converges?",
 	} {
@@ -77,6 +84,17 @@ func TestAMistakeChangesNothing(t *testing.T) {
 		require.ErrorContains(t, c.perform(t.Context(), line), want, line)
 		require.Empty(t, c.pending, line)
 		require.Empty(t, c.journal, line)
+	}
+}
+
+func TestAKillWithARestartEndsByItself(t *testing.T) {
+	for line, active := range map[string]int{"kill now n1": 0, "kill n1 now": 0, "kill loop n1": 0, "kill n1": 1} {
+		c, _ := newConsole(t)
+		require.NoError(t, c.perform(t.Context(), line))
+		for len(c.pending) > 0 {
+			c.finishStep(t.Context(), nil)
+		}
+		require.Len(t, c.faults.active(), active, line)
 	}
 }
 
@@ -221,15 +239,102 @@ func TestConvergence(t *testing.T) {
 		"unreadable":  {[]string{"hidden", "hidden"}, nil, checkers.Unknown},
 		"no data":     {[]string{"a", "b"}, []harness.Role{{Nodes: []int{1}, NoClients: true}}, checkers.Unknown},
 	} {
-		c, _ := newConsole(t)
-		c.Spec = experiment.Default(simstore.Subject(), experiment.Sim)
-		c.cluster.world = new(runningWorld)
+		c := consoleWith(t, fixedReplicas{texts: test.replicas})
 		c.cluster.roles = test.roles
-		c.cluster.system = fixedReplicas{texts: test.replicas}
+		c.journal = journal{{f: "write", key: "k"}}
 
-		verdict, reason := c.checkConvergence(t.Context(), []string{"k"})
+		verdict, reason := c.checkConvergence(t.Context())
 		require.Equal(t, test.want, verdict, "%s: %s", name, reason)
 	}
+}
+
+// consoleWith returns a console whose nodes are running.
+func consoleWith(t *testing.T, system harness.System) *Console {
+	c, _ := newConsole(t)
+	c.Spec = experiment.Default(simstore.Subject(), experiment.Sim)
+	c.cluster.world = new(runningWorld)
+	c.cluster.system = system
+	return c
+}
+
+// inspectFunc is a system whose nodes hold what a function returns for a key.
+type inspectFunc struct {
+	harness.System
+	texts func(key string) []string
+}
+
+func (s inspectFunc) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
+	return fixedReplicas{texts: s.texts(keys[0])}.Inspect(ctx, w, node, keys)
+}
+
+func TestConvergenceAfterAnotherClient(t *testing.T) {
+	request := func(line string) []byte { return []byte(line + " HTTP/1.1\r\nHost: n0\r\n\r\n") }
+
+	for name, test := range map[string]struct {
+		request string
+		goesOn  bool
+		want    checkers.Verdict
+	}{
+		"read":           {"GET /v1/kv/differs", false, checkers.Held},
+		"replicated":     {"PUT /v1/kv/agrees", false, checkers.Held},
+		"not replicated": {"PUT /v1/kv/differs", false, checkers.Broken},
+		"unknown key":    {"POST /set", false, checkers.Unknown},
+		"still writing":  {"PUT /v1/kv/differs", true, checkers.Unknown},
+	} {
+		var c *Console
+		c = consoleWith(t, inspectFunc{texts: func(key string) []string {
+			if test.goesOn {
+				c.cluster.others.observe(request(test.request))
+			}
+			if key == "differs" {
+				return []string{"a", "b"}
+			}
+			return []string{"a", "a"}
+		}})
+		c.journal = journal{{f: "write", key: "typed"}}
+		c.cluster.others.observe(request(test.request))
+
+		verdict, reason := c.checkConvergence(t.Context())
+		require.Equal(t, test.want, verdict, "%s: %s", name, reason)
+	}
+}
+
+func TestKeysAndValuesKeepTheirText(t *testing.T) {
+	for line, want := range map[string][2]string{
+		`put n0 "my key" v`:          {"my key", "v"},
+		`put  n0  k  "a  b"`:         {"k", "a  b"},
+		`put n0 it's a  'b' c`:       {"it's", "a  'b' c"},
+		`put n0 'a"b' {"x": "y\n" }`: {`a"b`, `{"x": "y\n" }`},
+	} {
+		c, _ := newConsole(t)
+		require.NoError(t, c.perform(t.Context(), line))
+		require.Equal(t, want, [2]string{c.journal[0].key, c.journal[0].input})
+	}
+}
+
+func TestAnInterruptedScriptDoesNotPass(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+
+	c, _ := newConsole(t)
+	c.verdict = checkers.Held
+	_, err := c.conclude(ctx, false)
+	require.NoError(t, err, "a person may end with Ctrl-C")
+
+	c.Echo = true
+	_, err = c.conclude(ctx, false)
+	require.ErrorIs(t, err, context.Canceled)
+
+	c.verdict = checkers.Broken
+	verdict, err := c.conclude(ctx, false)
+	require.NoError(t, err)
+	require.Equal(t, checkers.Broken, verdict)
+}
+
+func TestASingleNodeCannotBeIsolated(t *testing.T) {
+	c, _ := newConsole(t)
+	delete(c.cluster.relays, 1)
+	require.ErrorContains(t, c.perform(t.Context(), "isolate n0"), "only one node")
 }
 
 func FuzzPerform(f *testing.F) {

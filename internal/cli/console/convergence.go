@@ -10,16 +10,19 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/ctxwait"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // comparisonInterval is the pause between two comparisons of the replicas.
 const comparisonInterval = 100 * time.Millisecond
 
-// checkConvergence compares the replicas of some keys, which no history shows. It gives them as long to agree as a
-// run does.
-func (c *Console) checkConvergence(ctx context.Context, keys []string) (checkers.Verdict, string) {
+// checkConvergence compares the replicas, which no history shows, of the keys that any client has used. It gives them
+// as long to agree as a run does.
+func (c *Console) checkConvergence(ctx context.Context) (checkers.Verdict, string) {
+	before := c.cluster.others.writes(c.cluster.writesByGET)
+	keys := xslices.AppendNew(c.journal.keys(), before.keys...)
 	if len(keys) == 0 {
-		return checkers.Unknown, "no key has been used"
+		return checkers.Unknown, "no key is known to have been used"
 	}
 
 	limit := c.Spec.WithWaits().Settle
@@ -33,17 +36,23 @@ func (c *Console) checkConvergence(ctx context.Context, keys []string) (checkers
 		differing, err = c.cluster.firstDifference(ctx, keys)
 	}
 
+	after := c.cluster.others.writes(c.cluster.writesByGET)
+	agreement := "the replicas agree on " + textfmt.Plural(len(keys), "key")
 	switch {
-	case err != nil:
-		return checkers.Unknown, err.Error()
 	case ctx.Err() != nil:
 		return checkers.Unknown, "the comparison was interrupted"
+	case err != nil:
+		return checkers.Unknown, err.Error()
 	case len(c.faults.active()) > 0:
 		return checkers.Unknown, "replicas need not agree during a fault: heal it first"
+	case after.count > before.count:
+		return checkers.Unknown, "replicas need not agree while another client writes: stop it first"
 	case differing != "":
 		return checkers.Broken, fmt.Sprintf("the replicas of %s still differ after %s", quote(differing), textfmt.Span(limit))
+	case after.unknownKeys:
+		return checkers.Unknown, agreement + ", but another client may have written others, whose names are not known"
 	}
-	return checkers.Held, "the replicas agree on " + textfmt.Plural(len(keys), "key")
+	return checkers.Held, agreement
 }
 
 // firstDifference returns a key whose replicas differ, or "". It is an error if no key has two running replicas.

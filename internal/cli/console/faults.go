@@ -30,9 +30,19 @@ func (l faultList) active() faultList {
 	return slices.DeleteFunc(slices.Clone(l), func(f *fault) bool { return f.end != 0 })
 }
 
-func (c *Console) isolate(_ context.Context, args []string) error { return c.inject("partition", args) }
+func (c *Console) isolate(_ context.Context, args []string) error {
+	// The partition of a single node would cut off its clients instead.
+	if len(c.cluster.known()) == 1 {
+		return errors.New("the cluster has only one node, so there is no other to cut it off from")
+	}
+	return c.inject("partition", args)
+}
 
 func (c *Console) skew(_ context.Context, args []string) error {
+	if _, err := c.node(args[0]); err != nil {
+		return fmt.Errorf("%w; the node comes first, as in: clock n1 -1h", err)
+	}
+
 	offset, err := time.ParseDuration(args[1])
 	if err != nil {
 		return errors.New("an offset needs a unit, which is ms, s, m or h, as in: clock n1 -1h")
@@ -46,6 +56,9 @@ func (c *Console) inject(entry string, words []string) error {
 		// The fault list would ignore a node that the cluster lacks.
 		if _, err := strconv.Atoi(strings.TrimPrefix(word, "n")); err == nil {
 			node, err := c.node(word)
+			if err != nil && !strings.HasPrefix(word, "n") {
+				return fmt.Errorf("%w; an amount needs a unit, as in 50ms or 10%%", err)
+			}
 			if err != nil {
 				return err
 			}
@@ -62,6 +75,9 @@ func (c *Console) inject(entry string, words []string) error {
 	}
 	if f.spec.Reconfigures() && len(c.faults.active()) > 0 {
 		return errors.New("a membership change waits for every member: heal the active faults first")
+	}
+	if f.isKill("quick", "late") {
+		return errors.New("you decide how long a node is down: use kill, sleep and restart")
 	}
 
 	c.pending = append(c.pending, step{
@@ -83,7 +99,8 @@ func (c *Console) injected(f *fault, err error) error {
 	}
 
 	// A membership change or an action is not undone, so its healing only awaits and verifies its end.
-	if f.spec.Reconfigures() || f.spec.Kind == "action" {
+	// The healing of a kill is the restart, which these variants ask for at once.
+	if f.spec.Reconfigures() || f.spec.Kind == "action" || f.isKill("now", "loop") {
 		c.planHealing(f, "completed")
 		return nil
 	}
@@ -94,21 +111,27 @@ func (c *Console) injected(f *fault, err error) error {
 // heal ends the latest fault first, so that each is verified under the conditions of its beginning.
 func (c *Console) heal(_ context.Context, args []string) error {
 	chosen := c.faults.active()
+	where := "the cluster"
 	if len(args) > 0 {
 		node, err := c.node(args[0])
 		if err != nil {
 			return err
 		}
 		chosen = slices.DeleteFunc(chosen, func(f *fault) bool { return !f.names(node) })
+		where = nodeName(node)
 	}
 	if len(chosen) == 0 {
-		return errors.New(`there is no such active fault: "nodes" lists them, and "heal" ends all`)
+		return fmt.Errorf(`no active fault was injected into %s: "nodes" lists the faults, and "heal" ends all`, where)
 	}
 
 	for _, f := range slices.Backward(chosen) {
 		c.planHealing(f, "is healed")
 	}
 	return nil
+}
+
+func (f *fault) isKill(variants ...string) bool {
+	return f.spec.Kind == "kill" && slices.ContainsFunc(variants, f.spec.Has)
 }
 
 func (f *fault) names(node int) bool {
@@ -120,15 +143,16 @@ func (c *Console) planHealing(f *fault, outcome string) {
 	done := func(ctx context.Context, err error) error {
 		f.end = c.cluster.world.Now()
 		if err != nil {
-			return fmt.Errorf("%s: %w", f.entry, err)
+			err = fmt.Errorf("%s: %w", f.entry, err)
+		} else {
+			c.printf("%s %s", f.entry, outcome)
 		}
-		c.printf("%s %s", f.entry, outcome)
 
-		if !f.spec.Reconfigures() {
-			return nil
+		// A change that was not verified may still have added its node.
+		if f.spec.Reconfigures() && ctx.Err() == nil {
+			err = errors.Join(err, c.cluster.discover(ctx))
+			c.printNodes(ctx)
 		}
-		err = c.cluster.discover(ctx)
-		c.printNodes(ctx)
 		return err
 	}
 	c.pending = append(c.pending, step{harness.Step{Kind: harness.StepHeal, Heals: f.number}, done})

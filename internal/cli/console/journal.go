@@ -3,7 +3,10 @@ package console
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
+	"unicode/utf8"
 )
 
 // An operation is a typed put, get or delete. Its times are on the world's clock, and "" is an absent value.
@@ -12,6 +15,7 @@ type operation struct {
 	node          int
 	input, output string
 	err           error
+	errorText     string // with the address that the user knows
 	start, end    int64
 	// shared means that another client may have changed the key before the operation ended.
 	shared bool
@@ -87,7 +91,7 @@ func (j journal) history(faults faultList) ([]byte, error) {
 			started++
 		}
 
-		call := event{Type: "invoke", Process: sessions[op.node], F: op.f, Key: op.key, Node: op.node, Time: op.start}
+		call := event{Type: "invoke", Process: sessions[op.node], F: op.f, Key: escapeBytes(op.key), Node: op.node, Time: op.start}
 		call.Value = orNull(op.input)
 		reply := op.reply(call)
 		if reply.Type == "info" {
@@ -119,7 +123,7 @@ func (op operation) reply(call event) event {
 	if op.failed() {
 		e.Type = "fail"
 	}
-	e.Error = op.err.Error()
+	e.Error = op.errorText
 	return e
 }
 
@@ -127,5 +131,22 @@ func orNull(value string) *string {
 	if value == "" {
 		return nil
 	}
-	return &value
+
+	escaped := escapeBytes(value)
+	return &escaped
+}
+
+// escapeBytes returns UTF-8 that differs for different texts. The JSON encoder would replace every invalid byte with
+// U+FFFD, and so make keys or values equal that the store keeps apart. Here the byte's code follows that character.
+func escapeBytes(text string) string {
+	var escaped strings.Builder
+	for len(text) > 0 {
+		r, size := utf8.DecodeRuneInString(text)
+		escaped.WriteRune(r)
+		if r == utf8.RuneError {
+			fmt.Fprintf(&escaped, "(%x)", text[:size])
+		}
+		text = text[size:]
+	}
+	return escaped.String()
 }

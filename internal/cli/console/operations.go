@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 )
 
 func (c *Console) put(ctx context.Context, args []string) error {
-	value := unquote(strings.Join(args[2:], " "))
+	value := args[2]
 	if value == "" {
 		return errors.New("an empty value reads as an absent key: use delete")
 	}
@@ -18,13 +17,6 @@ func (c *Console) put(ctx context.Context, args []string) error {
 	return c.operate(args, "write", value, func(node int, key string) (string, error) {
 		return value, c.cluster.put(ctx, node, key, value)
 	})
-}
-
-func unquote(text string) string {
-	if len(text) >= 2 && strings.ContainsAny(text[:1], `"'`) && text[0] == text[len(text)-1] {
-		return text[1 : len(text)-1]
-	}
-	return text
 }
 
 func (c *Console) get(ctx context.Context, args []string) error {
@@ -66,6 +58,9 @@ func (c *Console) operate(args []string, f, input string, perform func(node int,
 
 	// A value that nobody typed shows that a request was a write, whatever it looked like.
 	op.shared = c.cluster.others.mayHaveChanged(op.key, c.cluster.writesByGET || c.journal.isForeign(op))
+	if op.err != nil {
+		op.errorText = c.cluster.errorText(node, op.err)
+	}
 	c.journal = append(c.journal, op)
 
 	switch {
@@ -74,9 +69,9 @@ func (c *Console) operate(args []string, f, input string, perform func(node int,
 	case op.err == nil:
 		c.printf("ok")
 	case op.failed():
-		c.printf("failed: %s", c.cluster.errorText(node, op.err))
+		c.printf("failed: %s", op.errorText)
 	default:
-		c.printf("unknown, so it may still take effect: %s", c.cluster.errorText(node, op.err))
+		c.printf("unknown, so it may still take effect: %s", op.errorText)
 	}
 	return nil
 }
@@ -93,7 +88,11 @@ func (op operation) failed() bool {
 
 func (c *Console) replicas(ctx context.Context, args []string) error {
 	for _, node := range c.cluster.known() {
-		c.printf("  %s  %s", nodeName(node), c.cluster.describeReplica(ctx, node, args[0]))
+		replica := c.cluster.describeReplica(ctx, node, args[0])
+		if ctx.Err() != nil { // Every node then appears to be down.
+			break
+		}
+		c.printf("  %s  %s", nodeName(node), replica)
 	}
 	return nil
 }

@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"io"
+	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -16,6 +18,7 @@ import (
 type otherClients struct {
 	mu      sync.Mutex
 	active  bool
+	changes int // requests that may have been writes
 	changed map[string]bool
 	anyKey  bool
 }
@@ -31,6 +34,7 @@ func (o *otherClients) observe(data []byte) {
 		return
 	}
 
+	o.changes++
 	key, ok := changedKey(request)
 	if !ok {
 		o.anyKey = true
@@ -47,7 +51,32 @@ func (o *otherClients) observe(data []byte) {
 func (o *otherClients) mayHaveChanged(key string, distrustReads bool) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.anyKey || o.changed[key] || (o.active && distrustReads)
+	return o.changed[key] || o.mayHaveChangedAny(distrustReads)
+}
+
+// mayHaveChangedAny reports whether a request may have written a key that it does not name. The caller holds mu.
+func (o *otherClients) mayHaveChangedAny(distrustReads bool) bool {
+	return o.anyKey || (o.active && distrustReads)
+}
+
+// foreignWrites summarizes what other clients may have changed.
+type foreignWrites struct {
+	count int
+	keys  []string
+	// unknownKeys means that further keys may have been changed.
+	unknownKeys bool
+}
+
+// writes returns the possible writes so far. distrustReads is as in [otherClients.mayHaveChanged].
+func (o *otherClients) writes(distrustReads bool) foreignWrites {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	return foreignWrites{
+		count:       o.changes,
+		keys:        slices.Sorted(maps.Keys(o.changed)),
+		unknownKeys: o.mayHaveChangedAny(distrustReads),
+	}
 }
 
 // parseHTTP returns nil unless data is exactly one whole request.

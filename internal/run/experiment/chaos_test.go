@@ -34,7 +34,7 @@ func TestABDHoldsInContainers(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
 	out := execute(t, "abd", "partition,kill,pause,clock", 15*time.Second)
-	require.Equal(t, checkers.Held, out.Verdict)
+	requireHeld(t, out)
 	kinds := map[string]bool{}
 	for _, f := range out.Run.History.Faults {
 		kinds[f.Kind] = true
@@ -76,24 +76,27 @@ func TestAbilitiesAreTriedInContainers(t *testing.T) {
 func TestABDOutlastsPowerInContainers(t *testing.T) {
 	t.Parallel()
 	out := execute(t, "abd", "power:all", 8*time.Second)
-	require.Equal(t, checkers.Held, out.Verdict)
+	requireHeld(t, out)
 	require.NotEmpty(t, out.Run.History.Faults)
 }
 
 // TestLastWriterWinsIsBrokenByClocksInContainers: what is not promised breaks,
 // so the test above could have failed.
+//
+// The clock jumps past the end of the run, so any write that the node stamps outranks all later ones for good. After a
+// jump of seconds, it would depend on the timing of the run whether a lost write is still missing at the end.
 func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()
-	out := execute(t, "majority-lww", "clock:jump", 10*time.Second)
+	out := execute(t, "majority-lww", "clock:jump:1h:n0@0s-6s", 10*time.Second)
 	require.Equal(t, checkers.Broken, out.Verdict)
 	for _, r := range out.Results {
-		want := checkers.Held
 		switch r.Claim {
 		case checkers.Linearizable, checkers.FreshReads, checkers.NoLostWrites:
-			want = checkers.Broken
+			require.Equal(t, checkers.Broken, r.Verdict, "%s: %s", r.Claim, r.Reason)
+		default:
+			requireHeld(t, out, r.Claim)
 		}
-		require.Equal(t, want, r.Verdict, "%s: %s", r.Claim, r.Reason)
 	}
 }
 
@@ -102,7 +105,7 @@ func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
 func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
 	t.Parallel()
 	out := execute(t, "abd", "replace:lost,partition", 12*time.Second)
-	require.Equal(t, checkers.Held, out.Verdict)
+	requireHeld(t, out)
 	kinds := map[string]bool{}
 	for _, f := range out.Run.History.Faults {
 		kinds[f.Kind] = true
@@ -110,8 +113,7 @@ func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
 	require.True(t, kinds["replace"] && kinds["partition"])
 	require.Len(t, out.Run.Members, 3)
 	require.Greater(t, out.Run.Members[2], 2, "a new node is among them")
-	require.Equal(t, checkers.Held, out.Result(checkers.NoLostWrites).Verdict)
-	require.Equal(t, checkers.Held, out.Result(checkers.Linearizable).Verdict)
+	requireHeld(t, out, checkers.NoLostWrites, checkers.Linearizable)
 }
 
 // TestBankInContainers: a workload with a layer of its own runs there too, and its
@@ -123,7 +125,7 @@ func TestBankInContainers(t *testing.T) {
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "bank", "partition,kill", 1
 	s.SetDuration(12 * time.Second)
 	out := executeSpec(t, s)
-	require.Equal(t, checkers.Held, out.Verdict)
+	requireHeld(t, out)
 	require.Greater(t, out.Result(checkers.Conserved).Checked, 100)
 }
 
@@ -134,7 +136,7 @@ func TestLockInContainers(t *testing.T) {
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "lock-fenced", "", 1
 	s.SetDuration(8 * time.Second)
-	require.Equal(t, checkers.Held, executeSpec(t, s).Verdict)
+	requireHeld(t, executeSpec(t, s))
 }
 
 func execute(t *testing.T, setting, faults string, length time.Duration) *trial.Outcome {

@@ -194,7 +194,8 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 	o.SampleKeys = (s.InSeries || s.Sampled) && s.Checker == "" && Simulated(s.World)
 	o.Availability.Default = 0.99 // a loaded machine may delay one operation in 100 past its timeout
 
-	// In a simulator, only a fault can explain a failed request, for example through a stale connection.
+	// In a simulator, only a fault can explain a failed request, for example through a stale connection. The checker
+	// allows for the rare long delays that the simulator records.
 	if Simulated(s.World) && s.TailDelay == 0 {
 		o.Availability.MinRatio = map[string]float64{history.PhaseBefore: 1}
 		if len(r.schedule) == 0 {

@@ -116,6 +116,8 @@ func (d *deployment) drawableFaults() (list []nemesis.Spec) {
 // checkFaults returns an error if the fault list can never be injected into the system.
 func (d *deployment) checkFaults() error {
 	cluster := d.world.clusterFor(d.deployed.System, &d.given, d.faults...)
+	cluster.Added = d.given.addedByScript()
+
 	for _, f := range d.faults {
 		if err := d.world.checkFault(d.deployed.System, f); err != nil && !d.given.onlyRelayed(f) {
 			return err

@@ -5,6 +5,7 @@ package experiment_test
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -44,7 +45,8 @@ func TestImageIsBuiltFromTheProgram(t *testing.T) {
 	s := programSpec(imageless{})
 	require.Equal(t, []string{"program", "docker", "local"}, experiment.Worlds(s.Subject))
 	s.World, s.Nemesis = experiment.Local, "none"
+	s.SetDuration(4 * time.Second) // A stall too short to be measured can leave a shorter run unknown.
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
-	require.Equal(t, checkers.Held, out.Result(checkers.Linearizable).Verdict)
+	requireHeld(t, out, checkers.Linearizable)
 }

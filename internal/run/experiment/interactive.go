@@ -20,12 +20,17 @@ type RefusedStep struct{ error }
 
 func (e RefusedStep) Unwrap() error { return e.error }
 
-// errNeedsAnotherCluster takes the place of [ErrUnprepared].
-var errNeedsAnotherCluster = errors.New("this cluster has no faulty disks and no further spare node: " +
-	"use assay run or a script for this fault")
-
 // spareNodes is how many nodes a person can add.
 const spareNodes = 2
+
+// refuseUnprepared returns the error that takes the place of [ErrUnprepared], given the run with the refused fault.
+func (r *Run) refuseUnprepared(wanted *Run) error {
+	const remedy = "use assay run or a script"
+	if wanted.spares() > r.spares() {
+		return errors.New("this cluster has no further spare node: " + remedy)
+	}
+	return errors.New("this fault needs a cluster that was started for it, such as one with faulty disks: " + remedy)
+}
 
 // ExecuteInteractive executes a spec with the steps of a script, until that returns an error. The cluster is prepared
 // for membership changes if the subject has them.

@@ -144,7 +144,7 @@ func (p *player) acceptFault(step *harness.Step) error {
 	}
 	if !p.run.preparedFor(run) {
 		if p.interactive != nil {
-			return errNeedsAnotherCluster
+			return p.run.refuseUnprepared(run)
 		}
 		*p = extended
 		return ErrUnprepared

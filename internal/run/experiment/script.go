@@ -82,6 +82,18 @@ func (s *Spec) scriptFault(step *harness.Step) (nemesis.Spec, error) {
 	return f, nil
 }
 
+// addedByScript returns how many nodes the steps of a script add to the cluster.
+func (s *Spec) addedByScript() int {
+	return xslices.Count(s.Script, func(step harness.Step) bool {
+		if step.Kind != harness.StepInject {
+			return false
+		}
+
+		f, err := s.scriptFault(&step) // scriptSchedule reports the error
+		return err == nil && f.Traits().Any(harness.AddsNode)
+	})
+}
+
 func notForOneClient(fault string) error {
 	return fmt.Errorf("one client cannot have %s: use partition, link:delay or link:reset, without a target", fault)
 }

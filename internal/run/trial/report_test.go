@@ -92,17 +92,17 @@ func leakyTrial(t *testing.T, password string) (harness.Test, trial.Options) {
 	require.NoError(t, err)
 	dir.NoSync = true
 	return harness.Test{
-			Name: "leaky", Seed: 1, System: l, Clients: 1, OpTimeout: time.Minute, Before: time.Hour, Settle: time.Millisecond,
-			Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 10_000}),
-		}, trial.Options{
-			Start:  func(context.Context) (harness.World, error) { return l, nil },
-			Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites}, StopOnViolation: true,
-			Judge: checkers.JudgeOptions{Linearizable: checkers.Options{Model: checkers.ModelRegister}},
-			Dir:   dir, Secrets: []string{password},
-			Record: &results.Test{Name: "leaky", SubjectFile: "assay.yaml", Replay: []string{"assay", "run", "-f", "mine/assay.yaml", "--seed", "1"}},
-			Files: map[string][]byte{"assay.yaml": []byte("name: leaky\n"), "conf/start.sh": []byte("#!/bin/sh\n"),
-				rundir.ComposedFile: []byte("roles: {composed: {}}\n"), "db/Dockerfile": []byte("FROM leaky\n")},
-		}
+		Name: "leaky", Seed: 1, System: l, Clients: 1, OpTimeout: time.Minute, Before: time.Hour, Settle: time.Millisecond,
+		Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 10_000}),
+	}, trial.Options{
+		Start:  func(context.Context) (harness.World, error) { return l, nil },
+		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites}, StopOnViolation: true,
+		Judge: checkers.JudgeOptions{Linearizable: checkers.Options{Model: checkers.ModelRegister}},
+		Dir:   dir, Secrets: []string{password},
+		Record: &results.Test{Name: "leaky", SubjectFile: "assay.yaml", Replay: []string{"assay", "run", "-f", "mine/assay.yaml", "--seed", "1"}},
+		Files: map[string][]byte{"assay.yaml": []byte("name: leaky\n"), "conf/start.sh": []byte("#!/bin/sh\n"),
+			rundir.ComposedFile: []byte("roles: {composed: {}}\n"), "db/Dockerfile": []byte("FROM leaky\n")},
+	}
 }
 
 // filesOf returns the content of a run directory by relative name.

@@ -32,15 +32,15 @@ func test(t *testing.T, setting, faults string) (harness.Test, trial.Options) {
 	episodes, err := nemesis.Schedule(1, specs, 3, 3*time.Second)
 	require.NoError(t, err)
 	return harness.Test{
-			Name: "trial", Seed: 1, System: system, Faults: episodes, Clients: 6, OpTimeout: time.Second,
-			Workload: workloads.Register(workloads.RegisterOptions{Keys: 4, Rate: 300}),
-			Before:   time.Second, During: 3 * time.Second, Recovery: time.Second, Settle: time.Second,
-		}, trial.Options{
-			Start: func(context.Context) (harness.World, error) {
-				return sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
-			},
-			Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites},
-		}
+		Name: "trial", Seed: 1, System: system, Faults: episodes, Clients: 6, OpTimeout: time.Second,
+		Workload: workloads.Register(workloads.RegisterOptions{Keys: 4, Rate: 300}),
+		Before:   time.Second, During: 3 * time.Second, Recovery: time.Second, Settle: time.Second,
+	}, trial.Options{
+		Start: func(context.Context) (harness.World, error) {
+			return sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
+		},
+		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites},
+	}
 }
 
 func TestRunJudgesAndKeeps(t *testing.T) {

@@ -149,6 +149,9 @@ func (c *clauses) clause(o *history.Op) string {
 		w, ok := optext.Writes(p)
 		return ok && p.Outcome == history.OK && w != v && from.before(p.Call)
 	})
+	if acked != nil && acked.FoundAbsent() {
+		return fmt.Sprintf(", although a delete had found it absent %s earlier", elapsed(c.h, o.Call-acked.Return))
+	}
 	if acked != nil && acked.Return == o.Call {
 		if w, _ := optext.Writes(acked); acked.F != history.Delete {
 			return fmt.Sprintf(", although it had just written %s", optext.Value(c.h, w))
@@ -377,8 +380,12 @@ func (c *clauses) all(o *history.Op) string {
 		return p.F == history.Remove && p.Outcome == history.OK && slices.Contains(list, p.Arg) && !c.mayBeUndone(p, o)
 	})
 	if removed != nil {
-		return fmt.Sprintf(", although %s had been removed %s earlier",
-			optext.Value(c.h, removed.Arg), elapsed(c.h, o.Call-removed.Return))
+		fate := "removed"
+		if removed.FoundAbsent() {
+			fate = "found absent"
+		}
+		return fmt.Sprintf(", although %s had been %s %s earlier",
+			optext.Value(c.h, removed.Arg), fate, elapsed(c.h, o.Call-removed.Return))
 	}
 
 	missing := c.latest(o, func(p *history.Op) bool {

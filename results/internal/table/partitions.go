@@ -70,6 +70,13 @@ func (m *Matrix) serviceOf(row string) (s service, ok bool) {
 	return s, read && written && !m.setup(row).Cost.ClientsCut
 }
 
+// cannotSplit reports whether a row had partitions, but only one node. It then seems both consistent and available.
+func (m *Matrix) cannotSplit(row string) bool {
+	measured := m.Prices.row(row)
+	unsplit := len(measured.Cells) > 0 && len(measured.Splits) == 0
+	return unsplit && m.setup(row).N == 1 && slices.Contains(m.Columns, "partition")
+}
+
 func (m *Matrix) servedNothing(row string) bool {
 	s, ok := m.serviceOf(row)
 	return ok && s == service{nowhere, nowhere}
@@ -96,10 +103,13 @@ func (m *Matrix) partitions() (lines []string) {
 		_, ok := m.serviceOf(row)
 		return ok
 	})
-	if m.Interrupted || len(rows) == 0 {
+	if m.Interrupted {
 		return nil
 	}
 
+	if single := xslices.Filter(m.settings(), m.cannotSplit); len(single) > 0 {
+		lines = append(lines, m.subject(single)+": a single replica cannot be split, so only its clients were cut off.")
+	}
 	for _, alike := range xslices.GroupBy(rows, m.behaviour) {
 		lines = append(lines, fmt.Sprintf("%s: %s.", m.subject(alike), m.behaviour(alike[0])))
 	}
@@ -108,7 +118,7 @@ func (m *Matrix) partitions() (lines []string) {
 	for _, row := range rows {
 		byChoice[m.choiceOf(row)] = append(byChoice[m.choiceOf(row)], row)
 	}
-	for _, c := range []choice{consistency, availability, neither} {
+	for _, c := range []choice{consistency, availability, neither, noService} {
 		if byChoice[c] != nil {
 			lines = append(lines, fmt.Sprintf("%s: %s.", c, m.subject(byChoice[c])))
 		}
@@ -132,8 +142,10 @@ func (m *Matrix) behaviour(row string) string {
 	switch {
 	case s.reads == nowhere:
 		return parts[0]
-	case m.setup(row).Cost.Stale > 0 || m.underPartition(checkers.FreshReads, row) == brokenMark:
+	case m.setup(row).Cost.Stale > 0:
 		parts = append(parts, "a read can be stale")
+	case m.underPartition(checkers.FreshReads, row) == brokenMark:
+		parts = append(parts, "a read can be stale, although none was while the measured partitions lasted")
 	case m.underPartition(checkers.FreshReads, row) == heldMark && m.underPartition(checkers.Linearizable, row) == brokenMark:
 		parts = append(parts, "no read was stale, but clients can disagree about a write in progress")
 	}
@@ -156,6 +168,7 @@ const (
 	consistency  choice = "Consistency (CP: linearizable)"
 	availability choice = "Availability (AP: every node serves)"
 	neither      choice = "Neither CP nor AP"
+	noService    choice = "Not classified, because nothing is served"
 )
 
 func (m *Matrix) choiceOf(row string) choice {
@@ -164,7 +177,9 @@ func (m *Matrix) choiceOf(row string) choice {
 	switch {
 	case s == service{everywhere, everywhere}:
 		return availability
-	case m.servedNothing(row) || linearizable == brokenMark:
+	case m.servedNothing(row):
+		return noService
+	case linearizable == brokenMark:
 		return neither
 	case linearizable == heldMark:
 		return consistency

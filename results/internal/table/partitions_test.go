@@ -32,7 +32,7 @@ func TestEachRowSaysWhatItChoosesInAPartition(t *testing.T) {
 		"3/3/3: reads and writes stop.",
 		"Consistency (CP: linearizable): 3/2/2.",
 		"Availability (AP: every node serves): 3/1/1.",
-		"Neither CP nor AP: 3/3/3.",
+		"Not classified, because nothing is served: 3/3/3.",
 	}, m.partitions())
 	require.Equal(t, []string{
 		"3/2/2 stayed linearizable.", "3/3/3 served nothing in partitions, so no anomaly could show there.",
@@ -40,4 +40,17 @@ func TestEachRowSaysWhatItChoosesInAPartition(t *testing.T) {
 
 	m.Prices.Rows[2].Splits = splitServing(10, 0, 10, 0)
 	require.Contains(t, m.partitions(), "3/3/3: reads work at every node, and writes stop.")
+}
+
+func TestStaleReadsOutsideTheMeasuredPartitions(t *testing.T) {
+	m := matrixOf("no-stale-read", "partition", "✗")
+	m.Prices = &Prices{Rows: []PriceRow{{Name: m.Rows[0].Name, Splits: splitServing(10, 10, 0, 0)}}}
+	require.Contains(t, m.partitions()[0], "although none was while the measured partitions lasted")
+}
+
+func TestASingleReplicaDoesNotEscapeCAP(t *testing.T) {
+	m := matrixOf("linearizable", "partition", "✓")
+	m.Setups[0].N = 1
+	m.Prices = &Prices{Rows: []PriceRow{{Name: m.Rows[0].Name, Cells: make([]Price, 1)}}}
+	require.Equal(t, []string{"1/1/1: a single replica cannot be split, so only its clients were cut off."}, m.partitions())
 }
