@@ -37,6 +37,9 @@ func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 	}
 	never, late := outage(2000, 3000), outage(2000, 2850)
 	heavy, light := load(0, 5, 950*ms, 200*ms, 0), load(0, 5, 150*ms, 10*ms, 0)
+	stalledDisk := func(length time.Duration) []harness.Overload {
+		return []harness.Overload{{From: 2e9, To: 3e9, DiskStall: length}}
+	}
 	for name, c := range map[string]struct {
 		claim     Claim
 		violate   func(*Input)
@@ -49,6 +52,8 @@ func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 		"no recovery, some delay":       {Recovers, never, load(0, 5, 300*ms, 10*ms, 0), false},
 		"no recovery, 20 tasks per CPU": {Recovers, never, load(0, 5, 0, 0, 950*ms), true},
 		"no recovery, 3 tasks per CPU":  {Recovers, never, load(0, 5, 0, 0, 667*ms), false},
+		"no recovery, stalled disk":     {Recovers, never, stalledDisk(950 * ms), true},
+		"no recovery, one slow sync":    {Recovers, never, stalledDisk(300 * ms), false},
 		"late recovery, light load":     {Recovers, late, light, true},
 		"stall":                         {Progresses, never, heavy, true},
 		"stall, light load":             {Progresses, never, light, false},
@@ -79,6 +84,41 @@ func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 			}
 			require.Equal(t, Broken, check().Verdict)
 		})
+	}
+}
+
+func TestDiskStallsExplainOnlyTheCallsThatTheyOverlap(t *testing.T) {
+	const ms = time.Millisecond
+	stall := func(from, to int64, length time.Duration) harness.Overload {
+		return harness.Overload{From: from * 1e6, To: to * 1e6, DiskStall: length}
+	}
+
+	for name, c := range map[string]struct {
+		stalls []harness.Overload
+		want   Verdict
+	}{
+		"no stall":      {nil, Broken},
+		"long stall":    {[]harness.Overload{stall(0, 1000, 300*ms)}, Unknown},
+		"short stall":   {[]harness.Overload{stall(0, 1000, 120*ms)}, Broken},
+		"later stall":   {[]harness.Overload{stall(1000, 2000, 900*ms)}, Broken},
+		"divided stall": {[]harness.Overload{stall(0, 600, 120*ms), stall(600, 1600, 120*ms)}, Unknown},
+	} {
+		in := accounted()
+		in.Account.OpTimeout = time.Second
+		in.Account.Overloads = c.stalls
+		for i := range in.History.Ops {
+			if o := &in.History.Ops[i]; 200e6 <= o.Call && o.Call < 500e6 {
+				o.Outcome = history.Fail
+				o.Return = 700e6
+			}
+		}
+
+		r := Check(in, []Claim{Available}, Budget{}, JudgeOptions{})[0]
+		require.Equal(t, c.want, r.Verdict, "%s: %s", name, r.Reason)
+		if c.want == Unknown {
+			require.Equal(t, code.Overloaded, r.Code, name)
+			require.Contains(t, r.Reason, "the disk stalled for up to", name)
+		}
 	}
 }
 

@@ -30,7 +30,7 @@ func ReadLog(ctx context.Context, w World, node int) ([]byte, error) {
 	return w.Log(ctx, node)
 }
 
-// An Overload is an interval in which the machine ran the harness late, or had too few CPUs.
+// An Overload is an interval in which the machine ran the harness late, had too few CPUs, or had a stalled disk.
 type Overload struct {
 	// From and To are nanoseconds on the world's clock, and in an [Account] on the history's.
 	From int64 `json:"from"`
@@ -42,11 +42,15 @@ type Overload struct {
 	Pressure time.Duration `json:"pressure_ns,omitempty"`
 	// Contention is how long a busy task would have waited if all runnable tasks shared the CPUs equally.
 	Contention time.Duration `json:"contention_ns,omitempty"`
+	// DiskStall is how long the harness waited for those of its own syncs that took at least 100 ms.
+	DiskStall time.Duration `json:"disk_stall_ns,omitempty"`
 }
 
-// Lost estimates how long a node could not run. Delay alone is too low, because schedulers favor tasks
+// Lost estimates how long a node could not run or sync. Delay alone is too low, because schedulers favor tasks
 // that mostly sleep. Pressure alone is too high, because one waiting task is enough to raise it.
-func (o Overload) Lost() time.Duration { return max(o.Delay, min(o.Pressure, o.Contention)) }
+func (o Overload) Lost() time.Duration {
+	return max(o.Delay, min(o.Pressure, o.Contention), o.DiskStall)
+}
 
 // An OverloadWatcher is a [World] whose timing depends on the load of the machine.
 type OverloadWatcher interface {

@@ -47,19 +47,21 @@
 // # Overload
 //
 // In the docker and local worlds, the runner records how late its own timer fires, and on Linux the CPU
-// pressure and the number of runnable tasks. The lost time is how long a busy task would have waited
-// with an equal share of the CPUs: at most the pressure, and at least the timer's delay. A missed bound
-// is unknown, with the code overloaded, only in these cases:
+// pressure, the number of runnable tasks, and those of its own syncs that take at least 100 ms. The lost
+// time is how long a busy task would have waited with an equal share of the CPUs: at most the pressure,
+// and at least the timer's delay or the slow syncs. A missed bound is unknown, with the code
+// overloaded, only in these cases:
 //
 //   - A node served late, and met the bound without the lost time.
 //   - A node never served or replicas never converged, and less than a quarter of the bound remains
 //     without the lost time. Replicas that serve every request before and after the wait lose only the
-//     timer's delay, unless less than one operation's timeout would remain.
-//   - Too many calls failed, and the violation depends on seconds with a single delay of a fifth of the
-//     operation timeout. During a fault, only timeouts qualify.
+//     timer's delay or the slow syncs, unless less than one operation's timeout would remain.
+//   - Too many calls failed, and the violation depends on seconds with a single delay, or slow syncs,
+//     of a fifth of the operation timeout. During a fault, only timeouts qualify.
 //
 // Overload excuses no claim of a run that breaks no-crash. A remote Docker host is not measured, and
-// load that the nodes cause is not distinguished from other load.
+// load that the nodes cause is not distinguished from other load. The syncs go to /var/tmp for docker,
+// and to the directory for temporary files for local, so they miss an engine with a disk of its own.
 //
 // # Disk faults must reach the data
 //

@@ -25,15 +25,19 @@ func overloadsOf(in verdict.Input) overloads {
 	return in.Account.Overloads
 }
 
+// overlapping returns the intervals that have a part between two times.
+func (all overloads) overlapping(from, to int64) overloads {
+	all = all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):]
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].From > to })]
+}
+
 // within sums the measurements between two times. lost estimates how long a node could not run.
 func (all overloads) within(from, to int64) (sum harness.Overload, lost time.Duration) {
-	for _, o := range all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):] {
-		if o.From > to {
-			break
-		}
+	for _, o := range all.overlapping(from, to) {
 		share := float64(min(o.To, to)-max(o.From, from)) / float64(max(o.To-o.From, 1))
 		delay, pressure := time.Duration(share*float64(o.Delay)), time.Duration(share*float64(o.Pressure))
 		sum.Delay, sum.Pressure, sum.Longest = sum.Delay+delay, sum.Pressure+pressure, max(sum.Longest, o.Longest)
+		sum.DiskStall += time.Duration(share * float64(o.DiskStall))
 		lost += time.Duration(share * float64(o.Lost()))
 	}
 	return sum, lost
@@ -54,6 +58,9 @@ func (all overloads) explain(from, to, limit int64, ended bool) string {
 		view.Span(int64(lost)), view.Span(to-from), view.Span(int64(sum.Delay)))
 	if sum.Pressure > 0 {
 		text += ", at a CPU pressure of " + percent(float64(sum.Pressure)/float64(to-from))
+	}
+	if sum.DiskStall > 0 {
+		text += ", and the disk stalled for " + view.Span(int64(sum.DiskStall))
 	}
 	return text + ")"
 }
@@ -106,7 +113,7 @@ func responsive(in verdict.Input, left time.Duration) bool {
 	return !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Call >= middle && !o.Served() })
 }
 
-// delaysOnly returns the overloads of a node that mostly sleeps, which loses only as much time as the harness's timer.
+// delaysOnly returns the overloads of a node that mostly sleeps, which loses only as much time as the harness's probes.
 func (all overloads) delaysOnly() overloads {
 	delays := slices.Clone(all)
 	for i := range delays {
@@ -117,7 +124,7 @@ func (all overloads) delaysOnly() overloads {
 
 // unlessCallsWereDelayed wraps a checker of availability. It withdraws a violation that disappears
 // without the failed calls that overload explains. A call needs several processes to run in turn, so it
-// takes single delays of the timeout divided by [patience]. During a fault they explain only timeouts.
+// takes a [holdUp] of the timeout divided by [patience]. During a fault that explains only timeouts.
 func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		r, all := check(in, b), overloadsOf(in)
@@ -126,22 +133,49 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 		}
 		whole, timeout := in.History, in.Account.OpTimeout
 		calm := calmWithin(verdict.Input{History: whole}, -1, view.Beginning, history.Never) // overload also slows restarts
-		var longest time.Duration
+		var longest holdUp
 		rest := withoutCalls(in, func(o history.Op) bool {
 			end := min(o.Return, o.Call+int64(timeout))
-			sum, _ := all.within(o.Call, end)
-			if o.Served() || patience*sum.Longest < timeout || end-o.Call < int64(timeout/2) && !calm(o.Call, end) {
+			if o.Served() || (end-o.Call < int64(timeout/2) && !calm(o.Call, end)) {
 				return false
 			}
-			longest = max(longest, sum.Longest)
+
+			held := all.holdUpWithin(o.Call, end)
+			if patience*held.length < timeout {
+				return false
+			}
+			if held.length > longest.length {
+				longest = held
+			}
 			return true
 		})
 		if check(rest, b).Verdict == verdict.Broken {
 			return r
 		}
-		const why = "the machine was overloaded (the harness was delayed for up to %s, and calls time out after %s)"
-		return overloaded(whole, r, fmt.Sprintf(why, view.Span(int64(longest)), view.Span(int64(timeout))))
+		const why = "the machine was overloaded (%s for up to %s, and calls time out after %s)"
+		return overloaded(whole, r, fmt.Sprintf(why, longest.cause, view.Span(int64(longest.length)), view.Span(int64(timeout))))
 	}
+}
+
+// A holdUp is how long the machine may have blocked one call.
+type holdUp struct {
+	length time.Duration
+	cause  string
+}
+
+// holdUpWithin returns the longest delay of the harness between two times, or the disk's stalls if they are longer.
+// Those count in full, because one stall can span two intervals, and a write waits for several syncs in a row.
+func (all overloads) holdUpWithin(from, to int64) holdUp {
+	var delay, stall time.Duration
+	for _, o := range all.overlapping(from, to) {
+		delay = max(delay, o.Longest)
+		stall += o.DiskStall
+	}
+
+	if stall > delay {
+		return holdUp{stall, "the disk stalled"}
+	}
+	return holdUp{delay, "the harness was delayed"}
 }
 
 // withoutCalls returns a copy of an input that lacks the selected operations.

@@ -1,4 +1,4 @@
-// Package overload measures how late the machine runs this process, and the kernel's CPU pressure.
+// Package overload measures how late the machine runs this process, the kernel's CPU pressure, and stalls of the disk.
 package overload
 
 import (
@@ -19,11 +19,17 @@ const (
 )
 
 // Watch measures until stop is called, and returns the intervals of which at least a tenth was lost.
-// now is a clock in nanoseconds, and read is normally [ReadCPU].
-func Watch(now func() int64, read func() CPU) (stop func() []harness.Overload) {
+// now is a clock in nanoseconds, and read is normally [ReadCPU]. log is on the nodes' disk, or nil; Watch closes it.
+func Watch(now func() int64, read func() CPU, log Log) (stop func() []harness.Overload) {
 	m := meter{read: read, pressure: read().Pressure, sampled: now()}
 	m.current = harness.Overload{From: m.sampled, To: m.sampled}
 	quit, done := make(chan struct{}), make(chan struct{})
+
+	// stop does not wait for this probe, which a stalled disk can block for any time.
+	if log != nil {
+		go m.disk.run(log, now, quit)
+	}
+
 	go func() {
 		defer close(done)
 		for {
@@ -50,6 +56,9 @@ type meter struct {
 	pressure time.Duration    // its Pressure
 	current  harness.Overload // To is the probe's latest wake-up
 	found    []harness.Overload
+
+	disk         diskProbe
+	stallCounted int64 // the time up to which stalls of the disk have been added
 }
 
 // wake records a wake-up of the probe.
@@ -58,12 +67,25 @@ func (m *meter) wake(at int64) {
 	if late := time.Duration(at-o.To) - period; late > slack {
 		o.Delay, o.Longest = o.Delay+late, max(o.Longest, late)
 	}
+	m.addStall(at)
+
 	if o.To = at; time.Duration(at-m.sampled) >= samplePeriod {
 		m.sample()
 	}
 	if time.Duration(o.To-o.From) >= interval {
 		m.endInterval()
 	}
+}
+
+// addStall adds the part of a slow sync that no earlier wake-up has added.
+func (m *meter) addStall(at int64) {
+	since, stalled := m.disk.stalledSince(at)
+	if !stalled {
+		return
+	}
+
+	m.current.DiskStall += time.Duration(at - max(since, m.stallCounted))
+	m.stallCounted = at
 }
 
 // sample adds the kernel's figures for the time since the previous reading.

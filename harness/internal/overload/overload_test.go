@@ -18,7 +18,7 @@ func TestWatchKeepsOnlyDelayedIntervals(t *testing.T) {
 		var jump atomic.Int64
 		start := time.Now()
 		now := func() int64 { return int64(time.Since(start)) + jump.Load() }
-		stop := Watch(now, func() CPU { return CPU{Pressure: time.Hour + time.Duration(now()/2)} })
+		stop := Watch(now, func() CPU { return CPU{Pressure: time.Hour + time.Duration(now()/2)} }, nil)
 		time.Sleep(2110 * ms)
 		jump.Store(int64(400 * ms))
 		time.Sleep(3 * time.Second)
@@ -31,7 +31,7 @@ func TestWatchMeasuresContention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		stop := Watch(func() int64 { return int64(time.Since(start)) },
-			func() CPU { return CPU{Pressure: time.Hour + time.Since(start), Count: 2, Runnable: 10} })
+			func() CPU { return CPU{Pressure: time.Hour + time.Since(start), Count: 2, Runnable: 10} }, nil)
 		time.Sleep(1500 * time.Millisecond)
 		require.Equal(t, harness.Overload{To: 1e9, Pressure: 1e9, Contention: 8e8}, stop()[0])
 	})

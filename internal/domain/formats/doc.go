@@ -21,7 +21,7 @@
 //     faults targeted at the leader, the median failover_ns, and whether a fault gave_up waiting.
 //   - aborted has the phase and the time at which an interrupt or error ended the run.
 //   - overloads has the intervals in which the machine was overloaded, with the harness's delay_ns and longest_ns,
-//     and the CPUs' pressure_ns and contention_ns.
+//     the CPUs' pressure_ns and contention_ns, and the disk_stall_ns.
 //   - logs has the lines by node, unread if a log is incomplete, and the matches of each pattern under never and
 //     expect.
 //   - invariants has each one's readings, the nodes left unread, and the first conflict.
