@@ -108,8 +108,10 @@ func TestConsoleGivesNoVerdictOnAKeyOfAnotherClient(t *testing.T) {
 
 func TestConsoleChangesTheMembers(t *testing.T) {
 	p := startConsole(t, "--setting", "abd")
-	output := p.enter("put n0 k v", "join", "leave n0", "get n3 k", "check")
+	output := p.enter("put n0 k v", "join", "leave n0", "get n3 k", "get n0 k", "check")
 	require.Contains(t, output, "leave:n0 completed")
+	require.Regexp(t, `n0 +\S+ +\(left the cluster\)`, output)
+	require.Regexp(t, `> get n0 k\n.*the node has left the cluster`, output)
 	require.Contains(t, output, "> get n3 k\n\"v\"\n")
 	require.Equal(t, 0, p.end())
 }

@@ -29,6 +29,8 @@ type cluster struct {
 	others otherClients
 	// sessions keep a store's session tokens, as the history has one session for each node.
 	sessions map[int]*harness.Session
+	// departed has the nodes that a membership change has removed.
+	departed []int
 	// writesByGET means that the store's client has sent a change as a GET request.
 	writesByGET bool
 }
@@ -43,6 +45,30 @@ func (c *cluster) holdsData(node int) bool { return !harness.RoleOf(c.roles, nod
 func (c *cluster) isUp(ctx context.Context, node int) bool {
 	status, err := c.world.Status(ctx, node)
 	return err == nil && status.Up
+}
+
+// running returns the known nodes that are up.
+func (c *cluster) running(ctx context.Context) []int {
+	return slices.DeleteFunc(c.known(), func(node int) bool { return !c.isUp(ctx, node) })
+}
+
+// noteDepartures follows a verified membership change, which has stopped each node that it removed.
+func (c *cluster) noteDepartures(ctx context.Context, runningBefore []int) {
+	for _, node := range runningBefore {
+		if !c.isUp(ctx, node) {
+			c.departed = append(c.departed, node)
+		}
+	}
+}
+
+func (c *cluster) hasLeft(node int) bool { return slices.Contains(c.departed, node) }
+
+// absence says why a node does not run.
+func (c *cluster) absence(node int) string {
+	if c.hasLeft(node) {
+		return "the node has left the cluster"
+	}
+	return "the node is down"
 }
 
 // discover gives an address to each running node that has none.
@@ -83,7 +109,7 @@ var errNoTexts = errors.New("the clients of this setting cannot read and write a
 // withClient calls f with a new client of a node. An error before that call is definite.
 func (c *cluster) withClient(ctx context.Context, node int, f func(context.Context, harness.Client) error) error {
 	if !c.isUp(ctx, node) {
-		return harness.Definite(errors.New("the node is down"))
+		return harness.Definite(errors.New(c.absence(node)))
 	}
 
 	ctx, cancel := c.world.Timeout(ctx, c.timeout)
@@ -162,7 +188,7 @@ func (c *cluster) replica(ctx context.Context, node int, key string) (text strin
 
 func (c *cluster) describeReplica(ctx context.Context, node int, key string) string {
 	if !c.isUp(ctx, node) {
-		return "the node is down"
+		return c.absence(node)
 	}
 
 	text, isReplica, err := c.replica(ctx, node, key)

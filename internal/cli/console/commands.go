@@ -100,7 +100,7 @@ func (c *Console) perform(ctx context.Context, line string) error {
 	for _, known := range nemesis.Kinds() {
 		names = append(names, known.Name)
 		if known.Name == kind {
-			return c.inject(name, words[1:])
+			return c.inject(ctx, name, words[1:])
 		}
 	}
 
@@ -141,7 +141,11 @@ func (c *Console) printNodes(ctx context.Context) {
 			columns = append(columns, harness.RoleOf(c.cluster.roles, node).Name)
 		}
 		if !c.cluster.isUp(ctx, node) {
-			columns = append(columns, "(down)")
+			state := "(down)"
+			if c.cluster.hasLeft(node) {
+				state = "(left the cluster)"
+			}
+			columns = append(columns, state)
 		}
 		c.printf("  %s", strings.Join(columns, "  "))
 	}

@@ -248,6 +248,28 @@ func TestConvergence(t *testing.T) {
 	}
 }
 
+// withoutNode2 is a world in which only that node is down.
+type withoutNode2 struct{ harness.World }
+
+func (w withoutNode2) Status(_ context.Context, node int) (harness.Status, error) {
+	return harness.Status{Up: node != 2}, nil
+}
+
+func TestConvergenceNeedsEveryMember(t *testing.T) {
+	c := consoleWith(t, fixedReplicas{texts: []string{"a", "a", "b"}})
+	c.cluster.world = withoutNode2{c.cluster.world}
+	c.cluster.relays[2] = c.cluster.relays[0]
+	c.journal = journal{{f: "write", key: "k"}}
+
+	verdict, reason := c.checkConvergence(t.Context())
+	require.Equal(t, checkers.Unknown, verdict, reason)
+	require.Contains(t, reason, "n2 is down")
+
+	c.cluster.noteDepartures(t.Context(), []int{0, 1, 2})
+	verdict, reason = c.checkConvergence(t.Context())
+	require.Equal(t, checkers.Held, verdict, reason)
+}
+
 // consoleWith returns a console whose nodes are running.
 func consoleWith(t *testing.T, system harness.System) *Console {
 	c, _ := newConsole(t)

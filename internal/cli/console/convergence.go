@@ -41,10 +41,10 @@ func (c *Console) checkConvergence(ctx context.Context) (checkers.Verdict, strin
 	switch {
 	case ctx.Err() != nil:
 		return checkers.Unknown, "the comparison was interrupted"
-	case err != nil:
-		return checkers.Unknown, err.Error()
 	case len(c.faults.active()) > 0:
 		return checkers.Unknown, "replicas need not agree during a fault: heal it first"
+	case err != nil:
+		return checkers.Unknown, err.Error()
 	case after.count > before.count:
 		return checkers.Unknown, "replicas need not agree while another client writes: stop it first"
 	case differing != "":
@@ -55,14 +55,18 @@ func (c *Console) checkConvergence(ctx context.Context) (checkers.Verdict, strin
 	return checkers.Held, agreement
 }
 
-// firstDifference returns a key whose replicas differ, or "". It is an error if no key has two running replicas.
+// firstDifference returns a key whose replicas differ, or "". It is an error if a member is down, or if no key has two
+// replicas.
 func (c *cluster) firstDifference(ctx context.Context, keys []string) (string, error) {
 	compared := false
 	for _, key := range keys {
 		var copies []string
 		for _, node := range c.known() {
-			if !c.isUp(ctx, node) { // Without an active fault, it has left the cluster.
+			if c.hasLeft(node) {
 				continue
+			}
+			if !c.isUp(ctx, node) { // A node that has crashed may be the one that differs.
+				return "", fmt.Errorf("%s is down, so its replica cannot be compared", nodeName(node))
 			}
 
 			text, isReplica, err := c.replica(ctx, node, key)

@@ -22,6 +22,8 @@ type fault struct {
 	spec   nemesis.Spec
 	// start and end are on the world's clock. end is 0 while the fault is active.
 	start, end int64
+	// runningBefore has the nodes that were up when a membership change began.
+	runningBefore []int
 }
 
 type faultList []*fault
@@ -30,15 +32,15 @@ func (l faultList) active() faultList {
 	return slices.DeleteFunc(slices.Clone(l), func(f *fault) bool { return f.end != 0 })
 }
 
-func (c *Console) isolate(_ context.Context, args []string) error {
+func (c *Console) isolate(ctx context.Context, args []string) error {
 	// The partition of a single node would cut off its clients instead.
 	if len(c.cluster.known()) == 1 {
 		return errors.New("the cluster has only one node, so there is no other to cut it off from")
 	}
-	return c.inject("partition", args)
+	return c.inject(ctx, "partition", args)
 }
 
-func (c *Console) skew(_ context.Context, args []string) error {
+func (c *Console) skew(ctx context.Context, args []string) error {
 	if _, err := c.node(args[0]); err != nil {
 		return fmt.Errorf("%w; the node comes first, as in: clock n1 -1h", err)
 	}
@@ -47,11 +49,11 @@ func (c *Console) skew(_ context.Context, args []string) error {
 	if err != nil {
 		return errors.New("an offset needs a unit, which is ms, s, m or h, as in: clock n1 -1h")
 	}
-	return c.inject("clock:jump:"+offset.String(), args[:1])
+	return c.inject(ctx, "clock:jump:"+offset.String(), args[:1])
 }
 
 // inject plans the steps of a fault whose entry has been typed as words.
-func (c *Console) inject(entry string, words []string) error {
+func (c *Console) inject(ctx context.Context, entry string, words []string) error {
 	for _, word := range words {
 		// The fault list would ignore a node that the cluster lacks.
 		if _, err := strconv.Atoi(strings.TrimPrefix(word, "n")); err == nil {
@@ -80,6 +82,9 @@ func (c *Console) inject(entry string, words []string) error {
 		return errors.New("you decide how long a node is down: use kill, sleep and restart")
 	}
 
+	if f.spec.Reconfigures() {
+		f.runningBefore = c.cluster.running(ctx)
+	}
 	c.pending = append(c.pending, step{
 		Step: harness.Step{Kind: harness.StepInject, Fault: entry},
 		done: func(_ context.Context, err error) error { return c.injected(f, err) },
@@ -145,6 +150,7 @@ func (c *Console) planHealing(f *fault, outcome string) {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", f.entry, err)
 		} else {
+			c.cluster.noteDepartures(ctx, f.runningBefore)
 			c.printf("%s %s", f.entry, outcome)
 		}
 
