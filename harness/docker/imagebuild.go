@@ -14,6 +14,7 @@ import (
 	"github.com/docker/docker/api/types/build"
 
 	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // buildLogLines is how much of a failed build's output its error includes.
@@ -72,7 +73,7 @@ func readBuild(output io.Reader) error {
 		case m.ErrorDetail != nil:
 			return fmt.Errorf("%q%s", m.ErrorDetail.Message, strings.Join(tail, ""))
 		}
-		for line := range strings.Lines(strings.NewReplacer("\x1b[91m", "", "\x1b[0m", "").Replace(m.Stream)) {
+		for line := range strings.Lines(textfmt.Uncolored(m.Stream)) {
 			if line = strings.TrimSpace(line); line != "" {
 				tail = append(tail[max(0, len(tail)+1-buildLogLines):], "\n  "+strconv.Quote(line))
 			}

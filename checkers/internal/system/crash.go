@@ -184,7 +184,8 @@ func signature(c *harness.Crash) string {
 
 	// Without the fatal message, an entry that accepts one crash of a server could accept them all.
 	fatal := fatalMessage(c)
-	if lastWords != "" || loggedByWorld(c) || textfmt.Clip(fatal, 200) == cause || !logquote.Identifies(c.Log, fatal) {
+	isCause := textfmt.Clip(fatal, 200) == textfmt.Uncolored(cause)
+	if lastWords != "" || loggedByWorld(c) || isCause || !logquote.Identifies(c.Log, fatal) {
 		return text
 	}
 	if strings.Contains(fatal, "{") { // An Erlang term has no spaces, so one digit would make all of it a value.
@@ -221,7 +222,7 @@ func panickedIn(c *harness.Crash) string {
 // quoteLog returns the fatal message of a crashed process, and the last line of its log.
 func quoteLog(c *harness.Crash) string {
 	if loggedByWorld(c) {
-		return logquote.LastLine(c.Log)
+		return logquote.End(c.Log, "")
 	}
 	return logquote.End(c.Log, fatalMessage(c))
 }

@@ -44,6 +44,9 @@ func GoRuntime(log string) (at int, line string) {
 
 // Fatal returns the message that reports a fatal error, on one line. It returns "" if the log has none near its end.
 func Fatal(log string) string {
+	// A color code ends with a letter, so it would make the level that follows it part of another word.
+	log = textfmt.Uncolored(log)
+
 	// The stacks that follow a line of the Go runtime can be of any length.
 	for line := range strings.Lines(log) {
 		if _, words := GoRuntime(line); words != "" && !handledSignal.MatchString(words) {
@@ -79,7 +82,7 @@ func Identifies(log, fatal string) bool {
 		return false
 	}
 
-	last := lastLine(log)
+	last := lastLine(textfmt.Uncolored(log))
 	namesNoCause := aborting.MatchString(last) || dumping.MatchString(last) || continuation.MatchString(last)
 	return namesNoCause || isFatal(fatal) || crashReport.MatchString(fatal)
 }
@@ -87,6 +90,7 @@ func Identifies(log, fatal string) bool {
 // End returns one line about the end of a log: the fatal message, and the last line if that adds to it.
 // The caller passes fatal, because it may have been found in a longer part of the log.
 func End(log, fatal string) string {
+	log = textfmt.Uncolored(log)
 	if fatal == "" {
 		return LastLine(log)
 	}

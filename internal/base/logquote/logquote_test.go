@@ -99,6 +99,14 @@ func TestEnd(t *testing.T) {
 	}
 }
 
+func TestColorsHideNoLevel(t *testing.T) {
+	log := "\x1b[31mFATA\x1b[0m[0002] cannot open the log\n\x1b[36mINFO\x1b[0m[0002] closed\n\x1b[0m\n"
+	require.Equal(t, "FATA[0002] cannot open the log"+gap+"INFO[0002] closed", End(log, Fatal(log)))
+	require.True(t, Identifies(log, Fatal(log)))
+
+	require.Equal(t, "INFO closed", End("\x1b[1;36mINFO\x1b[m closed\n", ""))
+}
+
 func TestMessageOnTwoLines(t *testing.T) {
 	log := "thread 'main' panicked at src/wal.rs:7:5:\nbad checksum\nnote: run with `RUST_BACKTRACE=1`\n"
 	require.Equal(t, "thread 'main' panicked at src/wal.rs:7:5: bad checksum", Fatal(log))

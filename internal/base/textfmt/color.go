@@ -17,6 +17,13 @@ func Colored(terminal bool) bool {
 	return terminal && os.Getenv("TERM") != "dumb"
 }
 
+// colorCodes are the escape sequences that only set colors and fonts.
+var colorCodes = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+
+// Uncolored removes the colors from another program's output. Other escape sequences remain for [Printable] or
+// [Terminal] to replace.
+func Uncolored(text string) string { return colorCodes.ReplaceAllLiteralString(text, "") }
+
 // verdict matches the mark of a claim, an upper-case verdict at the start of a line, or a broken cell of a table.
 var verdict = regexp.MustCompile(`(?m)^  [✓✗?] |^(HELD|BROKEN|UNKNOWN|INTERRUPTED|RUN FAILED)\b|  broken in [\d,]+ of [\d,]+`)
 

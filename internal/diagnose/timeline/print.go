@@ -3,7 +3,6 @@ package timeline
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -13,9 +12,6 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// colors are the escape sequences that only set colours and fonts.
-var colors = regexp.MustCompile(`\x1b\[[0-9;]*m`)
-
 // Display returns the text of an entry for people. Colours are removed, and other control
 // characters, invisible marks and invalid UTF-8 are replaced as by [textfmt.Terminal]. A
 // caller that writes to a terminal must put something before each line, as [Timeline.Line] does.
@@ -23,7 +19,7 @@ func Display(text string) string {
 	for i := range len(text) {
 		// Most lines need no change, which is much cheaper to check than to establish by replacing.
 		if c := text[i]; c > '~' || c < ' ' && c != '\t' && c != '\n' || c == '#' && strings.HasPrefix(text[i:], "##") {
-			return textfmt.Terminal(colors.ReplaceAllLiteralString(text, ""))
+			return textfmt.Terminal(textfmt.Uncolored(text))
 		}
 	}
 	return text
