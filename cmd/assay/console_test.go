@@ -116,6 +116,12 @@ func TestConsoleChangesTheMembers(t *testing.T) {
 	require.Equal(t, 0, p.end())
 }
 
+func TestConsoleSaysHowToReplaceANode(t *testing.T) {
+	p := startConsole(t, "--setting", "abd")
+	require.Contains(t, p.enter("replace lost", "check"), "type join and then leave")
+	require.Equal(t, 2, p.end())
+}
+
 func TestConsoleAddsANodeThatIsSentNoRecords(t *testing.T) {
 	p := startConsole(t, "--setting", "caspaxos")
 	output := p.enter("put n0 k v", "join", "get n3 k", "check")

@@ -26,6 +26,8 @@ func (c *Console) check(ctx context.Context, args []string) error {
 	if slices.Contains(claims, checkers.NoLostWrites) {
 		return errors.New("no-lost-write needs the end of a run: to see a lost write, type heal, check converges, get and check")
 	}
+
+	c.reportCrashes(ctx)
 	if slices.Contains(claims, checkers.Converges) {
 		verdict, reason := c.checkConvergence(ctx)
 		c.verdict = checkers.Worst(c.verdict, verdict)

@@ -47,7 +47,7 @@ func commands() []command {
 		{"replicas KEY", "show each node's own copy of a key", (*Console).replicas},
 		{"isolate NODE…", "cut nodes off from the others; clients still reach them", (*Console).isolate},
 		{"clock NODE OFFSET", "move a node's wall clock, as in: clock n1 -1h", (*Console).skew},
-		{"restart NODE", "start a killed node again", (*Console).heal},
+		{"restart NODE", "start a killed node again", (*Console).restart},
 		{"heal [NODE]", "end all faults, or those of one node", (*Console).heal},
 		{"check [CLAIM…]", "check the operations so far; the default is linearizable and no-stale-read", (*Console).check},
 		{"nodes", "list the nodes, their addresses and the active faults", (*Console).nodes},
@@ -57,7 +57,7 @@ func commands() []command {
 	}
 }
 
-const faultsHelp = `Any fault of --nemesis is a command too, with spaces or colons between its words:
+const faultsHelp = `Most faults of --nemesis are commands too, with spaces or colons between its words:
   kill n1, pause n1, partition n2, join, leave n0, link delay 50ms n0-n1`
 
 // synonyms are other words that people try for a command or a fault.

@@ -70,7 +70,7 @@ func TestAMistakeChangesNothing(t *testing.T) {
 		"kill 2":                     "the nodes are n0, n1",
 		"clock n0 1":                 "needs a unit",
 		"heal":                       "no active fault was injected into the cluster",
-		"restart n1":                 "no active fault was injected into n1",
+		"heal n1":                    "no active fault was injected into n1",
 		`put n0 "my key v`:           "a quote is not closed",
 		`put n0 k "my value`:         "a quote is not closed",
 		"clock -1h n1":               "the node comes first",
@@ -268,6 +268,38 @@ func TestConvergenceNeedsEveryMember(t *testing.T) {
 	c.cluster.noteDepartures(t.Context(), []int{0, 1, 2})
 	verdict, reason = c.checkConvergence(t.Context())
 	require.Equal(t, checkers.Held, verdict, reason)
+}
+
+// crashedWorld is a world in which n1 is down until it is started.
+type crashedWorld struct {
+	harness.World
+	started bool
+}
+
+func (w *crashedWorld) Start(context.Context, int) error {
+	w.started = true
+	return nil
+}
+
+func (w *crashedWorld) Status(_ context.Context, node int) (harness.Status, error) {
+	return harness.Status{Up: node != 1 || w.started}, nil
+}
+
+func TestCrashedNodeIsReportedAndRestarted(t *testing.T) {
+	for entry, crashed := range map[string]bool{"partition:n0": true, "kill:n1": false, "kill": false} {
+		c := consoleWith(t, nil)
+		w := &crashedWorld{World: c.cluster.world}
+		c.cluster.world = w
+		c.faults = faultList{{entry: entry}}
+
+		require.NoError(t, c.perform(t.Context(), "check"))
+		require.Equal(t, crashed, strings.Contains(c.Out.(*strings.Builder).String(), "n1 has exited"), entry)
+
+		_ = c.perform(t.Context(), "restart n1") // A fault that names no node is ended by heal.
+		require.Equal(t, crashed, w.started, entry)
+	}
+
+	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "no active fault was injected into n1")
 }
 
 // consoleWith returns a console whose nodes are running.

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // An Interactive script takes its steps from a person, so it cannot start again on another cluster.
@@ -29,8 +31,13 @@ func (r *Run) refuseUnprepared(wanted *Run) error {
 	if wanted.spares() > r.spares() {
 		return errors.New("this cluster has no further spare node: " + remedy)
 	}
+	if slices.ContainsFunc(xslices.Without(wanted.prepared(), r.prepared()...), isReplacement) {
+		return errors.New("this cluster cannot replace a node in one step: type join and then leave, or " + remedy)
+	}
 	return errors.New("this fault needs a cluster that was started for it, such as one with faulty disks: " + remedy)
 }
+
+func isReplacement(f nemesis.Spec) bool { return f.Kind == "replace" }
 
 // ExecuteInteractive executes a spec with the steps of a script, until that returns an error. The cluster is prepared
 // for membership changes if the subject has them.
