@@ -104,7 +104,7 @@ func TestColorsHideNoLevel(t *testing.T) {
 	require.Equal(t, "FATA[0002] cannot open the log"+gap+"INFO[0002] closed", End(log, Fatal(log)))
 	require.True(t, Identifies(log, Fatal(log)))
 
-	require.Equal(t, "INFO closed", End("\x1b[1;36mINFO\x1b[m closed\n", ""))
+	require.Equal(t, "INFO closed", End("\x1b[1;36mINFO\x1b[m\x1b[K closed\n", ""))
 }
 
 func TestMessageOnTwoLines(t *testing.T) {

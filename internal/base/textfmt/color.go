@@ -17,8 +17,9 @@ func Colored(terminal bool) bool {
 	return terminal && os.Getenv("TERM") != "dumb"
 }
 
-// colorCodes are the escape sequences that only set colors and fonts.
-var colorCodes = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+// colorCodes are the escape sequences that only set colors and fonts. grep and GCC follow each with the code that
+// erases the rest of the line.
+var colorCodes = regexp.MustCompile(`\x1b\[[0-9;]*m(\x1b\[K)?`)
 
 // Uncolored removes the colors from another program's output. Other escape sequences remain for [Printable] or
 // [Terminal] to replace.
