@@ -165,6 +165,8 @@ type Result struct {
 	// History.Ops.
 	Key int32 `json:"key"`
 	Ops []int `json:"ops,omitempty"`
+	// Phase names the first phase that broke [Available], whose violations are not single operations.
+	Phase string `json:"phase,omitempty"`
 	// Minimal lists the operations of a minimal violation. checkers.JudgeOptions.Minimize sets it.
 	Minimal []int `json:"minimal,omitempty"`
 	// ByProgramOrder means that timestamps alone do not show the violation: it depends on the order of

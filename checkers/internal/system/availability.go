@@ -219,6 +219,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			return res
 		}
 		text, few := "", ""
+		brokenPhase := ""
 		lowest := 1.0
 		phases := phasesOf(in.History)
 		running := atRunningNodes(in)
@@ -241,6 +242,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			if row.Ratio() < want {
 				res.Violations++
 				if res.Violations == 1 {
+					brokenPhase = row.Phase
 					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, but at least %s was expected", row.Phase, percent(row.Ratio()), textfmt.Count(row.Total()), percent(want))
 				}
 			}
@@ -259,6 +261,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			res.Violations, res.Code, res.Reason = 0, code.ShortTimeout, impatient
 		case res.Violations > 0:
 			res.Verdict, res.Code = verdict.Broken, code.Unavailable
+			res.Phase = brokenPhase
 		case few != "":
 			res.Code, res.Reason = code.NoEvidence, few
 		default:

@@ -145,7 +145,12 @@ func excuses(all []harness.Crash) string {
 // crashes tells the first crash, and how many there are.
 func crashes(all []harness.Crash) string {
 	c := &all[0]
-	text := fmt.Sprintf("node %d %s, %s into the run", c.Node, c.How, view.Span(c.At))
+	when := view.Span(c.At) + " into the run"
+	if c.At < 0 {
+		when = view.Span(-c.At) + " before the workload began"
+	}
+
+	text := fmt.Sprintf("node %d %s, %s", c.Node, c.How, when)
 	if call := panickedIn(c); call != "" {
 		text += ", in " + call
 	} else if end := quoteLog(c); !strings.Contains(c.How, end) {

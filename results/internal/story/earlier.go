@@ -47,6 +47,9 @@ func sceneOf(run *rundir.Run, r *checkers.Result) scene {
 	if m.Evidence != violation.None {
 		s.nodes, s.at = m.Nodes, m.At
 	}
+	if i := slices.IndexFunc(h.Phases, func(p history.Phase) bool { return p.Name == r.Phase }); i >= 0 {
+		s.at = h.Phases[i].End - 1 // The first fault may begin as the phase ends.
+	}
 	if m.Evidence == violation.Crash {
 		s.since = m.At - int64(10*time.Second)
 	}

@@ -68,6 +68,31 @@ func TestFaultsThatPrecedeAViolation(t *testing.T) {
 	}
 }
 
+func TestUnavailabilityIsNotPrecededByALaterFault(t *testing.T) {
+	const s = int64(1e9)
+	h := &history.History{
+		Phases: []history.Phase{{Name: history.PhaseBefore, End: s}, {Name: history.PhaseFaults, Start: s, End: 3 * s}},
+		Faults: []history.Fault{{Kind: "clock", Nodes: []int{0}, Start: s, End: 2 * s}},
+		Keys:   []string{"k"},
+	}
+	for i := range int64(30) {
+		h.Ops = append(h.Ops, history.Op{F: history.Read, Call: i * s / 10, Return: i*s/10 + 1})
+	}
+
+	for failsFrom, want := range map[int64][]string{0: nil, s: {"clock #0, 1.000–2.000 s"}} {
+		for i := range h.Ops {
+			h.Ops[i].Outcome = history.OK
+			if h.Ops[i].Call >= failsFrom {
+				h.Ops[i].Outcome = history.Fail
+			}
+		}
+
+		r := checkers.Check(checkers.Input{History: h}, []checkers.Claim{checkers.Available}, checkers.Budget{}, checkers.JudgeOptions{})[0]
+		require.Equal(t, checkers.Broken, r.Verdict, r.Reason)
+		require.Equal(t, want, Tell(&rundir.Run{History: h}, &r, 8, 2).Earlier)
+	}
+}
+
 func TestALostWriteIsFollowedByItsFault(t *testing.T) {
 	const ms = int64(1e6)
 	run := &rundir.Run{
