@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/replylog"
 	"github.com/assay-chaos/assay/internal/run/relay"
 	"github.com/assay-chaos/assay/workloads"
@@ -52,12 +53,13 @@ func (c *cluster) running(ctx context.Context) []int {
 	return slices.DeleteFunc(c.known(), func(node int) bool { return !c.isUp(ctx, node) })
 }
 
-// noteDepartures follows a verified membership change, which has stopped each node that it removed.
+// noteDepartures follows a verified leave, which has stopped the one node that it removed.
 func (c *cluster) noteDepartures(ctx context.Context, runningBefore []int) {
-	for _, node := range runningBefore {
-		if !c.isUp(ctx, node) {
-			c.departed = append(c.departed, node)
-		}
+	stopped := xslices.Filter(runningBefore, func(node int) bool { return !c.isUp(ctx, node) })
+
+	// A second node has crashed meanwhile. Both then remain members, because no check may skip the one that crashed.
+	if len(stopped) == 1 {
+		c.departed = append(c.departed, stopped[0])
 	}
 }
 

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -300,6 +301,41 @@ func TestCrashedNodeIsReportedAndRestarted(t *testing.T) {
 	}
 
 	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "no active fault was injected into n1")
+}
+
+// stoppingWorld is a world in which the given nodes are down.
+type stoppingWorld struct {
+	harness.World
+	down []int
+}
+
+func (w *stoppingWorld) Nodes() int  { return 2 }
+func (w *stoppingWorld) Spares() int { return 0 }
+
+func (w *stoppingWorld) Status(_ context.Context, node int) (harness.Status, error) {
+	return harness.Status{Up: !slices.Contains(w.down, node)}, nil
+}
+
+func TestCrashDuringAMembershipChangeIsNoDeparture(t *testing.T) {
+	for _, test := range []struct {
+		line           string
+		down, departed []int
+	}{
+		{"leave n0", []int{0}, []int{0}},
+		{"leave n0", []int{0, 1}, nil},
+		{"join", []int{1}, nil},
+	} {
+		c := consoleWith(t, nil)
+		w := &stoppingWorld{World: c.cluster.world}
+		c.cluster.world = w
+		require.NoError(t, c.perform(t.Context(), test.line))
+
+		w.down = test.down
+		for len(c.pending) > 0 {
+			c.finishStep(t.Context(), nil)
+		}
+		require.Equal(t, test.departed, c.cluster.departed, "%s with %v down", test.line, test.down)
+	}
 }
 
 // consoleWith returns a console whose nodes are running.

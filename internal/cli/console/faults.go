@@ -22,7 +22,7 @@ type fault struct {
 	spec   nemesis.Spec
 	// start and end are on the world's clock. end is 0 while the fault is active.
 	start, end int64
-	// runningBefore has the nodes that were up when a membership change began.
+	// runningBefore has the nodes that were up when a leave began.
 	runningBefore []int
 }
 
@@ -82,7 +82,7 @@ func (c *Console) inject(ctx context.Context, entry string, words []string) erro
 		return errors.New("you decide how long a node is down: use kill, sleep and restart")
 	}
 
-	if f.spec.Reconfigures() {
+	if f.spec.Leaves() {
 		f.runningBefore = c.cluster.running(ctx)
 	}
 	c.pending = append(c.pending, step{
