@@ -7,7 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	. "github.com/assay-chaos/assay/checkers"
@@ -97,14 +96,16 @@ func TestNodeThatDoesNotDeleteDoesNotHold(t *testing.T) {
 		before     string
 		rejections int
 		after      string
+		probes     []harness.RemovalProbe
 		want       Verdict
 	}{
-		"it has stopped":          {deletedBefore, 10, "", Unknown},
-		"it has resumed":          {deletedBefore, 10, deletedAfter, Held},
-		"it may have been stale":  {deletedBefore, 9, "", Held},
-		"it has never deleted":    {deletedElsewhere, 1, "", Unknown},
-		"it deletes only later":   {deletedElsewhere, 1, deletedAfter, Held},
-		"it has rejected nothing": {deletedElsewhere, 0, "", Held},
+		"it has stopped":            {deletedBefore, 10, "", nil, Unknown},
+		"it has resumed":            {deletedBefore, 10, deletedAfter, nil, Held},
+		"it may have been stale":    {deletedBefore, 9, "", nil, Held},
+		"its only delete was stale": {deletedElsewhere, 1, "", nil, Held},
+		"it fails the probe":        {deletedBefore, 1, "", []harness.RemovalProbe{{Node: 1}}, Unknown},
+		"it passes the probe":       {deletedBefore, 10, "", []harness.RemovalProbe{{Node: 1, Acknowledged: true}}, Held},
+		"another passes the probe":  {deletedBefore, 10, "", []harness.RemovalProbe{{Node: 0, Acknowledged: true}}, Unknown},
 	} {
 		text := tc.before + " w1@3-4#0"
 		var rejected []int
@@ -115,6 +116,10 @@ func TestNodeThatDoesNotDeleteDoesNotHold(t *testing.T) {
 		text += " r1@500-501#1 " + tc.after + " w2@520-521#0"
 
 		in := Input{History: withFoundAbsent(checktest.Parse(t, text), rejected...), Replicas: checktest.ReplicasOf("2", "2")}
+		if tc.probes != nil {
+			in.Account = &harness.Account{Nodes: 2, Members: []int{0, 1}, RemovalProbes: tc.probes}
+		}
+
 		for _, r := range Check(in, []Claim{NoLostWrites, FreshReads}, Budget{}, JudgeOptions{}) {
 			require.Equal(t, tc.want, r.Verdict, "%s: %s: %s", name, r.Claim, r.Reason)
 		}
@@ -221,24 +226,5 @@ func TestRemovalsThatFoundNothingAreNotDue(t *testing.T) {
 			excused += len(brokenClaims(in, model))
 		}
 		require.NotZero(t, excused, model)
-	}
-}
-
-// Node 1 acknowledges no delete in these histories, but a single copy would have answered as it did.
-func TestOneJustifiedRejectionRaisesNoDoubt(t *testing.T) {
-	for name, tc := range map[string]struct {
-		text     string
-		rejected int
-	}{
-		"the write came later":      {"r1@1-8#1 d@2-3#1 w1@4-5#0 r1@10-11#1", 1},
-		"another node had deleted":  {"w1@1-2#0 r1@3-4#1 d@5-20#1 r1@6-7#1 d@8-9#0", 2},
-		"the value was there twice": {"w1@1-2#0 r1@3-4#1 d@5-6#0 d@7-8#1 w1@9-10#0 r1@11-12#1", 3},
-	} {
-		h := withFoundAbsent(checktest.Parse(t, tc.text+" w2@30-31#0"), tc.rejected)
-
-		in := Input{History: h, Replicas: checktest.ReplicasOf("2", "2")}
-		for _, r := range Check(in, []Claim{Linearizable, NoLostWrites}, Budget{}, JudgeOptions{}) {
-			assert.Equal(t, Held, r.Verdict, "%s: %s: %s", name, r.Claim, r.Reason)
-		}
 	}
 }

@@ -124,7 +124,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		}
 		r := withdrawIfAborted(in, excuse(in, check(in, b)))
 		if slices.Contains(claimsThatShowRemovals, c) && !isCustom(c) {
-			r = weak.DoubtRejectedRemovals(in.History, r)
+			r = weak.DoubtRejectedRemovals(in, r)
 		}
 		results = append(results, answered(in, withdrawIfCutShort(in, r)))
 	}

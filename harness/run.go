@@ -191,6 +191,9 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if err == nil && r.stopping.aborted == nil {
 		err = r.invariants.readFinalFacts(ctx)
 	}
+	if err == nil && r.stopping.aborted == nil && r.failFast.cut == "" {
+		err = r.removals.probeAll(ctx)
+	}
 	if err == nil {
 		err = r.lost()
 	}

@@ -30,6 +30,7 @@ type manifest struct {
 	clients    *clients
 	large      *largeWrites
 	failFast   *failFast
+	removals   *removalProber
 	stepper    *stepper
 	director   *director
 	script     *ScriptRecord // nil without a script
@@ -63,6 +64,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		CutShort:      cmp.Or(m.failFast.cut, m.failFast.skipped),
 
 		UnsupportedDeletes: m.clients.unsupportedDeletes,
+		RemovalProbes:      m.removals.results,
 		LargeWrites:        m.large.LargeWrites,
 
 		FinalReadsFrom: m.failFast.reader.from,

@@ -34,6 +34,7 @@ type run struct {
 	director   *director
 	failFast   *failFast
 	settler    *settler
+	removals   *removalProber
 	manifest   *manifest
 
 	result *Result
@@ -127,18 +128,19 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		conns: conns, reader: reader, failFast: failFast,
 		result: result,
 	}
+	removals := &removalProber{env: env, reader: reader}
 	manifest := &manifest{
 		env: env, roster: roster, episodes: episodes, delay: delay, replicas: replicas, crashes: crashes,
 		ready: ready, leaders: leaders, invariants: invariants, versions: versions, logs: logs, files: files,
 		overloads: overloads, outage: outage, quiet: quiet, stopping: stopping, clients: clients, failFast: failFast,
-		script: script, director: director, stepper: stepper, large: &load.large,
+		script: script, director: director, stepper: stepper, large: &load.large, removals: removals,
 	}
 	return &run{
 		env: env, roster: roster, bursts: bursts, leaders: leaders, progress: progress, sampler: sampler,
 		invariants: invariants, inspected: inspected, versions: versions, logs: logs, files: files,
 		overloads: overloads, faults: faults, quiet: quiet, timetable: timetable, startup: startup,
 		stopping: stopping, recovery: recovery, clients: clients, load: load, failFast: failFast, settler: settler,
-		manifest: manifest, director: director, stepper: stepper,
+		manifest: manifest, director: director, stepper: stepper, removals: removals,
 		result: result,
 	}
 }

@@ -45,7 +45,7 @@ type DurabilityOptions struct {
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		res := doubtIgnoredDeletes(in, func(in verdict.Input) verdict.Result { return FindLosses(in, opts, false).Result })
-		res = DoubtRejectedRemovals(in.History, res)
+		res = DoubtRejectedRemovals(in, res)
 		if res.Code == code.NoEvidence && endsByConsuming(in) {
 			res = checkUndelivered(in.History, b)
 			res.Claim = verdict.NoLostWrites
