@@ -53,11 +53,20 @@ func (c *cluster) running(ctx context.Context) []int {
 	return slices.DeleteFunc(c.known(), func(node int) bool { return !c.isUp(ctx, node) })
 }
 
-// noteDepartures follows a verified leave, which has stopped the one node that it removed.
-func (c *cluster) noteDepartures(ctx context.Context, runningBefore []int) {
-	stopped := xslices.Filter(runningBefore, func(node int) bool { return !c.isUp(ctx, node) })
+// noteDeparture follows a verified fault. A leave has stopped the one node that it removed.
+func (c *cluster) noteDeparture(ctx context.Context, f *fault) {
+	if !f.spec.Leaves() {
+		return
+	}
 
-	// A second node has crashed meanwhile. Both then remain members, because no check may skip the one that crashed.
+	stopped := xslices.Filter(f.runningBefore, func(node int) bool { return !c.isUp(ctx, node) })
+	for _, crash := range c.crashes(ctx) {
+		if len(stopped) > 1 && crash.At >= f.start && !crash.Reconfigured {
+			stopped = xslices.Without(stopped, crash.Node)
+		}
+	}
+
+	// If several nodes could be the one, all remain members, because no check may skip one that has crashed.
 	if len(stopped) == 1 {
 		c.departed = append(c.departed, stopped[0])
 	}

@@ -49,7 +49,8 @@ type Console struct {
 	verdict checkers.Verdict // the worst of all checks
 
 	greeted bool
-	refused int // commands that have ended with an error
+	refused int            // commands that have ended with an error
+	crash   *harness.Crash // the first that no fault explains; set when the input ends
 	// pending are the steps of the current command. The first is in progress.
 	pending []step
 }
@@ -65,9 +66,9 @@ type step struct {
 var errEnd = errors.New("the input has ended")
 
 // Run starts a cluster, performs commands until the input or ctx ends, and removes the cluster. It returns the worst
-// verdict of the checks, which is held if there were none. It is at best unknown if a command of a script has failed,
-// because the checks have then not tested what its author meant. For the same reason, it returns the error of ctx if
-// that ends a script, unless a claim was broken.
+// verdict of the checks, which is held if there were none. It is at best unknown if a command of a script has failed or
+// a node has crashed during one, because the checks have then not tested what its author meant. For the same reason, it
+// returns the error of ctx if that ends a script, unless a claim was broken.
 func Run(ctx context.Context, config Config) (checkers.Verdict, error) {
 	c := &Console{Config: config, lines: readLines(ctx, config.In), verdict: checkers.Held}
 	err := experiment.ExecuteInteractive(ctx, c.Spec, c, c.Options)
@@ -92,6 +93,10 @@ func (c *Console) conclude(ctx context.Context, inputEnded bool) (checkers.Verdi
 
 	if !inputEnded {
 		return checkers.Unknown, fmt.Errorf("stopped before the end of the input: %w", ctx.Err())
+	}
+	if c.crash != nil {
+		c.printf("The result is unknown, because %s %s.", nodeName(c.crash.Node), c.crash.How)
+		return checkers.Unknown, nil
 	}
 	if c.refused > 0 && c.verdict == checkers.Held {
 		c.printf("The result is unknown, because %s had an error.", textfmt.Plural(c.refused, "command"))
@@ -147,16 +152,22 @@ func (c *Console) Next(ctx context.Context, previous harness.StepResult) (harnes
 	for len(c.pending) == 0 {
 		line, err := c.prompt(ctx)
 		if err != nil {
-			return harness.Step{}, err
+			return harness.Step{}, c.end(ctx, err)
 		}
 
 		err = c.perform(ctx, line)
 		if errors.Is(err, errEnd) {
-			return harness.Step{}, err
+			return harness.Step{}, c.end(ctx, err)
 		}
 		c.complain(err)
 	}
 	return c.pending[0].Step, nil
+}
+
+// end notes what the result needs of the world before that is removed, and returns the cause.
+func (c *Console) end(ctx context.Context, cause error) error {
+	c.crash = c.cluster.firstUnexcusedCrash(ctx)
+	return cause
 }
 
 func (c *Console) greet(ctx context.Context) error {

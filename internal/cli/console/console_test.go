@@ -29,6 +29,8 @@ type stoppedWorld struct{ harness.World }
 func (stoppedWorld) Now() int64      { return 1 }
 func (stoppedWorld) Addr(int) string { return "" }
 
+func (stoppedWorld) Crashes(context.Context) ([]harness.Crash, error) { return nil, nil }
+
 func (stoppedWorld) Status(context.Context, int) (harness.Status, error) {
 	return harness.Status{}, nil
 }
@@ -200,6 +202,8 @@ func (w *runningWorld) Now() int64 {
 	return w.now
 }
 
+func (*runningWorld) Crashes(context.Context) ([]harness.Crash, error) { return nil, nil }
+
 func (*runningWorld) Status(context.Context, int) (harness.Status, error) {
 	return harness.Status{Up: true}, nil
 }
@@ -266,71 +270,115 @@ func TestConvergenceNeedsEveryMember(t *testing.T) {
 	require.Equal(t, checkers.Unknown, verdict, reason)
 	require.Contains(t, reason, "n2 is down")
 
-	c.cluster.noteDepartures(t.Context(), []int{0, 1, 2})
+	c.cluster.departed = []int{2}
 	verdict, reason = c.checkConvergence(t.Context())
 	require.Equal(t, checkers.Held, verdict, reason)
 }
 
-// crashedWorld is a world in which n1 is down until it is started.
-type crashedWorld struct {
-	harness.World
-	started bool
-}
-
-func (w *crashedWorld) Start(context.Context, int) error {
-	w.started = true
-	return nil
-}
-
-func (w *crashedWorld) Status(_ context.Context, node int) (harness.Status, error) {
-	return harness.Status{Up: node != 1 || w.started}, nil
-}
-
-func TestCrashedNodeIsReportedAndRestarted(t *testing.T) {
-	for entry, crashed := range map[string]bool{"partition:n0": true, "kill:n1": false, "kill": false} {
-		c := consoleWith(t, nil)
-		w := &crashedWorld{World: c.cluster.world}
-		c.cluster.world = w
-		c.faults = faultList{{entry: entry}}
-
-		require.NoError(t, c.perform(t.Context(), "check"))
-		require.Equal(t, crashed, strings.Contains(c.Out.(*strings.Builder).String(), "n1 has exited"), entry)
-
-		_ = c.perform(t.Context(), "restart n1") // A fault that names no node is ended by heal.
-		require.Equal(t, crashed, w.started, entry)
-	}
-
-	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "no active fault was injected into n1")
-}
-
-// stoppingWorld is a world in which the given nodes are down.
+// stoppingWorld is a world in which the given nodes are down until they are started.
 type stoppingWorld struct {
 	harness.World
-	down []int
+	down    []int
+	crashes []harness.Crash
 }
 
 func (w *stoppingWorld) Nodes() int  { return 2 }
 func (w *stoppingWorld) Spares() int { return 0 }
 
+func (w *stoppingWorld) Start(_ context.Context, node int) error {
+	w.down = xslices.Without(w.down, node)
+	return nil
+}
+
 func (w *stoppingWorld) Status(_ context.Context, node int) (harness.Status, error) {
 	return harness.Status{Up: !slices.Contains(w.down, node)}, nil
+}
+
+func (w *stoppingWorld) Crashes(context.Context) ([]harness.Crash, error) { return w.crashes, nil }
+
+// consoleAfter returns a console whose node n1 is down after some crashes.
+func consoleAfter(t *testing.T, crashes ...harness.Crash) (*Console, *stoppingWorld) {
+	c := consoleWith(t, nil)
+	w := &stoppingWorld{World: c.cluster.world, down: []int{1}, crashes: crashes}
+	c.cluster.world = w
+	return c, w
+}
+
+func TestCrashedNodeIsReportedAndRestarted(t *testing.T) {
+	crash := []harness.Crash{{Node: 1, At: 10}}
+	diskError := []harness.Crash{{Node: 1, At: 10, DiskError: "EIO"}}
+	both, other := []int{0, 1}, []int{0}
+
+	for name, tc := range map[string]struct {
+		crashes []harness.Crash
+		fault   fault
+		crashed bool
+	}{
+		"during a partition":        {crash, fault{entry: "partition:n1", start: 5, runningBefore: both}, true},
+		"before a partition":        {crash, fault{entry: "partition", start: 15, runningBefore: other}, true},
+		"restarted and then killed": {crash, fault{entry: "kill", start: 15, runningBefore: both}, false},
+		"only killed":               {nil, fault{entry: "kill:n1", start: 5, runningBefore: both}, false},
+		"after an unverified leave": {nil, fault{entry: "leave:n1", start: 5, end: 20, runningBefore: both}, false},
+		"during a disk error":       {diskError, fault{entry: "disk:eio", start: 5, runningBefore: both}, false},
+	} {
+		c, w := consoleAfter(t, tc.crashes...)
+		c.faults = faultList{&tc.fault}
+
+		require.NoError(t, c.perform(t.Context(), "check"))
+		require.Equal(t, tc.crashed, strings.Contains(c.Out.(*strings.Builder).String(), "n1 has exited"), name)
+
+		_ = c.perform(t.Context(), "restart n1") // A fault that names no node is ended by heal.
+		require.Equal(t, tc.crashed, len(w.down) == 0, name)
+	}
+
+	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "no active fault was injected into n1")
+}
+
+func TestCrashedNodeGetsNoFault(t *testing.T) {
+	c, _ := consoleAfter(t, harness.Crash{Node: 1})
+	require.ErrorContains(t, c.perform(t.Context(), "kill n1"), `"restart n1" starts it again`)
+	require.Empty(t, c.pending)
+
+	require.NoError(t, c.perform(t.Context(), "kill n0"))
+}
+
+func TestScriptWithACrashDoesNotHold(t *testing.T) {
+	for want, crash := range map[checkers.Verdict]harness.Crash{
+		checkers.Unknown: {Node: 1, How: "exited with status 2"},
+		checkers.Held:    {Node: 1, DiskError: "EIO"},
+	} {
+		c, _ := consoleAfter(t, crash)
+		c.Echo = true
+		c.greeted = true
+		c.verdict = checkers.Held
+		c.lines = readLines(t.Context(), strings.NewReader("restart n1"))
+
+		_, err := c.Next(t.Context(), harness.StepResult{})
+		require.ErrorIs(t, err, errEnd)
+
+		verdict, err := c.conclude(t.Context(), true)
+		require.NoError(t, err)
+		require.Equal(t, want, verdict, c.Out)
+	}
 }
 
 func TestCrashDuringAMembershipChangeIsNoDeparture(t *testing.T) {
 	for _, test := range []struct {
 		line           string
+		crashes        []harness.Crash
 		down, departed []int
 	}{
-		{"leave n0", []int{0}, []int{0}},
-		{"leave n0", []int{0, 1}, nil},
-		{"join", []int{1}, nil},
+		{"leave n0", nil, []int{0}, []int{0}},
+		{"leave n0", []harness.Crash{{Node: 1, At: history.Never}}, []int{0, 1}, []int{0}},
+		{"leave n0", nil, []int{0, 1}, nil},
+		{"join", nil, []int{1}, nil},
 	} {
-		c := consoleWith(t, nil)
-		w := &stoppingWorld{World: c.cluster.world}
-		c.cluster.world = w
+		c, w := consoleAfter(t)
+		w.down = nil
 		require.NoError(t, c.perform(t.Context(), test.line))
 
 		w.down = test.down
+		w.crashes = test.crashes
 		for len(c.pending) > 0 {
 			c.finishStep(t.Context(), nil)
 		}

@@ -16,24 +16,52 @@ import (
 // readyInterval is the pause between two checks of a starting node.
 const readyInterval = 100 * time.Millisecond
 
-// hasCrashed reports whether a member is down although no active fault can have stopped it.
+// crashes returns the world's record. A world that has lost it cannot tell a crash from any other stop.
+func (c *cluster) crashes(ctx context.Context) []harness.Crash {
+	all, _ := c.world.Crashes(ctx)
+	return all
+}
+
+// hasCrashed reports whether a member is down because its process has exited, and no healing will start it.
 func (c *Console) hasCrashed(ctx context.Context, node int) bool {
 	if c.cluster.hasLeft(node) || c.cluster.isUp(ctx, node) {
 		return false
 	}
 
-	// A fault that names no node has chosen its own.
-	mayHaveStopped := func(f *fault) bool { return f.names(node) || !slices.ContainsFunc(c.cluster.known(), f.names) }
-	return !slices.ContainsFunc(c.faults.active(), mayHaveStopped)
+	// A node that was running when a later fault began has been restarted after the crash.
+	outdated := func(crash harness.Crash) bool {
+		return slices.ContainsFunc(c.faults, func(f *fault) bool {
+			return f.start > crash.At && slices.Contains(f.runningBefore, node)
+		})
+	}
+	return slices.ContainsFunc(c.cluster.crashes(ctx), func(crash harness.Crash) bool {
+		awaitsHealing := crash.Excused() && len(c.faults.active()) > 0
+		return crash.Node == node && !awaitsHealing && !outdated(crash)
+	})
+}
+
+// crashedError is the advice on a node for which [Console.hasCrashed] is true.
+func crashedError(node int) error {
+	return fmt.Errorf(`%s has exited although no fault stopped it: "restart %[1]s" starts it again`, nodeName(node))
 }
 
 // reportCrashes keeps a crash from passing unnoticed beside claims that hold.
 func (c *Console) reportCrashes(ctx context.Context) {
 	for _, node := range c.cluster.known() {
 		if c.hasCrashed(ctx, node) && ctx.Err() == nil {
-			c.printf(`%s has exited although no fault stopped it: "restart %[1]s" starts it again.`, nodeName(node))
+			c.printf("%v.", crashedError(node))
 		}
 	}
+}
+
+// firstUnexcusedCrash returns nil if a fault explains every crash of the session, also of a node that runs again.
+func (c *cluster) firstUnexcusedCrash(ctx context.Context) *harness.Crash {
+	for _, crash := range c.crashes(ctx) {
+		if !crash.Excused() {
+			return &crash
+		}
+	}
+	return nil
 }
 
 func (c *Console) restart(ctx context.Context, args []string) error {

@@ -22,7 +22,7 @@ type fault struct {
 	spec   nemesis.Spec
 	// start and end are on the world's clock. end is 0 while the fault is active.
 	start, end int64
-	// runningBefore has the nodes that were up when a leave began.
+	// runningBefore has the nodes that were up when the fault began.
 	runningBefore []int
 }
 
@@ -82,9 +82,14 @@ func (c *Console) inject(ctx context.Context, entry string, words []string) erro
 		return errors.New("you decide how long a node is down: use kill, sleep and restart")
 	}
 
-	if f.spec.Leaves() {
-		f.runningBefore = c.cluster.running(ctx)
+	// The fault could not take effect, and the runner would restart the node when it cleans up.
+	for _, node := range c.cluster.known() {
+		if f.names(node) && c.hasCrashed(ctx, node) {
+			return crashedError(node)
+		}
 	}
+
+	f.runningBefore = c.cluster.running(ctx)
 	c.pending = append(c.pending, step{
 		Step: harness.Step{Kind: harness.StepInject, Fault: entry},
 		done: func(_ context.Context, err error) error { return c.injected(f, err) },
@@ -150,7 +155,7 @@ func (c *Console) planHealing(f *fault, outcome string) {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", f.entry, err)
 		} else {
-			c.cluster.noteDepartures(ctx, f.runningBefore)
+			c.cluster.noteDeparture(ctx, f)
 			c.printf("%s %s", f.entry, outcome)
 		}
 
