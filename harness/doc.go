@@ -50,7 +50,7 @@
 //   - run_fault chooses the targets of a fault, and applies, verifies and heals it.
 //   - run_load decides which operations begin when, and run_client performs and records them.
 //   - run_watch observes the cluster: readiness, leaders, replicas, invariants and logs.
-//   - run_end waits for recovery and convergence, and reads the final states.
+//   - run_end waits for recovery and convergence, reads the final states, and probes rejected removals.
 //
 // The worlds are in the folders sim, program, docker and local. The tests of whole runs are in
 // internal/dev/suites/runner at the root of the module.

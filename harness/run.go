@@ -192,7 +192,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		err = r.invariants.readFinalFacts(ctx)
 	}
 	if err == nil && r.stopping.aborted == nil && r.failFast.cut == "" {
-		err = r.removals.probeAll(ctx)
+		err = r.removals.probeAll(ctx, r.result)
 	}
 	if err == nil {
 		err = r.lost()

@@ -3,22 +3,26 @@ package harness
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// A RemovalProbe is how a node answered the removal of a value that it served after the run had settled.
+// A RemovalProbe is how a node answered the removals of values that it served after the run had settled.
 type RemovalProbe struct {
 	Node int `json:"node"`
-	// Acknowledged is false if the node rejected every attempt as absent, and still served the value after [Test.Settle].
+	// Acknowledged is false if the node kept serving a value, and rejected its removal as absent for all of [Test.Settle].
 	Acknowledged bool `json:"acknowledged"`
+	// Key is the key of that value, or "".
+	Key string `json:"key,omitempty"`
 }
 
-// removalProber finds out whether nodes can still remove values. A history cannot show that, because a stale replica
-// and a node that has stopped removing both reject the removal of a value that is read afterwards. Only the former
-// catches up.
+// leastRejections is how often a node must serve a value and then reject its removal, however short Test.Settle is.
+// A gateway may send each request to another replica.
+const leastRejections = 8
+
+// removalProber finds out whether nodes can remove values. A history cannot show that, because a stale replica and a
+// node that cannot remove both reject the removal of a value that is read afterwards. Only the former catches up.
 //
 // The probes change keys, so they must follow every read of the final state.
 type removalProber struct {
@@ -28,31 +32,22 @@ type removalProber struct {
 	results []RemovalProbe
 }
 
-// probeAll probes each member whose last removal was rejected as absent.
-func (rp *removalProber) probeAll(ctx context.Context) error {
-	h := rp.rec.History()
-	rejected := endingRejections(h, rp.reader.roster.serving())
-	if len(rejected) == 0 {
+// probeAll probes each member that has rejected a removal as absent.
+func (rp *removalProber) probeAll(ctx context.Context, final *Result) error {
+	plans := planRemovals(rp.rec.History(), &rp.test.Workload, rp.reader.roster.serving(), final)
+	if len(plans) == 0 {
 		return nil
 	}
 
-	reads := probesOf(h, &rp.test.Workload)
-	value := highestValue(h)
 	return rp.world.Await(ctx, func(ctx context.Context) error {
-		for _, removal := range rejected {
-			i := slices.IndexFunc(reads, func(p *keyProbe) bool { return p.key == removal.Key })
-			if i < 0 {
+		for _, plan := range plans {
+			probe := rp.probe(ctx, plan)
+			if probe == nil {
 				continue
 			}
 
-			value++
-			acknowledged, conclusive := rp.probe(ctx, removal, reads[i], value)
-			if !conclusive {
-				continue
-			}
-
-			rp.results = append(rp.results, RemovalProbe{Node: int(removal.Node), Acknowledged: acknowledged})
-			if !acknowledged {
+			rp.results = append(rp.results, *probe)
+			if !probe.Acknowledged {
 				break // One such node decides the verdict, and each would take as long.
 			}
 		}
@@ -60,86 +55,85 @@ func (rp *removalProber) probeAll(ctx context.Context) error {
 	})
 }
 
-// endingRejections returns the last answered removal of each member, if it was rejected as absent.
-func endingRejections(h *history.History, members []int) (rejected []*history.Op) {
-	last := map[int]*history.Op{}
-	for i := range h.Ops {
-		if o := &h.Ops[i]; o.Outcome == history.OK && (o.F == history.Delete || o.F == history.Remove) {
-			last[int(o.Node)] = o
-		}
-	}
-
-	for _, node := range members {
-		if o := last[node]; o != nil && o.FoundAbsent() {
-			rejected = append(rejected, o)
-		}
-	}
-	return rejected
-}
-
-// highestValue returns the highest value that was written or added, or 0.
-func highestValue(h *history.History) (highest history.Value) {
-	for i := range h.Ops {
-		if o := &h.Ops[i]; o.F == history.Write || o.F == history.Add {
-			highest = max(highest, o.Arg)
-		}
-	}
-	return highest
-}
-
-// probe stores a new value where a removal was rejected, and then removes it at the same node. The outcome is not
-// conclusive if requests fail, or if the node does not keep serving the value. Other claims cover those failures.
-func (rp *removalProber) probe(
-	ctx context.Context, rejected *history.Op, read *keyProbe, value history.Value,
-) (acknowledged, conclusive bool) {
-	client := rp.reader.newProber(int(rejected.Node))
+// probe executes the plan of one node. It returns nil if no removal had a conclusive answer.
+func (rp *removalProber) probe(ctx context.Context, plan removalPlan) (probe *RemovalProbe) {
+	client := rp.reader.newProber(plan.node)
 	defer client.close()
 
-	insertion := history.Op{F: history.Write, Key: rejected.Key, Arg: value}
-	removal := history.Op{F: rejected.F, Key: rejected.Key, Arg: rejected.Arg}
-	if rejected.F == history.Remove {
-		insertion.F = history.Add
-		removal.Arg = value
+	for _, target := range plan.targets {
+		switch rp.remove(ctx, client, target) {
+		case removalAcknowledged:
+			probe = &RemovalProbe{Node: plan.node, Acknowledged: true}
+		case removalRejected:
+			return &RemovalProbe{Node: plan.node, Key: rp.keys()[target.removal.Key]}
+		case removalFailed:
+			return probe // Other claims cover a node that does not answer.
+		}
 	}
+	return probe
+}
 
-	if _, err := client.change(ctx, insertion); err != nil {
-		return false, false
+// A removalOutcome is the result of the attempts to remove one value.
+type removalOutcome int
+
+const (
+	removalFailed removalOutcome = iota
+	removalAcknowledged
+	removalRejected
+	removalNeedless // the node does not serve the value, or no longer
+)
+
+// remove repeats a removal for as long as the node serves the value and rejects the request, up to Test.Settle.
+func (rp *removalProber) remove(ctx context.Context, client *prober, target removalTarget) removalOutcome {
+	if target.insertion != nil && rp.insert(ctx, *target.insertion) != nil {
+		return removalFailed
 	}
 
 	end := rp.now() + int64(rp.test.Settle)
 	pause := time.Millisecond
-	wasRejected := false
-	for {
+	for rejections := 0; ; {
 		late := rp.now() >= end
-		seen, err := client.perform(ctx, read)
+		seen, err := client.perform(ctx, target.read)
 		if err != nil {
-			return false, false
+			return removalFailed
 		}
 
-		served := seen.Present && (removal.F == history.Delete || slices.Contains(seen.Values, value))
-		if !served && (wasRejected || late) {
-			return false, false
+		served := target.isIn(&seen)
+		mayArrive := target.insertion != nil && rejections == 0 && !late
+		if !served && !mayArrive {
+			return removalNeedless
 		}
 
 		if served {
-			answer, err := client.change(ctx, removal)
-			switch {
-			case err != nil:
-				return false, false
-			case !answer.FoundAbsent():
-				return true, true
-			case late && wasRejected: // The read above shows that the earlier attempts had no effect.
-				return false, true
+			answer, err := client.change(ctx, target.removal)
+			if err != nil {
+				return removalFailed
 			}
-			wasRejected = true
+			if !answer.FoundAbsent() {
+				return removalAcknowledged
+			}
+
+			rejections++
+			if late && rejections >= leastRejections {
+				return removalRejected
+			}
 		}
 
 		if rp.world.Sleep(ctx, pause) != nil {
-			return false, false
+			return removalFailed
 		}
 		pause = min(2*pause, max(rp.test.Settle/20, time.Millisecond))
 		rp.reader.progress.reportIfDue()
 	}
+}
+
+// insert performs an operation through a client of its node.
+func (rp *removalProber) insert(ctx context.Context, op history.Op) error {
+	client := rp.reader.newProber(int(op.Node))
+	defer client.close()
+
+	_, err := client.change(ctx, op)
+	return err
 }
 
 // change performs an operation that the history omits, and returns it with the client's answer.

@@ -48,6 +48,7 @@ var codeRemedies = map[Code]string{
 	code.Overloaded:   "Stop other work on the machine, or use fewer nodes or --jobs.",
 	code.Survivable:   "Choose faults that affect more nodes at once.",
 	code.CheckerError: "Correct the model or the invariant that failed. If it is one of assay's, report the bug with this run.",
+	code.NotRemoving:  "Look at that node's answers to removals. If it only lags behind the others, raise --settle.",
 	code.NotJudged:    "Name the claim in --claims, and check that it has a checker.",
 }
 

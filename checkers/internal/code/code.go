@@ -114,6 +114,7 @@ const (
 	Overloaded   Code = "overloaded"            // the load of the machine may explain a missed bound
 	Survivable   Code = "survivable-faults"     // the faults were meant to exceed what the setting survives, and did not
 	CheckerError Code = "checker-error"         // a model failed, or two checkers disagreed
+	NotRemoving  Code = "rejected-removals"     // a node keeps rejecting removals of values that it serves
 	NotJudged    Code = "not-judged"            // the claim was not checked, or has no checker
 )
 
@@ -200,6 +201,7 @@ var (
 		Overloaded:   "machine overloaded",
 		Survivable:   "faults within tolerance",
 		CheckerError: "checker error",
+		NotRemoving:  "rejected removals",
 		NotJudged:    "not checked",
 	}
 )

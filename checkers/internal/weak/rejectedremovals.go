@@ -7,7 +7,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // A removal that was rejected as absent promises nothing. This file keeps a node that has stopped removing from
@@ -23,24 +25,28 @@ func DoubtRejectedRemovals(in verdict.Input, res verdict.Result) verdict.Result 
 		return res
 	}
 
-	doubt := whyUnableToRemove(in)
-	if doubt == "" {
-		return res
+	needless, total := needlessRejections(in.History)
+	if doubt := whyUnableToRemove(in.Account, needless); doubt != "" {
+		return verdict.Result{
+			Claim: res.Claim, Key: -1, Checked: res.Checked, Code: code.NotRemoving, Unexplained: true, Reason: doubt,
+		}
 	}
-	return verdict.Result{
-		Claim: res.Claim, Key: -1, Checked: res.Checked, Code: code.NoEvidence, Unexplained: true, Reason: doubt,
+
+	// Like errors, occasional rejections lose no write. Unlike errors, they are counted as ok, and would go unnoticed.
+	if total >= manyRejections && res.Claim == verdict.NoLostWrites {
+		res.Reason += fmt.Sprintf("; %d removals were rejected as absent although their node served the value", total)
 	}
+	return res
 }
 
 // whyUnableToRemove returns the evidence that some node cannot remove, or "". The runner's probe of a node is decisive.
 // Without one, as in an imported history, only counts remain.
-func whyUnableToRemove(in verdict.Input) string {
-	needless := needlessRejections(in.History)
-	if in.Account != nil {
-		for _, probe := range in.Account.RemovalProbes {
+func whyUnableToRemove(account *harness.Account, needless map[int16]int) string {
+	if account != nil {
+		for _, probe := range account.RemovalProbes {
 			if !probe.Acknowledged {
-				return fmt.Sprintf("node %d has stopped removing: after the run, it kept serving a new value, and "+
-					"rejected every removal of it as absent", probe.Node)
+				return fmt.Sprintf("node %d may be unable to remove: for %s after the run, it served a value of key %q, "+
+					"but rejected every removal of it as absent", probe.Node, textfmt.Span(account.Settle), probe.Key)
 			}
 			delete(needless, int16(probe.Node))
 		}
@@ -67,15 +73,15 @@ type nodeView struct {
 	rejected []*history.Op
 }
 
-// needlessRejections counts, for each node and since its last acknowledged removal, the rejected removals whose value
-// is in both the previous and the next read at that node.
-func needlessRejections(h *history.History) map[int16]int {
+// needlessRejections counts the rejected removals whose value is in both the previous and the next read at their node.
+// The count of each node begins at its last acknowledged removal.
+func needlessRejections(h *history.History) (needless map[int16]int, total int) {
 	if !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.FoundAbsent() }) {
-		return nil
+		return nil, 0
 	}
 
 	views := map[keyAtNode]nodeView{}
-	needless := map[int16]int{}
+	needless = map[int16]int{}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if o.Outcome != history.OK || o.Node < 0 {
@@ -87,7 +93,9 @@ func needlessRejections(h *history.History) map[int16]int {
 		switch {
 		case o.F == history.Read, o.F == history.ReadAll:
 			values := valuesRead(h, o)
-			needless[o.Node] += seen.contradictedBy(values)
+			n := seen.contradictedBy(values)
+			needless[o.Node] += n
+			total += n
 			views[at] = nodeView{values: values}
 		case o.FoundAbsent():
 			seen.rejected = append(seen.rejected, o)
@@ -96,7 +104,7 @@ func needlessRejections(h *history.History) map[int16]int {
 			delete(needless, o.Node)
 		}
 	}
-	return needless
+	return needless, total
 }
 
 // contradictedBy counts the rejected removals whose value the next read has too.
