@@ -28,15 +28,30 @@ func (c *Console) check(ctx context.Context, args []string) error {
 	}
 
 	c.reportCrashes(ctx)
-	if slices.Contains(claims, checkers.Converges) {
-		verdict, reason := c.checkConvergence(ctx)
-		c.verdict = checkers.Worst(c.verdict, verdict)
-		c.printf("%s is %s: %s", checkers.Converges, verdict, reason)
+
+	// No history shows these claims.
+	ofCluster := map[checkers.Claim]func(context.Context) (checkers.Verdict, string){
+		checkers.Converges: c.checkConvergence,
+		checkers.NoCrash:   c.checkCrashes,
 	}
-	if claims = xslices.Without(claims, checkers.Converges); len(claims) == 0 {
+
+	var ofHistory []checkers.Claim
+	for _, claim := range claims {
+		check := ofCluster[claim]
+		if check == nil {
+			ofHistory = append(ofHistory, claim)
+			continue
+		}
+
+		verdict, reason := check(ctx)
+		c.verdict = checkers.Worst(c.verdict, verdict)
+		c.printf("%s is %s: %s", claim, verdict, reason)
+	}
+
+	if len(ofHistory) == 0 {
 		return nil
 	}
-	return c.checkHistory(claims)
+	return c.checkHistory(ofHistory)
 }
 
 func (c *Console) checkHistory(claims []checkers.Claim) error {

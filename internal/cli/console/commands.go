@@ -144,6 +144,8 @@ func (c *Console) printNodes(ctx context.Context) {
 			state := "(down)"
 			if c.cluster.hasLeft(node) {
 				state = "(left the cluster)"
+			} else if c.hasCrashed(ctx, node) {
+				state = "(crashed)"
 			}
 			columns = append(columns, state)
 		}

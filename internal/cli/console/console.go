@@ -49,8 +49,8 @@ type Console struct {
 	verdict checkers.Verdict // the worst of all checks
 
 	greeted bool
-	refused int            // commands that have ended with an error
-	crash   *harness.Crash // the first that no fault explains; set when the input ends
+	refused int    // commands that have ended with an error
+	crashes string // describes those that no fault explains; set when a script ends
 	// pending are the steps of the current command. The first is in progress.
 	pending []step
 }
@@ -94,8 +94,8 @@ func (c *Console) conclude(ctx context.Context, inputEnded bool) (checkers.Verdi
 	if !inputEnded {
 		return checkers.Unknown, fmt.Errorf("stopped before the end of the input: %w", ctx.Err())
 	}
-	if c.crash != nil {
-		c.printf("The result is unknown, because %s %s.", nodeName(c.crash.Node), c.crash.How)
+	if c.crashes != "" {
+		c.printf("The result is unknown, because %s.", c.crashes)
 		return checkers.Unknown, nil
 	}
 	if c.refused > 0 && c.verdict == checkers.Held {
@@ -166,7 +166,13 @@ func (c *Console) Next(ctx context.Context, previous harness.StepResult) (harnes
 
 // end notes what the result needs of the world before that is removed, and returns the cause.
 func (c *Console) end(ctx context.Context, cause error) error {
-	c.crash = c.cluster.firstUnexcusedCrash(ctx)
+	if !c.Echo {
+		return cause
+	}
+
+	if verdict, reason := c.checkCrashes(ctx); verdict == checkers.Broken {
+		c.crashes = reason
+	}
 	return cause
 }
 

@@ -331,7 +331,7 @@ func TestCrashedNodeIsReportedAndRestarted(t *testing.T) {
 		require.Equal(t, tc.crashed, len(w.down) == 0, name)
 	}
 
-	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "no active fault was injected into n1")
+	require.ErrorContains(t, consoleWith(t, nil).perform(t.Context(), "restart n1"), "n1 is running")
 }
 
 func TestCrashedNodeGetsNoFault(t *testing.T) {
@@ -360,6 +360,41 @@ func TestScriptWithACrashDoesNotHold(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, verdict, c.Out)
 	}
+}
+
+func TestCheckNoCrash(t *testing.T) {
+	crash := harness.Crash{Node: 1, How: "exited with status 2"}
+	for want, crashes := range map[string][]harness.Crash{
+		"no-crash is held": {{Node: 1, DiskError: "EIO"}},
+		"no-crash is broken: n1 exited with status 2, and n1 exited with status 2": {crash, crash},
+	} {
+		c, _ := consoleAfter(t, crashes...)
+		require.NoError(t, c.perform(t.Context(), "check no-crash"))
+		require.Contains(t, c.Out.(*strings.Builder).String(), want)
+	}
+}
+
+// lateWorld records a crash only after it was first asked for one. Its clock stands still.
+type lateWorld struct {
+	stoppedWorld
+	asked bool
+}
+
+func (w *lateWorld) Crashes(context.Context) (crashes []harness.Crash, _ error) {
+	if w.asked {
+		crashes = []harness.Crash{{Node: 1}}
+	}
+	w.asked = true
+	return crashes, nil
+}
+
+func TestCrashThatTheLastOperationCausesIsAwaited(t *testing.T) {
+	c, _ := newConsole(t)
+	c.cluster.world = new(lateWorld)
+	c.journal = journal{{f: "write", key: "k", err: errors.New("EOF")}}
+
+	verdict, reason := c.checkCrashes(t.Context())
+	require.Equal(t, checkers.Broken, verdict, reason)
 }
 
 func TestCrashDuringAMembershipChangeIsNoDeparture(t *testing.T) {

@@ -5,10 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/ctxwait"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 )
 
 // This file handles nodes that have exited without a typed fault, which the runner therefore cannot heal.
@@ -54,20 +58,43 @@ func (c *Console) reportCrashes(ctx context.Context) {
 	}
 }
 
-// firstUnexcusedCrash returns nil if a fault explains every crash of the session, also of a node that runs again.
-func (c *cluster) firstUnexcusedCrash(ctx context.Context) *harness.Crash {
-	for _, crash := range c.crashes(ctx) {
-		if !crash.Excused() {
-			return &crash
+// crashGrace bounds the time from the failure of an operation until the world has recorded a crash that caused it.
+const crashGrace = time.Second
+
+// checkCrashes judges the claim no-crash on the whole session, including the nodes that run again.
+func (c *Console) checkCrashes(ctx context.Context) (checkers.Verdict, string) {
+	var deadline int64
+	for _, op := range c.journal {
+		if op.err != nil {
+			deadline = op.end + int64(crashGrace)
 		}
 	}
-	return nil
+
+	for {
+		crashes, err := c.cluster.world.Crashes(ctx)
+		if err != nil {
+			return checkers.Unknown, "crashes cannot be detected: " + err.Error()
+		}
+
+		unexcused := xslices.Filter(crashes, func(crash harness.Crash) bool { return !crash.Excused() })
+		if len(unexcused) > 0 {
+			describe := func(crash harness.Crash) string { return nodeName(crash.Node) + " " + crash.How }
+			return checkers.Broken, textfmt.Clip(strings.Join(xslices.Map(unexcused, describe), ", and "), 400)
+		}
+
+		if c.cluster.world.Now() >= deadline || !ctxwait.Sleep(ctx, readyInterval) {
+			return checkers.Held, "no process has exited without a fault that explains it"
+		}
+	}
 }
 
 func (c *Console) restart(ctx context.Context, args []string) error {
 	node, err := c.node(args[0])
 	if err != nil {
 		return err
+	}
+	if c.cluster.isUp(ctx, node) && len(c.faults.active()) == 0 {
+		return fmt.Errorf("%s is running: to restart it, type \"kill now %[1]s\"", nodeName(node))
 	}
 	if !c.hasCrashed(ctx, node) {
 		return c.heal(ctx, args)

@@ -119,7 +119,7 @@ func (c *Console) injected(f *fault, err error) error {
 }
 
 // heal ends the latest fault first, so that each is verified under the conditions of its beginning.
-func (c *Console) heal(_ context.Context, args []string) error {
+func (c *Console) heal(ctx context.Context, args []string) error {
 	chosen := c.faults.active()
 	where := "the cluster"
 	if len(args) > 0 {
@@ -131,10 +131,17 @@ func (c *Console) heal(_ context.Context, args []string) error {
 		where = nodeName(node)
 	}
 	if len(chosen) == 0 {
+		c.reportCrashes(ctx)
 		return fmt.Errorf(`no active fault was injected into %s: "nodes" lists the faults, and "heal" ends all`, where)
 	}
 
 	for _, f := range slices.Backward(chosen) {
+		// The runner starts the nodes of a fault that it heals, also if they have exited by themselves.
+		for _, node := range c.cluster.known() {
+			if f.names(node) && c.hasCrashed(ctx, node) {
+				c.printf("%s has exited although no fault stopped it, and the healing starts it again.", nodeName(node))
+			}
+		}
 		c.planHealing(f, "is healed")
 	}
 	return nil
