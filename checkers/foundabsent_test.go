@@ -122,6 +122,10 @@ func TestNodeThatDoesNotDeleteDoesNotHold(t *testing.T) {
 
 		for _, r := range Check(in, []Claim{NoLostWrites, FreshReads}, Budget{}, JudgeOptions{}) {
 			require.Equal(t, tc.want, r.Verdict, "%s: %s: %s", name, r.Claim, r.Reason)
+
+			if tc.want == Held && tc.rejections == 10 && r.Claim == NoLostWrites {
+				require.Contains(t, r.Reason, "at least 10 removals were rejected", name)
+			}
 		}
 	}
 }

@@ -34,7 +34,7 @@ func DoubtRejectedRemovals(in verdict.Input, res verdict.Result) verdict.Result 
 
 	// Like errors, occasional rejections lose no write. Unlike errors, they are counted as ok, and would go unnoticed.
 	if total >= manyRejections && res.Claim == verdict.NoLostWrites {
-		res.Reason += fmt.Sprintf("; %d removals were rejected as absent although their node served the value", total)
+		res.Reason += fmt.Sprintf("; at least %d removals were rejected as absent although their node served the value", total)
 	}
 	return res
 }
