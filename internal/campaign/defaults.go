@@ -10,8 +10,9 @@ import (
 )
 
 // RepeatableBudget bounds the checks of a simulated run. It has no time limit, so that verdicts do
-// not depend on the machine.
-var RepeatableBudget = checkers.Budget{Time: -1, Memory: 4 << 30}
+// not depend on the machine. Its limit on work is far above what ordinary runs need, but ends a search that would
+// take hours.
+var RepeatableBudget = checkers.Budget{Time: -1, Memory: 4 << 30, Work: 50_000_000}
 
 // ShortSettle is the default time to converge of state machines that declare a recovery as quick as that.
 const ShortSettle = time.Second

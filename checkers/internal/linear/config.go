@@ -113,10 +113,12 @@ type front struct {
 	merge bool // what is beyond the width is merged, not left out
 	lossy bool // there was something beyond it
 	cut   bool // not everything was tried
+
+	budget *allowance // counts the comparisons
 }
 
-func newFront(width int, merge bool) *front {
-	return &front{place: make(map[int32]int), width: width, merge: merge}
+func newFront(width int, merge bool, budget *allowance) *front {
+	return &front{place: make(map[int32]int), width: width, merge: merge, budget: budget}
 }
 
 // reset empties the set and keeps its memory: a sweep needs three empty ones for each return.
@@ -125,7 +127,7 @@ func (f *front) reset() {
 		delete(f.place, list[0].state)
 		f.lists[i] = slices.Delete(list, 0, len(list))
 	}
-	*f = front{lists: f.lists[:0], place: f.place, width: f.width, merge: f.merge}
+	*f = front{lists: f.lists[:0], place: f.place, width: f.width, merge: f.merge, budget: f.budget}
 }
 
 func (f *front) each(do func(*config)) {
@@ -145,6 +147,7 @@ func (f *front) add(c *config) *config {
 		f.lists = slices.Grow(f.lists, 1)[:at+1] // with the empty list that reset may have left there
 	}
 	list := f.lists[at]
+	f.budget.compared += int64(len(list))
 	for _, o := range list {
 		if o.covers(c) {
 			return nil

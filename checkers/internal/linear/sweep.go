@@ -152,8 +152,8 @@ func (s *sweep) run(width int, merge bool) ending {
 		s.free = append(s.free, int32(i))
 	}
 	s.avail, s.tried = make([]int32, len(s.kinds)), make([]uint8, len(s.kinds))
-	s.seen = newFront(width, merge)
-	now, next := newFront(width, merge), newFront(width, merge)
+	s.seen = newFront(width, merge, s.budget)
+	now, next := newFront(width, merge, s.budget), newFront(width, merge, s.budget)
 	now.add(&config{bits: make([]uint64, 2*s.words)})
 	lossy := false
 	for i := 0; i < len(s.events); {
@@ -444,12 +444,18 @@ type allowance struct {
 	most     int  // steps; 0: no bound
 	full     bool // it was memory that ran out
 	witness  bool // the order is asked for
+
+	compared int64 // pairs of configurations
 }
+
+// mostComparisons bounds a search that has a step limit. A step compares each new configuration with all others of its
+// state, so the steps of a wide sweep alone do not bound its time.
+const mostComparisons = 1 << 32
 
 // spend counts a configuration that is continued, and says why no more can be.
 func (a *allowance) spend(width, used, configs int, states uint64) string {
 	a.steps++
-	if a.most > 0 && a.steps > a.most {
+	if a.most > 0 && (a.steps > a.most || a.compared > mostComparisons) {
 		return "the search reached its step limit"
 	}
 	if a.steps%256 == 0 && !a.deadline.IsZero() && time.Now().After(a.deadline) {
