@@ -11,15 +11,16 @@ import (
 // A RemovalProbe is how a node answered the removals of values that it served after the run had settled.
 type RemovalProbe struct {
 	Node int `json:"node"`
-	// Acknowledged is false if the node kept serving a value, and rejected its removal as absent for all of [Test.Settle].
+	// Acknowledged is false if the node kept serving a value for all of [Test.Settle], and answered only by rejecting
+	// its removal as absent.
 	Acknowledged bool `json:"acknowledged"`
 	// Key is the key of that value, or "".
 	Key string `json:"key,omitempty"`
 }
 
-// leastRejections is how often a node must serve a value and then reject its removal, however short Test.Settle is.
+// enoughAnswers is how often a node must give an answer before a probe relies on it, however short Test.Settle is.
 // A gateway may send each request to another replica.
-const leastRejections = 8
+const enoughAnswers = 8
 
 // removalProber finds out whether nodes can remove values. A history cannot show that, because a stale replica and a
 // node that cannot remove both reject the removal of a value that is read afterwards. Only the former catches up.
@@ -34,7 +35,8 @@ type removalProber struct {
 
 // probeAll probes each member that has rejected a removal as absent.
 func (rp *removalProber) probeAll(ctx context.Context, final *Result) error {
-	plans := planRemovals(rp.rec.History(), &rp.test.Workload, rp.reader.roster.serving(), final)
+	members := answeringMembers(rp.reader.roster.serving(), final)
+	plans := planRemovals(rp.rec.History(), &rp.test.Workload, members, final)
 	if len(plans) == 0 {
 		return nil
 	}
@@ -55,76 +57,140 @@ func (rp *removalProber) probeAll(ctx context.Context, final *Result) error {
 	})
 }
 
-// probe executes the plan of one node. It returns nil if no removal had a conclusive answer.
+// probe executes the plan of one node. It returns nil if the answers were inconclusive.
 func (rp *removalProber) probe(ctx context.Context, plan removalPlan) (probe *RemovalProbe) {
 	client := rp.reader.newProber(plan.node)
 	defer client.close()
 
 	for _, target := range plan.targets {
-		switch rp.remove(ctx, client, target) {
+		key := rp.keys()[target.removal.Key]
+
+		answer, err := rp.remove(ctx, client, target)
+		switch answer {
 		case removalAcknowledged:
 			probe = &RemovalProbe{Node: plan.node, Acknowledged: true}
 		case removalRejected:
-			return &RemovalProbe{Node: plan.node, Key: rp.keys()[target.removal.Key]}
+			return &RemovalProbe{Node: plan.node, Key: key}
 		case removalFailed:
-			return probe // Other claims cover a node that does not answer.
+			if ctx.Err() == nil {
+				rp.warn("node %d could not be probed with a removal from key %q after the run: %v", plan.node, key, err)
+			}
+			return nil // Earlier removals prove nothing about the values that remain.
 		}
 	}
 	return probe
 }
 
-// A removalOutcome is the result of the attempts to remove one value.
-type removalOutcome int
+// A removalAnswer is the result of one attempt to remove a value, or of all.
+type removalAnswer int
 
 const (
-	removalFailed removalOutcome = iota
+	removalFailed removalAnswer = iota
 	removalAcknowledged
 	removalRejected
 	removalNeedless // the node does not serve the value, or no longer
 )
 
-// remove repeats a removal for as long as the node serves the value and rejects the request, up to Test.Settle.
-func (rp *removalProber) remove(ctx context.Context, client *prober, target removalTarget) removalOutcome {
-	if target.insertion != nil && rp.insert(ctx, *target.insertion) != nil {
-		return removalFailed
-	}
-
+// remove attempts a removal until the answers are conclusive. Rejections and errors are repeated for Test.Settle.
+// The error is that of the last attempt.
+func (rp *removalProber) remove(ctx context.Context, client *prober, target removalTarget) (removalAnswer, error) {
 	end := rp.now() + int64(rp.test.Settle)
 	pause := time.Millisecond
-	for rejections := 0; ; {
+	isNew := target.insertion != nil
+
+	var tally removalTally
+	for {
 		late := rp.now() >= end
-		seen, err := client.perform(ctx, target.read)
-		if err != nil {
-			return removalFailed
+		answer, err := rp.attempt(ctx, client, &target)
+		if answer == removalAcknowledged {
+			return answer, nil
+		}
+		tally.add(answer)
+
+		// A value seems to be gone. That is confirmed at once, unless it is new and may still be on its way.
+		mayArrive := isNew && tally.rejections == 0 && !late
+		if answer == removalNeedless && !mayArrive {
+			if tally.misses >= enoughAnswers {
+				return removalNeedless, nil
+			}
+			continue
 		}
 
-		served := target.isIn(&seen)
-		mayArrive := target.insertion != nil && rejections == 0 && !late
-		if !served && !mayArrive {
-			return removalNeedless
+		if late && tally.suffices() {
+			return tally.conclusion(), err
 		}
 
-		if served {
-			answer, err := client.change(ctx, target.removal)
-			if err != nil {
-				return removalFailed
-			}
-			if !answer.FoundAbsent() {
-				return removalAcknowledged
-			}
-
-			rejections++
-			if late && rejections >= leastRejections {
-				return removalRejected
-			}
-		}
-
-		if rp.world.Sleep(ctx, pause) != nil {
-			return removalFailed
+		if err := rp.world.Sleep(ctx, pause); err != nil {
+			return removalFailed, err
 		}
 		pause = min(2*pause, max(rp.test.Settle/20, time.Millisecond))
 		rp.reader.progress.reportIfDue()
 	}
+}
+
+// attempt asks for a removal if the node serves the value. It clears the target's insertion once that is acknowledged.
+func (rp *removalProber) attempt(ctx context.Context, client *prober, target *removalTarget) (removalAnswer, error) {
+	if target.insertion != nil {
+		if err := rp.insert(ctx, *target.insertion); err != nil {
+			return removalFailed, err
+		}
+		target.insertion = nil
+	}
+
+	seen, err := client.perform(ctx, target.read)
+	if err != nil {
+		client.close()
+		return removalFailed, err
+	}
+	if !target.isIn(&seen) {
+		return removalNeedless, nil
+	}
+
+	answer, err := client.change(ctx, target.removal)
+	if err != nil {
+		client.close()
+		return removalFailed, err
+	}
+	if answer.FoundAbsent() {
+		return removalRejected, nil
+	}
+	return removalAcknowledged, nil
+}
+
+// A removalTally counts the answers to the attempts to remove one value.
+type removalTally struct {
+	rejections int
+	misses     int // reads without the value, since the last rejection
+	failures   int // since the last other answer
+}
+
+func (t *removalTally) add(answer removalAnswer) {
+	switch answer {
+	case removalRejected:
+		t.rejections++
+		t.misses = 0
+		t.failures = 0
+	case removalNeedless:
+		t.misses++
+		t.failures = 0
+	case removalFailed:
+		t.failures++
+	}
+}
+
+// suffices reports whether the attempts may end when their time is over.
+func (t *removalTally) suffices() bool {
+	stillRejects := t.rejections >= enoughAnswers && t.misses == 0
+	return stillRejects || t.failures >= enoughAnswers
+}
+
+// conclusion returns the result of attempts that have neither removed the value nor shown that it is gone.
+// Errors do not excuse the rejections among them.
+func (t *removalTally) conclusion() removalAnswer {
+	if t.rejections > 0 && t.misses == 0 {
+		return removalRejected
+	}
+	return removalFailed
 }
 
 // insert performs an operation through a client of its node.

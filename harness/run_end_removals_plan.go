@@ -32,6 +32,16 @@ func (t removalTarget) isIn(seen *Replica) bool {
 	return seen.Present
 }
 
+// answeringMembers omits the members that answered no final read. Other claims cover them.
+func answeringMembers(members []int, final *Result) (answering []int) {
+	for i, node := range members {
+		if i < len(final.FinalReads) && final.FinalReads[i] != nil {
+			answering = append(answering, node)
+		}
+	}
+	return answering
+}
+
 // planRemovals divides the values that a run has left among the members that have rejected a removal as absent.
 func planRemovals(h *history.History, w *Workload, members []int, final *Result) (plans []removalPlan) {
 	var rejected *history.Op

@@ -46,7 +46,7 @@ func whyUnableToRemove(account *harness.Account, needless map[int16]int) string 
 		for _, probe := range account.RemovalProbes {
 			if !probe.Acknowledged {
 				return fmt.Sprintf("node %d may be unable to remove: for %s after the run, it served a value of key %q, "+
-					"but rejected every removal of it as absent", probe.Node, textfmt.Span(account.Settle), probe.Key)
+					"but rejected its removal as absent", probe.Node, textfmt.Span(account.Settle), probe.Key)
 			}
 			delete(needless, int16(probe.Node))
 		}

@@ -170,7 +170,7 @@ func (c *Console) end(ctx context.Context, cause error) error {
 		return cause
 	}
 
-	if verdict, reason := c.checkCrashes(ctx); verdict == checkers.Broken {
+	if verdict, reason := c.checkCrashes(ctx); verdict != checkers.Held {
 		c.crashes = reason
 	}
 	return cause

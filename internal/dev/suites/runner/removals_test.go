@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,9 +24,41 @@ type rejecter struct {
 	rejects func(now time.Duration, writer int) bool
 	// removesAnyway makes a rejected removal take effect.
 	removesAnyway bool
+	// disturbs is given the number of each request to node 1, which counts from the first removal of a probe.
+	disturbs func(request int) disturbance
 
-	writers map[string]map[history.Value]int
+	writers  map[string]map[history.Value]int
+	removals int // that node 1 has received; the workload sends one
+	requests int
 }
+
+type disturbance int
+
+const (
+	undisturbed disturbance = iota
+	failure
+	staleRead
+)
+
+// disturbance counts a request, and returns what happens to it.
+func (c rejecterClient) disturbance(op *history.Op) disturbance {
+	r := c.store
+	if c.node != 1 || r.disturbs == nil {
+		return undisturbed
+	}
+
+	if isRemoval(op.F) {
+		r.removals++
+	}
+	if r.removals < 2 {
+		return undisturbed
+	}
+
+	r.requests++
+	return r.disturbs(r.requests)
+}
+
+func isRemoval(f history.F) bool { return f == history.Delete || f == history.Remove }
 
 func (r *rejecter) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
 	c, err := r.gossip.Open(ctx, w, node)
@@ -41,8 +74,16 @@ type rejecterClient struct {
 	store *rejecter
 }
 
-func (c rejecterClient) InvokeAll(ctx context.Context, key string, _ *history.Op) (history.List, error) {
+func (c rejecterClient) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
 	_, err := c.w.Call(ctx, c.node, key)
+
+	d := c.disturbance(op)
+	if d == failure {
+		return nil, errors.New("overloaded")
+	}
+	if d == staleRead && op.F.ReadOnly() {
+		return nil, err
+	}
 	return slices.Sorted(maps.Keys(c.store.writers[key])), err
 }
 
@@ -109,6 +150,20 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 	always := until(time.Hour)
 	ofOthers := func(_ time.Duration, writer int) bool { return writer != 1 }
 
+	// when disturbs the requests whose numbers satisfy a condition.
+	when := func(d disturbance, holds func(request int) bool) func(int) disturbance {
+		return func(request int) disturbance {
+			if holds(request) {
+				return d
+			}
+			return undisturbed
+		}
+	}
+	everyThird := func(request int) bool { return request%3 == 0 }
+	first20 := func(request int) bool { return request <= 20 }
+	afterFirst := func(request int) bool { return request > 1 }
+	all := func(int) bool { return true }
+
 	removes := []harness.RemovalProbe{{Node: 1, Acknowledged: true}}
 	fails := []harness.RemovalProbe{{Node: 1, Key: "x"}}
 
@@ -122,12 +177,20 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 	for name, tc := range map[string]struct {
 		system rejecter
 		want   []harness.RemovalProbe
+		warns  bool
 	}{
-		"it rejects nothing":                 {rejecter{rejects: until(0)}, nil},
-		"it catches up":                      {rejecter{rejects: until(settle / 2)}, removes},
-		"it never removes":                   {rejecter{rejects: always}, fails},
-		"it removes only what it wrote":      {rejecter{rejects: ofOthers}, fails},
-		"it removes, but says it has failed": {rejecter{rejects: always, removesAnyway: true}, nil},
+		"it rejects nothing":                 {system: rejecter{rejects: until(0)}},
+		"it catches up":                      {system: rejecter{rejects: until(settle / 2)}, want: removes},
+		"it never removes":                   {system: rejecter{rejects: always}, want: fails},
+		"it removes only what it wrote":      {system: rejecter{rejects: ofOthers}, want: fails},
+		"it removes, but says it has failed": {system: rejecter{rejects: always, removesAnyway: true}},
+
+		"it catches up after errors":    {system: rejecter{rejects: until(settle / 4), disturbs: when(failure, first20)}, want: removes},
+		"it rejects after errors":       {system: rejecter{rejects: always, disturbs: when(failure, first20)}, want: fails},
+		"it rejects between errors":     {system: rejecter{rejects: always, disturbs: when(failure, everyThird)}, want: fails},
+		"it rejects before errors":      {system: rejecter{rejects: always, disturbs: when(failure, afterFirst)}, want: fails},
+		"it rejects between old values": {system: rejecter{rejects: always, disturbs: when(staleRead, everyThird)}, want: fails},
+		"it has only errors":            {system: rejecter{rejects: always, disturbs: when(failure, all)}, warns: true},
 	} {
 		for state, fs := range loads {
 			t.Run(name+"/"+state, func(t *testing.T) {
@@ -135,7 +198,7 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 				system.writers = map[string]map[history.Value]int{"x": {}}
 
 				// Node 1 is first asked to remove what is absent, and node 0 then determines the final state.
-				removal := slices.IndexFunc(fs, func(f history.F) bool { return f == history.Delete || f == history.Remove })
+				removal := slices.IndexFunc(fs, isRemoval)
 				test := newTest(&system)
 				test.Clients = 3
 				test.Workload.Generator = gen.Phases(byWorker(1, fs[removal]), byWorker(0, fs...))
@@ -146,6 +209,9 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 				require.NoError(t, err)
 				require.Equal(t, tc.want, r.Account.RemovalProbes)
 				require.Len(t, r.History.Ops, 1+len(fs), "the history omits the probe")
+
+				warned := strings.Contains(strings.Join(r.Account.Warnings, "\n"), "node 1 could not be probed")
+				require.Equal(t, tc.warns, warned, "%q", r.Account.Warnings)
 			})
 		}
 	}
