@@ -50,7 +50,7 @@ type Console struct {
 
 	greeted bool
 	refused int    // commands that have ended with an error
-	crashes string // describes those that no fault explains; set when a script ends
+	crashes string // why no-crash does not hold; set when a script ends
 	// pending are the steps of the current command. The first is in progress.
 	pending []step
 }

@@ -362,6 +362,27 @@ func TestScriptWithACrashDoesNotHold(t *testing.T) {
 	}
 }
 
+// forgetfulWorld has lost its record of crashes.
+type forgetfulWorld struct{ stoppedWorld }
+
+func (*forgetfulWorld) Crashes(context.Context) ([]harness.Crash, error) {
+	return nil, errors.New("the engine has stopped")
+}
+
+func TestScriptWithoutARecordOfCrashesDoesNotHold(t *testing.T) {
+	c, _ := newConsole(t)
+	c.cluster.world = new(forgetfulWorld)
+	c.Echo = true
+	c.verdict = checkers.Held
+
+	require.ErrorIs(t, c.end(t.Context(), errEnd), errEnd)
+
+	verdict, err := c.conclude(t.Context(), true)
+	require.NoError(t, err)
+	require.Equal(t, checkers.Unknown, verdict)
+	require.Contains(t, c.Out.(*strings.Builder).String(), "crashes cannot be detected: the engine has stopped")
+}
+
 func TestCheckNoCrash(t *testing.T) {
 	crash := harness.Crash{Node: 1, How: "exited with status 2"}
 	for want, crashes := range map[string][]harness.Crash{

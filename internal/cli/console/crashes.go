@@ -44,6 +44,11 @@ func (c *Console) hasCrashed(ctx context.Context, node int) bool {
 	})
 }
 
+// crashedNodes returns the nodes for which [Console.hasCrashed] is true.
+func (c *Console) crashedNodes(ctx context.Context) []int {
+	return xslices.Filter(c.cluster.known(), func(node int) bool { return c.hasCrashed(ctx, node) && ctx.Err() == nil })
+}
+
 // crashedError is the advice on a node for which [Console.hasCrashed] is true.
 func crashedError(node int) error {
 	return fmt.Errorf(`%s has exited although no fault stopped it: "restart %[1]s" starts it again`, nodeName(node))
@@ -51,10 +56,8 @@ func crashedError(node int) error {
 
 // reportCrashes keeps a crash from passing unnoticed beside claims that hold.
 func (c *Console) reportCrashes(ctx context.Context) {
-	for _, node := range c.cluster.known() {
-		if c.hasCrashed(ctx, node) && ctx.Err() == nil {
-			c.printf("%v.", crashedError(node))
-		}
+	for _, node := range c.crashedNodes(ctx) {
+		c.printf("%v.", crashedError(node))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -83,10 +84,8 @@ func (c *Console) inject(ctx context.Context, entry string, words []string) erro
 	}
 
 	// The fault could not take effect, and the runner would restart the node when it cleans up.
-	for _, node := range c.cluster.known() {
-		if f.names(node) && c.hasCrashed(ctx, node) {
-			return crashedError(node)
-		}
+	if crashed := xslices.Filter(c.crashedNodes(ctx), f.names); len(crashed) > 0 {
+		return crashedError(crashed[0])
 	}
 
 	f.runningBefore = c.cluster.running(ctx)
@@ -135,12 +134,11 @@ func (c *Console) heal(ctx context.Context, args []string) error {
 		return fmt.Errorf(`no active fault was injected into %s: "nodes" lists the faults, and "heal" ends all`, where)
 	}
 
+	crashed := c.crashedNodes(ctx)
 	for _, f := range slices.Backward(chosen) {
 		// The runner starts the nodes of a fault that it heals, also if they have exited by themselves.
-		for _, node := range c.cluster.known() {
-			if f.names(node) && c.hasCrashed(ctx, node) {
-				c.printf("%s has exited although no fault stopped it, and the healing starts it again.", nodeName(node))
-			}
+		for _, node := range xslices.Filter(crashed, f.names) {
+			c.printf("%s has exited although no fault stopped it, and the healing starts it again.", nodeName(node))
 		}
 		c.planHealing(f, "is healed")
 	}
