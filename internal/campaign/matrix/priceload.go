@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/catalogue"
 	"github.com/assay-chaos/assay/internal/campaign/planner"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -37,7 +38,7 @@ const (
 const latencyFactor = 3
 
 // priceBudget bounds the checks. A long outage leaves many unknown outcomes, which make a search expensive.
-var priceBudget = checkers.Budget{Time: -1, Memory: 64 << 20}
+var priceBudget = checkers.Budget{Time: -1, Memory: 64 << 20, Work: campaign.RepeatableBudget.Work}
 
 // priceSpec returns the spec of a row's cost runs, without a fault.
 //
