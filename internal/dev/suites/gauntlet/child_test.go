@@ -3,6 +3,7 @@
 package gauntlet
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"os"
@@ -102,6 +103,9 @@ type workspace struct {
 
 func newWorkspace(t *testing.T) workspace { return workspace{t, t.TempDir()} }
 
+// childHangs is the time after which a child process counts as hung. The slowest need a few minutes.
+const childHangs = time.Hour
+
 // start runs a child process to its end.
 func (w workspace) start(s script, args ...string) outcome {
 	self, err := os.Executable()
@@ -111,8 +115,13 @@ func (w workspace) start(s script, args ...string) outcome {
 	text, err := json.Marshal(s)
 	require.NoError(w, err)
 
-	// The timeout ends a child that hangs, even if this process has died.
-	cmd := exec.CommandContext(w.Context(), self, "-test.run=^TestChild$", "-test.timeout=0")
+	ctx, cancel := context.WithTimeout(w.Context(), childHangs)
+	defer cancel()
+
+	// A default test omits runs to meet a timeout of its own, so the child has none.
+	cmd := exec.CommandContext(ctx, self, "-test.run=^TestChild$", "-test.timeout=0")
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }
+	cmd.WaitDelay = time.Minute
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Dir = w.dir
 	// With one processor, campaigns make one run at a time.
@@ -121,6 +130,10 @@ func (w workspace) start(s script, args ...string) outcome {
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err = cmd.Run()
 	require.NotNil(w, cmd.ProcessState, "%v", err)
+
+	if ctx.Err() != nil {
+		w.Fatalf("%s='%s' %s hangs; its output ends with its goroutines:\n%s", scriptVariable, text, args, &stderr)
+	}
 
 	o := outcome{w, cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
 	w.Logf("%s='%s' %s: %v\n%.3000s\n%.3000s", scriptVariable, text, args, cmd.ProcessState, o.stderr, o.stdout)
