@@ -20,6 +20,8 @@ const (
 	fatalWidth = 300
 	// gap stands for the lines between two quoted ones.
 	gap = " … "
+	// distant marks a fatal line that is too far from the end of the log to be a certain cause.
+	distant = " (much earlier)"
 )
 
 // These are how many entries a process may log after a line that still explains its end.
@@ -42,7 +44,7 @@ func GoRuntime(log string) (at int, line string) {
 	return -1, ""
 }
 
-// Fatal returns the message that reports a fatal error, on one line. It returns "" if the log has none near its end.
+// Fatal returns the message that reports a fatal error, on one line. It returns "" if the log has none.
 func Fatal(log string) string {
 	// A color code ends with a letter, so it would make the level that follows it part of another word.
 	log = textfmt.Uncolored(log)
@@ -72,13 +74,23 @@ func Fatal(log string) string {
 	if cause := erlangCause(log, all); cause != "" {
 		return cause
 	}
-	return closingError(all)
+	if message := closingError(all); message != "" {
+		return message
+	}
+
+	// An orderly shutdown after a fatal error can log hundreds of lines.
+	for _, e := range slices.Backward(all) {
+		if e.isFatal() {
+			return e.quote() + distant
+		}
+	}
+	return ""
 }
 
 // Identifies reports whether a result of [Fatal] is certain enough to identify the crash. An error or an exception
 // near the end of a log may be unrelated, unless the last line cannot be the cause itself.
 func Identifies(log, fatal string) bool {
-	if fatal == "" || aborting.MatchString(fatal) {
+	if fatal == "" || aborting.MatchString(fatal) || strings.HasSuffix(fatal, distant) {
 		return false
 	}
 

@@ -99,6 +99,15 @@ func TestEnd(t *testing.T) {
 	}
 }
 
+func TestDistantFatalLineIsQuotedButIdentifiesNothing(t *testing.T) {
+	log := "FATAL cannot open the log\n" + noise + "shut down\n"
+	require.Equal(t, "FATAL cannot open the log (much earlier)"+gap+"shut down", End(log, Fatal(log)))
+	require.False(t, Identifies(log, Fatal(log)))
+
+	restarted := "FATAL cannot open the log\nRedis is starting\n" + noise
+	require.Empty(t, Fatal(restarted))
+}
+
 func TestColorsHideNoLevel(t *testing.T) {
 	log := "\x1b[31mFATA\x1b[0m[0002] cannot open the log\n\x1b[36mINFO\x1b[0m[0002] closed\n\x1b[0m\n"
 	require.Equal(t, "FATA[0002] cannot open the log"+gap+"INFO[0002] closed", End(log, Fatal(log)))
