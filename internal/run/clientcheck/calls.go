@@ -94,6 +94,10 @@ func (a *attempt) invoke(ctx context.Context, op history.Op) *reply {
 		return history.List{op.Out}, err
 	})
 	r.call = fmt.Sprintf("%v of %s at node %d", op.F, a.key, a.node)
+	if op.FoundAbsent() {
+		r.result = "rejected as absent"
+	}
+
 	a.last = r
 	return r
 }

@@ -154,6 +154,25 @@ func TestOnlyWrongFormsAreAttributedToTheClient(t *testing.T) {
 	}
 }
 
+func TestDeleteWithAWrongPathIsAMistake(t *testing.T) {
+	s := &store{data: map[string]string{}, Driver: httpdriver.Driver{
+		Read: "GET /{key}", Local: "GET /{key}", Write: "PUT /{key}?new={value}", Delete: "DELETE /wrong/{key}", Value: "value",
+	}}
+	server := httptest.NewServer(s)
+	defer server.Close()
+	s.nodes = driver.Cluster{{Addr: server.Listener.Addr().String()}}
+
+	plan, _ := NativePlan([]history.F{history.Read, history.Write}, "")
+	plan.Removal = history.Delete
+	check := Check{Plan: plan, System: s, Keys: []string{"k0", "k1"}}
+
+	require.NoError(t, check.Run(t.Context(), new(world), []int{0}))
+
+	err := check.Finish(t.Context())
+	require.ErrorIs(t, err, ErrClient)
+	require.Regexp(t, `(?s)check driver.http.delete.*404 Not Found.*result +rejected as absent`, err.Error())
+}
+
 func TestWarmUp(t *testing.T) {
 	for refused, want := range map[int]time.Duration{0: 0, 5: 0, 15: 15 * poll, 1000: 0} {
 		s := &store{refused: refused, data: map[string]string{}, Driver: httpdriver.Driver{
