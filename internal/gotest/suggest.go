@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/campaign/accepted"
+	"github.com/assay-chaos/assay/internal/campaign/ledger"
 )
 
 // suggestions returns the entries for a run as it is.
@@ -14,9 +15,10 @@ func (k *test) suggestions(r *failedRun) *accepted.Suggestions {
 	return s
 }
 
-// unaccepted returns a run with the findings that fail the test.
+// unaccepted returns a run with the findings that fail the test and need a new entry.
 func (k *test) unaccepted(r *failedRun) accepted.Run {
-	findings := slices.DeleteFunc(slices.Clone(r.Open), k.expects)
+	needsNone := func(f ledger.Finding) bool { return k.expects(f) || r.EntryToExtend(f) != nil }
+	findings := slices.DeleteFunc(slices.Clone(r.Open), needsNone)
 	return accepted.Run{Spec: r.Spec, Findings: findings, Logged: r.Logged}
 }
 

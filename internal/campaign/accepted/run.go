@@ -74,7 +74,30 @@ func (l List) Judge(r Run, known []campaign.Known, date string) Judgement {
 			j.Open = xslices.Without(j.Open, listed...)
 		}
 	}
+
+	for _, f := range j.Open {
+		if e := j.EntryToExtend(f); e != nil {
+			why := fmt.Sprintf("the entry in line %d accepts the crash, but does not list %s; add that claim to it "+
+				"if the crashed node is the one that stays down", e.Line, f.Claim)
+			j.Obstacles = xslices.AppendNew(j.Obstacles, why)
+		}
+	}
 	return j
+}
+
+// EntryToExtend returns the entry that has accepted a crash which may have caused an open finding, or nil.
+// A separate entry for that finding would accept it in runs without the crash too.
+func (j *Judgement) EntryToExtend(f ledger.Finding) *Entry {
+	if f.Claim != checkers.Recovers {
+		return nil
+	}
+
+	for _, a := range j.Accepted {
+		if a.Findings[0].Claim == checkers.NoCrash {
+			return a.Entry
+		}
+	}
+	return nil
 }
 
 // mismatch returns how an entry for the claims of a run differs from its failure, or "". The cause may be a misspelling,

@@ -131,6 +131,20 @@ func TestSuggestionsAcceptTheirRuns(t *testing.T) {
 	require.NotEmpty(t, l.Judge(under("pause", stale), nil, "").Open)
 }
 
+func TestAcceptedCrashIsNamedIfItsNodeStaysDown(t *testing.T) {
+	l := parse(t, "claims: [no-crash], message: a")
+
+	j := l.Judge(under("kill", crash("a"), down, stale), nil, "2027-01-04")
+	require.Equal(t, []ledger.Finding{down, stale}, j.Open)
+	require.Same(t, l[0], j.EntryToExtend(down))
+	require.Nil(t, j.EntryToExtend(stale))
+	require.Len(t, j.Obstacles, 1)
+	require.Contains(t, j.Obstacles[0], "the entry in line 1 accepts the crash, but does not list recovers")
+
+	j = l.Judge(under("kill", crash("b"), down), nil, "2027-01-04")
+	require.Nil(t, j.EntryToExtend(down), "that crash is not accepted")
+}
+
 func TestMisspeltEntriesAreNamed(t *testing.T) {
 	for entry, want := range map[string]string{
 		"symptom: stale-reed": `the entry in line 1 has the symptom "stale-reed", and this run has stale-read`,
