@@ -109,6 +109,9 @@ func TestNodeThatDoesNotDeleteDoesNotHold(t *testing.T) {
 		"it fails the probe":        {deletedBefore, 1, "", []harness.RemovalProbe{{Node: 1}}, Unknown},
 		"it passes the probe":       {deletedBefore, 10, "", []harness.RemovalProbe{{Node: 1, Acknowledged: true}}, Held},
 		"another passes the probe":  {deletedBefore, 10, "", []harness.RemovalProbe{{Node: 0, Acknowledged: true}}, Unknown},
+
+		"its probe has no result":       {deletedBefore, 1, "", []harness.RemovalProbe{{Node: 1, Inconclusive: "timeout"}}, Unknown},
+		"it has resumed before a probe": {deletedBefore, 1, deletedAfter, []harness.RemovalProbe{{Node: 1, Inconclusive: "timeout"}}, Held},
 	} {
 		text := tc.before + " w1@3-4#0"
 		var rejected []int

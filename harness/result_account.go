@@ -92,7 +92,7 @@ type Account struct {
 	// UnsupportedDeletes counts the deletes whose error wrapped [errors.ErrUnsupported], by which a client says that the
 	// store does not have that request.
 	UnsupportedDeletes int `json:"unsupported_deletes,omitempty"`
-	// RemovalProbes has the conclusive probes of the nodes that have rejected a removal as absent.
+	// RemovalProbes has the probes of the nodes that have rejected a removal as absent.
 	RemovalProbes []RemovalProbe `json:"removal_probes,omitempty"`
 	// FinalReadsHung means that the last attempt at some final read got no reply, as opposed to an error.
 	FinalReadsHung bool `json:"final_reads_hung,omitempty"`

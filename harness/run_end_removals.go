@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -11,11 +12,13 @@ import (
 // A RemovalProbe is how a node answered the removals of values that it served after the run had settled.
 type RemovalProbe struct {
 	Node int `json:"node"`
-	// Acknowledged is false if the node kept serving a value for all of [Test.Settle], and answered only by rejecting
-	// its removal as absent.
+	// Acknowledged is true if the values were removed. It is false if the node kept serving one for all of
+	// [Test.Settle], and answered only by rejecting its removal as absent.
 	Acknowledged bool `json:"acknowledged"`
 	// Key is the key of that value, or "".
 	Key string `json:"key,omitempty"`
+	// Inconclusive is why the probe has no result, or "". If it is set, Acknowledged has no meaning.
+	Inconclusive string `json:"inconclusive,omitempty"`
 }
 
 // enoughAnswers is how often a node must give an answer before a probe relies on it, however short Test.Settle is.
@@ -44,12 +47,12 @@ func (rp *removalProber) probeAll(ctx context.Context, final *Result) error {
 	return rp.world.Await(ctx, func(ctx context.Context) error {
 		for _, plan := range plans {
 			probe := rp.probe(ctx, plan)
-			if probe == nil {
-				continue
-			}
+			rp.results = append(rp.results, probe)
 
-			rp.results = append(rp.results, *probe)
-			if !probe.Acknowledged {
+			if probe.Inconclusive != "" && ctx.Err() == nil {
+				rp.warn("node %d could not be probed with a removal after the run: %s", plan.node, probe.Inconclusive)
+			}
+			if probe.Inconclusive == "" && !probe.Acknowledged {
 				break // One such node decides the verdict, and each would take as long.
 			}
 		}
@@ -57,26 +60,31 @@ func (rp *removalProber) probeAll(ctx context.Context, final *Result) error {
 	})
 }
 
-// probe executes the plan of one node. It returns nil if the answers were inconclusive.
-func (rp *removalProber) probe(ctx context.Context, plan removalPlan) (probe *RemovalProbe) {
+// probe executes the plan of one node.
+func (rp *removalProber) probe(ctx context.Context, plan removalPlan) RemovalProbe {
 	client := rp.reader.newProber(plan.node)
 	defer client.close()
 
+	probe := RemovalProbe{Node: plan.node}
 	for _, target := range plan.targets {
-		key := rp.keys()[target.removal.Key]
+		if target.lastResort && probe.Acknowledged {
+			break
+		}
 
+		key := rp.keys()[target.removal.Key]
 		answer, err := rp.remove(ctx, client, target)
 		switch answer {
 		case removalAcknowledged:
-			probe = &RemovalProbe{Node: plan.node, Acknowledged: true}
+			probe.Acknowledged = true
 		case removalRejected:
-			return &RemovalProbe{Node: plan.node, Key: key}
-		case removalFailed:
-			if ctx.Err() == nil {
-				rp.warn("node %d could not be probed with a removal from key %q after the run: %v", plan.node, key, err)
-			}
-			return nil // Earlier removals prove nothing about the values that remain.
+			return RemovalProbe{Node: plan.node, Key: key}
+		case removalFailed: // Earlier removals prove nothing about the values that remain.
+			return RemovalProbe{Node: plan.node, Inconclusive: fmt.Sprintf("key %q: %s", key, rp.errorText(err))}
 		}
+	}
+
+	if !probe.Acknowledged {
+		probe.Inconclusive = "it served none of the values, not even one that was written through it"
 	}
 	return probe
 }
@@ -111,7 +119,7 @@ func (rp *removalProber) remove(ctx context.Context, client *prober, target remo
 		mayArrive := isNew && tally.rejections == 0 && !late
 		if answer == removalNeedless && !mayArrive {
 			if tally.misses >= enoughAnswers {
-				return removalNeedless, nil
+				return tally.conclusion(), nil
 			}
 			continue
 		}
@@ -132,7 +140,7 @@ func (rp *removalProber) remove(ctx context.Context, client *prober, target remo
 func (rp *removalProber) attempt(ctx context.Context, client *prober, target *removalTarget) (removalAnswer, error) {
 	if target.insertion != nil {
 		if err := rp.insert(ctx, *target.insertion); err != nil {
-			return removalFailed, err
+			return removalFailed, fmt.Errorf("writing a value through node %d: %w", target.insertion.Node, err)
 		}
 		target.insertion = nil
 	}
@@ -184,10 +192,15 @@ func (t *removalTally) suffices() bool {
 	return stillRejects || t.failures >= enoughAnswers
 }
 
-// conclusion returns the result of attempts that have neither removed the value nor shown that it is gone.
-// Errors do not excuse the rejections among them.
+// conclusion returns the result of attempts of which none was acknowledged.
 func (t *removalTally) conclusion() removalAnswer {
-	if t.rejections > 0 && t.misses == 0 {
+	gone := t.misses >= enoughAnswers
+	switch {
+	case gone && t.rejections > 0: // A rejected removal may still take effect.
+		return removalAcknowledged
+	case gone:
+		return removalNeedless
+	case t.rejections > 0 && t.misses == 0: // Errors do not excuse the rejections among them.
 		return removalRejected
 	}
 	return removalFailed

@@ -22,6 +22,8 @@ type removalTarget struct {
 	read    *keyProbe
 	// insertion stores the value first. It is nil for a value that the run has left.
 	insertion *history.Op
+	// lastResort means that the target is tried only if the node has served none of the others.
+	lastResort bool
 }
 
 // isIn reports whether an answer has something for the removal to remove.
@@ -73,6 +75,14 @@ func planRemovals(h *history.History, w *Workload, members []int, final *Result)
 		value++
 		writer := members[(slices.Index(members, plans[i].node)+1)%len(members)]
 		plans[i].targets = []removalTarget{newTarget(rejected, reads[i%len(reads)], writer, value)}
+	}
+
+	// A store without repair may never pass a value on, so a node finally gets one that is written through itself.
+	for i := range plans {
+		value++
+		own := newTarget(rejected, reads[i%len(reads)], plans[i].node, value)
+		own.lastResort = true
+		plans[i].targets = append(plans[i].targets, own)
 	}
 	return plans
 }

@@ -39,14 +39,20 @@ func DoubtRejectedRemovals(in verdict.Input, res verdict.Result) verdict.Result 
 	return res
 }
 
-// whyUnableToRemove returns the evidence that some node cannot remove, or "". The runner's probe of a node is decisive.
-// Without one, as in an imported history, only counts remain.
+// whyUnableToRemove returns the evidence that some node cannot remove, or "". The runner's probe of a node is decisive,
+// and one that fails clears no rejection. Without a probe, as in an imported history, only counts remain.
 func whyUnableToRemove(account *harness.Account, needless map[int16]int) string {
 	if account != nil {
 		for _, probe := range account.RemovalProbes {
-			if !probe.Acknowledged {
+			rejections := needless[int16(probe.Node)]
+			switch {
+			case probe.Inconclusive == "" && !probe.Acknowledged:
 				return fmt.Sprintf("node %d may be unable to remove: for %s after the run, it served a value of key %q, "+
 					"but rejected its removal as absent", probe.Node, textfmt.Span(account.Settle), probe.Key)
+			case probe.Inconclusive != "" && rejections > 0:
+				return fmt.Sprintf("node %d may have stopped removing: since its last acknowledged removal, it has rejected "+
+					"%d as absent although it served the value, and it could not be probed after the run: %s",
+					probe.Node, rejections, probe.Inconclusive)
 			}
 			delete(needless, int16(probe.Node))
 		}

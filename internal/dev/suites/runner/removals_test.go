@@ -24,6 +24,8 @@ type rejecter struct {
 	rejects func(now time.Duration, writer int) bool
 	// removesAnyway makes a rejected removal take effect.
 	removesAnyway bool
+	// servesOnlyOwn hides the values of other nodes from node 1.
+	servesOnlyOwn bool
 	// disturbs is given the number of each request to node 1, which counts from the first removal of a probe.
 	disturbs func(request int) disturbance
 
@@ -84,7 +86,12 @@ func (c rejecterClient) InvokeAll(ctx context.Context, key string, op *history.O
 	if d == staleRead && op.F.ReadOnly() {
 		return nil, err
 	}
-	return slices.Sorted(maps.Keys(c.store.writers[key])), err
+
+	values := slices.Sorted(maps.Keys(c.store.writers[key]))
+	if c.node == 1 && c.store.servesOnlyOwn {
+		values = slices.DeleteFunc(values, func(v history.Value) bool { return c.store.writers[key][v] != 1 })
+	}
+	return values, err
 }
 
 func (c rejecterClient) Invoke(ctx context.Context, key string, op *history.Op) error {
@@ -166,6 +173,7 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 
 	removes := []harness.RemovalProbe{{Node: 1, Acknowledged: true}}
 	fails := []harness.RemovalProbe{{Node: 1, Key: "x"}}
+	errs := []harness.RemovalProbe{{Node: 1, Inconclusive: `key "x": overloaded`}}
 
 	loads := map[string][]history.F{
 		"a register":         {history.Read, history.Delete, history.Write},
@@ -177,20 +185,22 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 	for name, tc := range map[string]struct {
 		system rejecter
 		want   []harness.RemovalProbe
-		warns  bool
 	}{
 		"it rejects nothing":                 {system: rejecter{rejects: until(0)}},
 		"it catches up":                      {system: rejecter{rejects: until(settle / 2)}, want: removes},
 		"it never removes":                   {system: rejecter{rejects: always}, want: fails},
 		"it removes only what it wrote":      {system: rejecter{rejects: ofOthers}, want: fails},
-		"it removes, but says it has failed": {system: rejecter{rejects: always, removesAnyway: true}},
+		"it removes, but says it has failed": {system: rejecter{rejects: always, removesAnyway: true}, want: removes},
+
+		"it receives nothing, and removes":       {system: rejecter{rejects: until(settle / 2), servesOnlyOwn: true}, want: removes},
+		"it receives nothing, and never removes": {system: rejecter{rejects: always, servesOnlyOwn: true}, want: fails},
 
 		"it catches up after errors":    {system: rejecter{rejects: until(settle / 4), disturbs: when(failure, first20)}, want: removes},
 		"it rejects after errors":       {system: rejecter{rejects: always, disturbs: when(failure, first20)}, want: fails},
 		"it rejects between errors":     {system: rejecter{rejects: always, disturbs: when(failure, everyThird)}, want: fails},
 		"it rejects before errors":      {system: rejecter{rejects: always, disturbs: when(failure, afterFirst)}, want: fails},
 		"it rejects between old values": {system: rejecter{rejects: always, disturbs: when(staleRead, everyThird)}, want: fails},
-		"it has only errors":            {system: rejecter{rejects: always, disturbs: when(failure, all)}, warns: true},
+		"it has only errors":            {system: rejecter{rejects: always, disturbs: when(failure, all)}, want: errs},
 	} {
 		for state, fs := range loads {
 			t.Run(name+"/"+state, func(t *testing.T) {
@@ -211,7 +221,7 @@ func TestNodeThatRejectsRemovalsIsProbed(t *testing.T) {
 				require.Len(t, r.History.Ops, 1+len(fs), "the history omits the probe")
 
 				warned := strings.Contains(strings.Join(r.Account.Warnings, "\n"), "node 1 could not be probed")
-				require.Equal(t, tc.warns, warned, "%q", r.Account.Warnings)
+				require.Equal(t, slices.Equal(tc.want, errs), warned, "%q", r.Account.Warnings)
 			})
 		}
 	}
