@@ -44,14 +44,14 @@ func (cl *crashLog) all(ctx context.Context) ([]Crash, error) {
 }
 
 // excuseExits marks the exits of the processes that were started during the outage and before the
-// actions replaced them. A panic is still a crash.
+// actions replaced them.
 func (cl *crashLog) excuseExits(ctx context.Context, since int64, until map[int]int64) {
 	crashes, _ := cl.world.Crashes(ctx) // the run manifest reports the error
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
 	for _, c := range crashes {
 		end, watched := until[c.Node]
-		if at := c.At - cl.start; watched && since <= at && at <= end && !c.Excused() && !panicked(c) {
+		if at := c.At - cl.start; watched && since <= at && at <= end && mayLackCluster(c) {
 			cl.excused = append(cl.excused, c)
 		}
 	}

@@ -28,6 +28,7 @@ type episode struct {
 	lasted    atomic.Int64              // how long a script has held it; otherwise 0
 	released  atomic.Bool               // extended is final
 	idle      atomic.Bool               // see PlannedFault.Idle
+	lifted    atomic.Bool               // Heal was called; the rest of the healing may wait for an outage to end
 	ended     atomic.Bool               // it is healed, or will not begin
 	done      atomic.Bool               // it has ended, and the wait for its nodes is over
 	readyAt   atomic.Int64              // when that wait ended; 0: it restarted no node

@@ -201,6 +201,7 @@ func (in *injector) heal(running context.Context, e *episode) {
 	in.outage.noteOutage(ctx, f, e.started)
 	err := in.undo(ctx, e)
 	in.stopAfterDiskErrors(ctx, e)
+	e.lifted.Store(true)
 	e.endedOutage = in.outage.endOutage(ctx, f)
 	if e.endedOutage && err != nil { // its nodes may have refused to start
 		err = in.undo(ctx, e)

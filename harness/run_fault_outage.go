@@ -58,6 +58,34 @@ func (o *outage) tracks(f Fault) bool {
 	return o.actions != nil && !changes && (!onLinks(f) || StrikesClients(f))
 }
 
+// awaits reports whether an outage is open, and cannot end while a fault is in force. Such a fault can then neither
+// begin nor finish its healing, so a plan that waits for that while it holds another would wait for itself.
+func (o *outage) awaits(f Fault) (open bool) {
+	o.locked(func() { open = o.open })
+	return open && o.tracks(f)
+}
+
+// crashesSoFar returns the crashes of the run, and already excuses those that an open outage will excuse when it ends.
+func (o *outage) crashesSoFar(ctx context.Context) ([]Crash, error) {
+	since := history.Never
+	o.locked(func() {
+		if o.open {
+			since = o.since
+		}
+	})
+
+	all, err := o.crashes.all(ctx)
+	for i, c := range all {
+		if c.At-o.start >= since && mayLackCluster(c) {
+			all[i].Outage = true
+		}
+	}
+	return all, err
+}
+
+// mayLackCluster reports whether a total outage can excuse an exit. A panic is still a crash.
+func mayLackCluster(c Crash) bool { return !c.Excused() && !panicked(c) }
+
 // watch prepares for the fault phase.
 func (o *outage) watch(ctx context.Context, begin int64) {
 	o.user, o.begin = ctx, begin

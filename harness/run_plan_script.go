@@ -41,6 +41,11 @@ func (d *director) run(ctx context.Context, phase func(name string) int64) error
 	d.load.scripted, d.load.suspended = true, true
 	defer func() { d.load.scripted, d.load.suspended = false, false }()
 	defer d.resumeCalls()
+
+	if observer, ok := d.test.Script.(CrashObserver); ok {
+		observer.ObserveCrashes(d.faults.outage.crashesSoFar)
+	}
+
 	d.origin = phase(history.PhaseBefore)
 	var result StepResult
 	for {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,10 +19,17 @@ type heldFault struct {
 	release atomic.Bool // the script has asked to heal it
 	inForce atomic.Bool // it was applied and verified
 	healing atomic.Bool
+
+	// postponed means that the script has continued while the healing waits for an outage to end. Only the director
+	// uses it.
+	postponed bool
 }
 
 // errExpired keeps a script from passing when its later steps ran without a fault that it had not healed.
 var errExpired = fmt.Errorf("it expired after %s, before the script healed it", textfmt.Span(UntilHealed))
+
+var errOutage = errors.New("the fault cannot begin, because the cluster has not recovered from a total outage: " +
+	"heal the other faults first")
 
 // execute takes the episode through its steps. It runs as a task.
 func (h *heldFault) execute(ctx context.Context, in *injector, origin int64) {
@@ -82,7 +90,13 @@ func (d *director) inject(ctx context.Context, plan *Episode, via World) error {
 	timed.At = time.Duration(d.now() - d.origin)
 	h := &heldFault{episode: d.episodes.add(timed, timed.For)}
 	h.via = via
+	blocked := d.faults.outage.awaits(plan.Fault) && d.prolongsOutage()
 	d.held = append(d.held, h)
+	if blocked {
+		h.finish()
+		return errOutage
+	}
+
 	d.faults.spawn(d.faultCtx, func(ctx context.Context) { h.execute(ctx, d.faults, d.origin) })
 	if _, triggered := plan.Fault.(Triggered); triggered {
 		d.proceed(ctx, d.now()+overPoll, nil)
@@ -116,7 +130,7 @@ func (d *director) healAndRejoin(ctx context.Context, number int) error {
 		return fmt.Errorf("there is no fault %d to heal", number)
 	}
 	h := d.held[number]
-	if err := d.heal(ctx, h); err != nil {
+	if err := d.heal(ctx, h); err != nil || h.postponed {
 		return err
 	}
 	if slices.ContainsFunc(d.held, func(other *heldFault) bool { return !other.ended.Load() }) {
@@ -130,12 +144,41 @@ func (d *director) healAndRejoin(ctx context.Context, number int) error {
 // probeInterval is the pause before each round of requests that help to verify a healing.
 const probeInterval = 50 * time.Millisecond
 
+// prolongsOutage reports whether the script holds a fault that keeps a total outage from ending.
+func (d *director) prolongsOutage() bool {
+	return slices.ContainsFunc(d.held, func(h *heldFault) bool {
+		holds := h.For >= UntilHealed && !h.release.Load() && !h.ended.Load()
+		return holds && d.faults.outage.awaits(h.Fault)
+	})
+}
+
+// heal heals a fault. If that ends a total outage, it also completes the healings that the outage has postponed.
 func (d *director) heal(ctx context.Context, h *heldFault) error {
 	h.release.Store(true)
+	err := d.awaitHealing(ctx, h)
+	if d.prolongsOutage() {
+		return err
+	}
+
+	for _, earlier := range d.held {
+		if earlier.postponed {
+			err = cmp.Or(err, d.awaitHealing(ctx, earlier))
+		}
+	}
+	return err
+}
+
+// awaitHealing waits until the healing of a released fault is verified or postponed.
+func (d *director) awaitHealing(ctx context.Context, h *heldFault) error {
 	suspended := d.load.suspended
 	defer func() { d.load.suspended = suspended }()
+
+	settled := func() bool {
+		h.postponed = h.lifted.Load() && !h.ended.Load() && d.faults.outage.awaits(h.Fault) && d.prolongsOutage()
+		return h.postponed || h.ended.Load()
+	}
 	deadline := d.now() + int64(d.faultPatience())
-	for round := 1; !d.await(ctx, probeInterval, h.ended.Load); round++ {
+	for round := 1; !d.await(ctx, probeInterval, settled); round++ {
 		if d.over() || d.now() >= deadline {
 			return fmt.Errorf("the fault was not healed within %s", textfmt.Span(d.faultPatience()))
 		}
@@ -151,7 +194,7 @@ func (d *director) heal(ctx context.Context, h *heldFault) error {
 			d.clients.replace(worker)
 		}
 	}
-	if h.healErr != nil {
+	if !h.postponed && h.healErr != nil {
 		return fmt.Errorf("the fault was not healed: %w", h.healErr)
 	}
 	return nil

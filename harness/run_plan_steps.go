@@ -174,7 +174,17 @@ func (e *env) longestStep(of *episode) time.Duration {
 // heal returns when the fault of an episode has been undone. Its verification continues.
 func (s *stepper) heal(ctx context.Context, e *episode) {
 	e.release()
-	_ = s.waitFor(ctx, polling{}, func() bool { return e.undone.Load() || e.ended.Load() })
+	_ = s.waitFor(ctx, polling{afterPause: s.releaseForOutage}, func() bool { return e.undone.Load() || e.ended.Load() })
+}
+
+// releaseForOutage heals faults before their steps if the system cannot leave a total outage while they last.
+func (s *stepper) releaseForOutage() {
+	for _, e := range s.episodes.all() {
+		launched := e.late.Load() != nil
+		if launched && s.faults.outage.awaits(e.Fault) {
+			e.release()
+		}
+	}
 }
 
 // inForce returns the faults with one of some traits that have not been released.

@@ -14,6 +14,13 @@ type Script interface {
 	Next(ctx context.Context, previous StepResult) (Step, error)
 }
 
+// A CrashObserver is a [Script] that judges crashes before the run has ended.
+type CrashObserver interface {
+	// ObserveCrashes is called before the first step. Unlike World.Crashes, list knows the excuses that depend on the
+	// faults of the run, such as [Crash.Fenced].
+	ObserveCrashes(list func(context.Context) ([]Crash, error))
+}
+
 // StepKind is what a [Step] does.
 type StepKind string
 

@@ -25,6 +25,9 @@ type cluster struct {
 	firstPort int
 	timeout   time.Duration
 
+	// listCrashes is the runner's view, so that an exit which a run would excuse is excused here too.
+	listCrashes func(context.Context) ([]harness.Crash, error)
+
 	// relays give each node that has ever run an address that survives its restarts.
 	relays map[int]*relay.Relay
 	others otherClients

@@ -44,6 +44,7 @@ func newConsole(t testing.TB) (*Console, *strings.Builder) {
 	out := new(strings.Builder)
 	c := &Console{Config: Config{Out: out, Spec: experiment.Spec{Subject: &subject.Subject{Name: "kv"}}}}
 	c.cluster = &cluster{world: stoppedWorld{}, relays: map[int]*relay.Relay{0: r, 1: r}}
+	c.ObserveCrashes(func(ctx context.Context) ([]harness.Crash, error) { return c.cluster.world.Crashes(ctx) })
 	return c, out
 }
 

@@ -20,9 +20,14 @@ import (
 // readyInterval is the pause between two checks of a starting node.
 const readyInterval = 100 * time.Millisecond
 
-// crashes returns the world's record. A world that has lost it cannot tell a crash from any other stop.
+// ObserveCrashes implements [harness.CrashObserver].
+func (c *Console) ObserveCrashes(list func(context.Context) ([]harness.Crash, error)) {
+	c.cluster.listCrashes = list
+}
+
+// crashes returns the record so far. A world that has lost it cannot tell a crash from any other stop.
 func (c *cluster) crashes(ctx context.Context) []harness.Crash {
-	all, _ := c.world.Crashes(ctx)
+	all, _ := c.listCrashes(ctx)
 	return all
 }
 
@@ -74,7 +79,7 @@ func (c *Console) checkCrashes(ctx context.Context) (checkers.Verdict, string) {
 	}
 
 	for {
-		crashes, err := c.cluster.world.Crashes(ctx)
+		crashes, err := c.cluster.listCrashes(ctx)
 		if err != nil {
 			return checkers.Unknown, "crashes cannot be detected: " + err.Error()
 		}

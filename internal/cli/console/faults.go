@@ -83,12 +83,14 @@ func (c *Console) inject(ctx context.Context, entry string, words []string) erro
 		return errors.New("you decide how long a node is down: use kill, sleep and restart")
 	}
 
-	// The fault could not take effect, and the runner would restart the node when it cleans up.
-	if crashed := xslices.Filter(c.crashedNodes(ctx), f.names); len(crashed) > 0 {
-		return crashedError(crashed[0])
+	f.runningBefore = c.cluster.running(ctx)
+	for _, node := range xslices.Filter(c.cluster.known(), f.names) {
+		// The fault could not take effect, and the runner would restart the node when it cleans up.
+		if !slices.Contains(f.runningBefore, node) && c.hasCrashed(ctx, node) {
+			return crashedError(node)
+		}
 	}
 
-	f.runningBefore = c.cluster.running(ctx)
 	c.pending = append(c.pending, step{
 		Step: harness.Step{Kind: harness.StepInject, Fault: entry},
 		done: func(_ context.Context, err error) error { return c.injected(f, err) },

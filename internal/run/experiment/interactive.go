@@ -13,6 +13,7 @@ import (
 // An Interactive script takes its steps from a person, so it cannot start again on another cluster.
 type Interactive interface {
 	harness.Script
+	harness.CrashObserver
 	// Attach receives the world as soon as it has started.
 	Attach(harness.World, harness.System)
 }

@@ -57,6 +57,13 @@ func (p *player) direct(test *harness.Test, o *trial.Options) {
 	}
 }
 
+// ObserveCrashes implements [harness.CrashObserver].
+func (p *player) ObserveCrashes(list func(context.Context) ([]harness.Crash, error)) {
+	if p.interactive != nil {
+		p.interactive.ObserveCrashes(list)
+	}
+}
+
 // Next implements [harness.Script].
 func (p *player) Next(ctx context.Context, previous harness.StepResult) (harness.Step, error) {
 	if p.coverage.changesFaults(previous.Call) {

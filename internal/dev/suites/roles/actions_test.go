@@ -188,6 +188,17 @@ func TestATotalOutageIsFollowedByItsAction(t *testing.T) {
 	}
 }
 
+// The action has to wait for the kill of the primary, whose healing is planned after that of the replicas.
+func TestStepsDoNotProlongATotalOutage(t *testing.T) {
+	system := &clustered{}
+	out := requireHeld(t, specOf(system, 5, "kill:replica:all@1s-3s@first=serving,kill:primary@2s-4s"))
+	require.Equal(t, 1, system.acted)
+
+	for _, f := range out.Run.History.Faults {
+		require.Less(t, time.Duration(f.End-f.Start), 5*time.Second, "simulated length of %s", f.Detail)
+	}
+}
+
 func TestAnExitAfterTheBootstrapIsACrash(t *testing.T) {
 	out := execute(t, specOf(&clustered{refuseAll: true}, 5, "kill:all@1x"))
 	require.Equal(t, checkers.Broken, out.Result(checkers.NoCrash).Verdict, out.Story())
