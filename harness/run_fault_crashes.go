@@ -141,10 +141,16 @@ func (l *fenceLog) begin(f history.Fault, traits Traits, members []int) (end fun
 
 // asCut returns the record of a fault, with a partition in place of links that a node cannot distinguish from cut ones.
 func asCut(f Fault, record history.Fault) history.Fault {
-	if link, ok := f.(interface{ severs() bool }); ok && link.severs() {
+	if severs(f) {
 		record.Partition = &history.Partition{Links: record.Impaired}
 	}
 	return record
+}
+
+// severs reports whether a fault impairs links so much that they seem to be cut.
+func severs(f Fault) bool {
+	link, ok := f.(interface{ severs() bool })
+	return ok && link.severs()
 }
 
 // started returns when the last kill of a node up to the time at was healed. It is later than at during a kill.

@@ -46,6 +46,8 @@ type episode struct {
 	healing  int64 // when its healing began
 	healErr  error // why it was not healed, or that was not verified
 
+	outageErr error // why the actions failed that its healing has led to
+
 	restarted []int // see PlannedFault.Restarted
 
 	// Only the executing task uses these.

@@ -203,6 +203,9 @@ func (in *injector) heal(running context.Context, e *episode) {
 	in.stopAfterDiskErrors(ctx, e)
 	e.lifted.Store(true)
 	e.endedOutage = in.outage.endOutage(ctx, f)
+	if e.endedOutage {
+		e.outageErr = in.outage.lastFailure()
+	}
 	if e.endedOutage && err != nil { // its nodes may have refused to start
 		err = in.undo(ctx, e)
 	}

@@ -32,6 +32,7 @@ type outage struct {
 	claimed bool  // a task is about to perform them
 	since   int64 // from when processes may exit for lack of a cluster
 	ended   int64 // when the latest outage was closed
+	failure error // of the actions after that outage
 	planned []PlannedFault
 }
 
@@ -51,11 +52,17 @@ func (o *outage) lastEnded() (at int64) {
 	return at
 }
 
-// tracks reports whether a fault and the actions exclude each other. Actions reach the nodes over
-// the clients' links.
+func (o *outage) lastFailure() (err error) {
+	o.locked(func() { err = o.failure })
+	return err
+}
+
+// tracks reports whether a fault and the actions exclude each other. Actions reach the nodes over the clients' links,
+// and the nodes must reach each other to form a cluster.
 func (o *outage) tracks(f Fault) bool {
 	_, changes := f.(Reconfiguration) // it may need a working cluster in order to end
-	return o.actions != nil && !changes && (!onLinks(f) || StrikesClients(f))
+	_, partitions := f.(Partitioning)
+	return o.actions != nil && !changes && (!onLinks(f) || StrikesClients(f) || partitions || severs(f))
 }
 
 // awaits reports whether an outage is open, and cannot end while a fault is in force. Such a fault can then neither
@@ -65,7 +72,7 @@ func (o *outage) awaits(f Fault) (open bool) {
 	return open && o.tracks(f)
 }
 
-// crashesSoFar returns the crashes of the run, and already excuses those that an open outage will excuse when it ends.
+// crashesSoFar returns the crashes without secrets, and already excuses those that an open outage will excuse.
 func (o *outage) crashesSoFar(ctx context.Context) ([]Crash, error) {
 	since := history.Never
 	o.locked(func() {
@@ -79,12 +86,20 @@ func (o *outage) crashesSoFar(ctx context.Context) ([]Crash, error) {
 		if c.At-o.start >= since && mayLackCluster(c) {
 			all[i].Outage = true
 		}
+
+		all[i].How = o.secrets.Text(c.How)
+		all[i].Log = o.secrets.Text(c.Log)
+		all[i].Fatal = o.secrets.Text(c.Fatal)
 	}
 	return all, err
 }
 
-// mayLackCluster reports whether a total outage can excuse an exit. A panic is still a crash.
-func mayLackCluster(c Crash) bool { return !c.Excused() && !panicked(c) }
+// mayLackCluster reports whether a total outage can excuse an exit. A server may give up with an exception or, as
+// Galera does, by calling abort. A panic or another fatal signal is still a crash.
+func mayLackCluster(c Crash) bool {
+	const sigabrt = 6
+	return !c.Excused() && !panicked(c) && (!bySignal(c) || c.Signal == sigabrt)
+}
 
 // watch prepares for the fault phase.
 func (o *outage) watch(ctx context.Context, begin int64) {
@@ -136,13 +151,13 @@ func (o *outage) noteOutage(ctx context.Context, f Fault, started int64) {
 	}
 	o.locked(func() {
 		if !o.open {
-			o.open, o.since = true, since
+			o.open, o.since, o.failure = true, since, nil
 		}
 	})
 }
 
 // endOutage is called when a fault was healed. If an outage is open, endOutage returns true once
-// the other faults on nodes are healed too, and the actions have been performed.
+// the other tracked faults are healed too, and the actions have been performed.
 func (o *outage) endOutage(ctx context.Context, f Fault) (wasOpen bool) {
 	if !o.tracks(f) {
 		return false
@@ -207,6 +222,9 @@ func (o *outage) performAfterOutage(ctx context.Context, a Action) (id int) {
 	o.rec.FaultInForce(id, proof)
 	o.rec.FaultRecovery(id, o.proof("an action is not undone", nil), o.now())
 	o.locked(func() {
+		if err != nil && o.failure == nil {
+			o.failure = fmt.Errorf("the action %s, which follows a total outage, has failed: %w", a.Name, err)
+		}
 		o.planned = append(o.planned, PlannedFault{
 			ID: &id, Kind: ActionKind, Variant: a.Name, Traits: Operates | Restarts | Brief,
 			Detail: record.Detail, Nodes: record.Nodes,

@@ -194,7 +194,13 @@ func (d *director) awaitHealing(ctx context.Context, h *heldFault) error {
 			d.clients.replace(worker)
 		}
 	}
-	if !h.postponed && h.healErr != nil {
+
+	switch {
+	case h.postponed:
+		return nil
+	case h.outageErr != nil:
+		return h.outageErr
+	case h.healErr != nil:
 		return fmt.Errorf("the fault was not healed: %w", h.healErr)
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/xslices"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -235,7 +236,8 @@ func (y *readiness) timeoutWarnings() (lines []string) {
 	}
 	for _, j := range y.all() {
 		if j.To == history.Never {
-			lines = append(lines, fmt.Sprintf("no further fault was injected, because the restarted node %d %s", j.Node, j.Error))
+			line := fmt.Sprintf("no further fault was injected, because the restarted node %d %s", j.Node, j.Error)
+			lines = xslices.AppendNew(lines, line) // Several faults may have waited for one node.
 		}
 	}
 	return lines

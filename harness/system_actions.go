@@ -19,7 +19,8 @@ type Action struct {
 	// ready, and counts them as faulty meanwhile.
 	Restarts bool
 	// AfterOutage means that the system cannot recover from a total outage without the action. It is
-	// then scheduled, without being requested, as soon as a fault that stopped all nodes is healed.
+	// then scheduled, without being requested, as soon as the faults that stopped all nodes are healed,
+	// and any others that act on nodes or cut links.
 	// Healing has restarted the nodes by then; they may hang, or may have exited, which is no crash.
 	// Nodes that are down when the action returns are started. Nodes that serve no clients need not
 	// have been stopped. The action implies Restarts, and is never drawn for an entry without a name.

@@ -240,7 +240,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	case err != nil || f.asJSON:
 	case broken:
 		err = answer(os.Stdout, "", nextSteps(dir.Path(), s.World)...)
-	case run.Unexplained != "":
+	case run.Unexplained != "" && len(out.Run.History.Faults) > 0:
 		err = answer(os.Stdout, "If this anomaly is intended, narrow the promise with except or not-applicable.")
 	case omitted != nil:
 		err = answer(os.Stdout, "Not tested: "+strings.Join(omitted, "; ")+".")

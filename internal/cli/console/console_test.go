@@ -102,6 +102,18 @@ func TestAKillWithARestartEndsByItself(t *testing.T) {
 	}
 }
 
+func TestAFailedFaultIsHealed(t *testing.T) {
+	c, out := newConsole(t)
+	require.NoError(t, c.perform(t.Context(), "kill n1"))
+
+	c.finishStep(t.Context(), errors.New("it cannot begin"))
+	require.Equal(t, harness.StepHeal, c.pending[0].Kind)
+
+	c.finishStep(t.Context(), nil)
+	require.Equal(t, "error: kill:n1: it cannot begin\n", out.String())
+	require.Empty(t, c.faults.active())
+}
+
 func TestAMembershipChangeDoesNotWaitForAHealing(t *testing.T) {
 	c, _ := newConsole(t)
 	c.faults = faultList{{entry: "partition:n1"}}

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/ctxwait"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/xslices"
 )
@@ -86,14 +87,25 @@ func (c *Console) checkCrashes(ctx context.Context) (checkers.Verdict, string) {
 
 		unexcused := xslices.Filter(crashes, func(crash harness.Crash) bool { return !crash.Excused() })
 		if len(unexcused) > 0 {
-			describe := func(crash harness.Crash) string { return nodeName(crash.Node) + " " + crash.How }
-			return checkers.Broken, textfmt.Clip(strings.Join(xslices.Map(unexcused, describe), ", and "), 400)
+			return checkers.Broken, describeCrashes(unexcused)
 		}
 
-		if c.cluster.world.Now() >= deadline || !ctxwait.Sleep(ctx, readyInterval) {
-			return checkers.Held, "no process has exited without a fault that explains it"
+		if c.cluster.world.Now() < deadline && ctxwait.Sleep(ctx, readyInterval) {
+			continue
 		}
+
+		if len(crashes) > 0 {
+			return checkers.Held, "the faults explain every exit: " + describeCrashes(crashes)
+		}
+		return checkers.Held, "no process has exited without a fault that explains it"
 	}
+}
+
+func describeCrashes(crashes []harness.Crash) string {
+	describe := func(crash harness.Crash) string {
+		return nodeName(crash.Node) + " " + crash.How + logquote.Clause(crash.Log)
+	}
+	return textfmt.Clip(strings.Join(xslices.Map(crashes, describe), ", and "), 400)
 }
 
 func (c *Console) restart(ctx context.Context, args []string) error {

@@ -105,8 +105,11 @@ func (c *Console) injected(f *fault, err error) error {
 
 	c.faults = append(c.faults, f)
 	if err != nil {
+		// Until a fault is healed, later faults on its nodes are refused.
 		f.end = c.cluster.world.Now()
-		return fmt.Errorf("%s: %w", f.entry, err)
+		report := func(context.Context, error) error { return fmt.Errorf("%s: %w", f.entry, err) }
+		c.pending = append(c.pending, step{harness.Step{Kind: harness.StepHeal, Heals: f.number}, report})
+		return nil
 	}
 
 	// A membership change or an action is not undone, so its healing only awaits and verifies its end.
@@ -138,9 +141,12 @@ func (c *Console) heal(ctx context.Context, args []string) error {
 
 	crashed := c.crashedNodes(ctx)
 	for _, f := range slices.Backward(chosen) {
-		// The runner starts the nodes of a fault that it heals, also if they have exited by themselves.
 		for _, node := range xslices.Filter(crashed, f.names) {
-			c.printf("%s has exited although no fault stopped it, and the healing starts it again.", nodeName(node))
+			if f.spec.Traits().Any(harness.Restarts) { // The runner does not ask why the node is down.
+				c.printf("%s has exited although no fault stopped it, and the healing starts it again.", nodeName(node))
+			} else {
+				c.printf("%v.", crashedError(node))
+			}
 		}
 		c.planHealing(f, "is healed")
 	}

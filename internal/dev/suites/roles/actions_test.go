@@ -140,6 +140,7 @@ type clustered struct {
 	world     *sim.World
 	lost      bool // all data nodes were down, and nobody has bootstrapped since
 	refuseAll bool // node 1 also refuses to start once the action has run
+	failing   bool // the action fails
 	acted     int
 }
 
@@ -165,6 +166,10 @@ func (*clustered) Actions() []harness.Action {
 }
 
 func (s *clustered) Act(ctx context.Context, w harness.World, _ string, _ int) (string, error) {
+	if s.failing {
+		return "", errors.New("permission denied")
+	}
+
 	s.lost = false
 	s.acted++
 	return "bootstrapped", w.Sleep(ctx, time.Second)
@@ -186,6 +191,16 @@ func TestATotalOutageIsFollowedByItsAction(t *testing.T) {
 			require.Contains(t, out.Result(checkers.NoCrash).Reason, "for lack of a cluster")
 		}
 	}
+}
+
+func TestTheActionAfterAnOutageWaitsForAPartition(t *testing.T) {
+	faults := requireHeld(t, specOf(&clustered{}, 5, "partition:n1@500ms-4s,kill:all@1s-2s")).Run.History.Faults
+	require.Len(t, faults, 3)
+
+	partition, action := faults[0], faults[2]
+	require.Equal(t, "partition", partition.Kind)
+	require.Equal(t, "action", action.Kind)
+	require.GreaterOrEqual(t, action.Start, partition.End)
 }
 
 // The action has to wait for the kill of the primary, whose healing is planned after that of the replicas.

@@ -92,6 +92,16 @@ func TestAScriptCannotAddAFaultToATotalOutage(t *testing.T) {
 	require.ErrorContains(t, script.errs[len(script.steps)], "heal the other faults first")
 }
 
+func TestAScriptLearnsThatTheActionAfterAnOutageHasFailed(t *testing.T) {
+	script := afterOutage(heal(2), heal(1), heal(0))
+	spec := experiment.Scripted(specOf(&clustered{failing: true}, 5, ""))
+
+	_, out, err := experiment.ExecuteScript(t.Context(), spec, script, experiment.Options{})
+	require.NoError(t, err)
+	require.ErrorContains(t, script.errs[len(script.steps)], "the action bootstrap, which follows a total outage, has failed")
+	require.NotEqual(t, checkers.Held, out.Verdict)
+}
+
 func TestAnInteractiveScriptSeesTheExcusesOfTheRun(t *testing.T) {
 	// Node 1 refuses to start until the last healing has ended the outage.
 	script := afterOutage(heal(1), heal(2), heal(0))
