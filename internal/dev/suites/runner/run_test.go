@@ -196,47 +196,51 @@ func TestReadWithoutAnswerFails(t *testing.T) {
 // The clients connect, then the node is gone: what cannot be sent fails, and
 // there are few such failures.
 func TestOpenFailsWithBackoff(t *testing.T) {
-	s := &memSystem{}
-	opens := 0
-	s.open = func(node int) (harness.Client, error) {
-		if opens++; opens > 1 {
-			return nil, errors.New("no route to host")
+	synctest.Test(t, func(t *testing.T) {
+		s := &memSystem{}
+		opens := 0
+		s.open = func(node int) (harness.Client, error) {
+			if opens++; opens > 1 {
+				return nil, errors.New("no route to host")
+			}
+			return &memClient{s: s}, nil
 		}
-		return &memClient{s: s}, nil
-	}
-	s.invoke = func(context.Context, int, string, *history.Op) error { return errors.New("connection reset") }
-	test := newTest(s)
-	test.Clients = 1
-	test.Before = 250 * ms
-	test.Workload.Generator = gen.Repeat(gen.Op{F: history.Write})
-	r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
-	require.NoError(t, err)
-	ops := r.History.Ops
-	require.Equal(t, history.Info, ops[0].Outcome)
-	// After 10, 20, 40, 80, 100, … ms.
-	require.LessOrEqual(t, len(ops), 7)
-	require.GreaterOrEqual(t, len(ops), 3)
-	for i, o := range ops[1:] {
-		require.Equal(t, history.Fail, o.Outcome)
-		require.Contains(t, r.History.Error(&o), "open a client to node 0: no route to host")
-		if i > 0 {
-			require.GreaterOrEqual(t, o.Call-ops[i].Return, int64(10*ms)<<(i-1))
+		s.invoke = func(context.Context, int, string, *history.Op) error { return errors.New("connection reset") }
+		test := newTest(s)
+		test.Clients = 1
+		test.Before = 250 * ms
+		test.Workload.Generator = gen.Repeat(gen.Op{F: history.Write})
+		r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
+		require.NoError(t, err)
+		ops := r.History.Ops
+		require.Equal(t, history.Info, ops[0].Outcome)
+		// After 10, 20, 40, 80, 100, … ms.
+		require.LessOrEqual(t, len(ops), 7)
+		require.GreaterOrEqual(t, len(ops), 3)
+		for i, o := range ops[1:] {
+			require.Equal(t, history.Fail, o.Outcome)
+			require.Contains(t, r.History.Error(&o), "open a client to node 0: no route to host")
+			if i > 0 {
+				require.GreaterOrEqual(t, o.Call-ops[i].Return, int64(10*ms)<<(i-1))
+			}
 		}
-	}
+	})
 }
 
 func TestARefusedCASIsNotSlowedDown(t *testing.T) {
-	s := &memSystem{invoke: func(_ context.Context, _ int, _ string, op *history.Op) error {
-		return harness.Mismatch(5)
-	}}
-	test := newTest(s)
-	test.Clients = 1
-	test.Before = time.Second
-	test.Workload.Generator = gen.Limit(200, gen.Repeat(gen.Op{F: history.CAS}))
-	r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
-	require.NoError(t, err)
-	require.Equal(t, 200, count(r.History, history.CAS, history.Fail))
-	require.Equal(t, history.Value(5), r.History.Ops[0].Out)
+	synctest.Test(t, func(t *testing.T) {
+		s := &memSystem{invoke: func(_ context.Context, _ int, _ string, op *history.Op) error {
+			return harness.Mismatch(5)
+		}}
+		test := newTest(s)
+		test.Clients = 1
+		test.Before = time.Second
+		test.Workload.Generator = gen.Limit(200, gen.Repeat(gen.Op{F: history.CAS}))
+		r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
+		require.NoError(t, err)
+		require.Equal(t, 200, count(r.History, history.CAS, history.Fail))
+		require.Equal(t, history.Value(5), r.History.Ops[0].Out)
+	})
 }
 
 // A compare-and-set that was compared and one that never arrived are two things,
@@ -254,19 +258,21 @@ func TestWhatAFailedCASTells(t *testing.T) {
 		{"connection refused", harness.Definite(errors.New("connection refused")), history.Nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			require.True(t, harness.IsDefinite(c.err))
-			s := &memSystem{invoke: func(_ context.Context, _ int, _ string, op *history.Op) error {
-				op.Out = 7
-				return c.err
-			}}
-			test := newTest(s)
-			test.Clients = 1
-			test.Before = 50 * ms
-			test.Workload.Generator = gen.Limit(1, gen.Repeat(gen.Op{F: history.CAS, Arg: 1, Arg2: 2}))
-			r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
-			require.NoError(t, err)
-			require.Equal(t, history.Fail, r.History.Ops[0].Outcome)
-			require.Equal(t, c.want, r.History.Ops[0].Out)
+			synctest.Test(t, func(t *testing.T) {
+				require.True(t, harness.IsDefinite(c.err))
+				s := &memSystem{invoke: func(_ context.Context, _ int, _ string, op *history.Op) error {
+					op.Out = 7
+					return c.err
+				}}
+				test := newTest(s)
+				test.Clients = 1
+				test.Before = 50 * ms
+				test.Workload.Generator = gen.Limit(1, gen.Repeat(gen.Op{F: history.CAS, Arg: 1, Arg2: 2}))
+				r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
+				require.NoError(t, err)
+				require.Equal(t, history.Fail, r.History.Ops[0].Outcome)
+				require.Equal(t, c.want, r.History.Ops[0].Out)
+			})
 		})
 	}
 }
