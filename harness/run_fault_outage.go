@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/logquote"
 )
 
 // outage tracks the total outages of a system that needs an action to recover from them; see
@@ -97,8 +99,20 @@ func (o *outage) crashesSoFar(ctx context.Context) ([]Crash, error) {
 // mayLackCluster reports whether a total outage can excuse an exit. A server may give up with an exception or, as
 // Galera does, by calling abort. A panic or another fatal signal is still a crash.
 func mayLackCluster(c Crash) bool {
-	const sigabrt = 6
-	return !c.Excused() && !panicked(c) && (!bySignal(c) || c.Signal == sigabrt)
+	return !c.Excused() && !panicked(c) && (!bySignal(c) || mayHaveAborted(c))
+}
+
+// announcesAbort matches the messages before an abort that need not have the format of a fatal error.
+var announcesAbort = regexp.MustCompile(`(?i)\babort|terminate called`)
+
+// mayHaveAborted reports whether a process may have called abort. For process 1 of a namespace, that call ends in
+// SIGSEGV, so only a logged reason distinguishes it from a segmentation fault.
+func mayHaveAborted(c Crash) bool {
+	const sigabrt, sigsegv = 6, 11
+	if c.Signal != sigsegv {
+		return c.Signal == sigabrt
+	}
+	return c.Fatal != "" || logquote.Fatal(c.Log) != "" || announcesAbort.MatchString(c.Log)
 }
 
 // watch prepares for the fault phase.
