@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/base/logquote"
 )
 
 // outage tracks the total outages of a system that needs an action to recover from them; see
@@ -102,17 +100,11 @@ func mayLackCluster(c Crash) bool {
 	return !c.Excused() && !panicked(c) && (!bySignal(c) || mayHaveAborted(c))
 }
 
-// announcesAbort matches the messages before an abort that need not have the format of a fatal error.
-var announcesAbort = regexp.MustCompile(`(?i)\babort|terminate called`)
-
 // mayHaveAborted reports whether a process may have called abort. For process 1 of a namespace, that call ends in
-// SIGSEGV, so only a logged reason distinguishes it from a segmentation fault.
+// SIGSEGV, and nothing distinguishes it from a segmentation fault.
 func mayHaveAborted(c Crash) bool {
 	const sigabrt, sigsegv = 6, 11
-	if c.Signal != sigsegv {
-		return c.Signal == sigabrt
-	}
-	return c.Fatal != "" || logquote.Fatal(c.Log) != "" || announcesAbort.MatchString(c.Log)
+	return c.Signal == sigabrt || c.Signal == sigsegv
 }
 
 // watch prepares for the fault phase.

@@ -281,7 +281,7 @@
 //   - It was killed at a memory limit, or gave up after ENOMEM or EMFILE, under a resource fault.
 //   - It was started after a total outage, and the action that ends one had not replaced it yet; see
 //     [harness.Action]. An exit or an abort is excused in this case, but no panic and no other signal.
-//     A container's first process aborts with SIGSEGV, so that counts as an abort if it has logged a reason.
+//     A container's first process aborts with SIGSEGV, so that signal counts as an abort.
 //   - Its files were corrupted, truncated or rolled back, or its lying disk lost writes. After
 //     truncate, rollback or lying, no-crash is unknown if the process had served a client more than
 //     a second before it exited.
