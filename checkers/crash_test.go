@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -61,6 +62,37 @@ func TestNoCrash(t *testing.T) {
 			r := system.CheckNoCrash(Input{History: checktest.Run(), Account: c.account}, Budget{})
 			require.Equal(t, c.want, r.Verdict)
 			require.Equal(t, c.reason, r.Reason)
+		})
+	}
+}
+
+func TestAdviceOnAbortsIsGivenWhereItCanChangeTheVerdict(t *testing.T) {
+	diskError := harness.PlannedFault{ID: new(0), Traits: harness.FailsDisk}
+	partition := harness.PlannedFault{ID: new(0), Traits: harness.Partitions}
+
+	for name, c := range map[string]struct {
+		fault   harness.PlannedFault
+		crash   harness.Crash
+		want    Verdict
+		advised bool
+	}{
+		"after a disk error": {diskError, harness.Crash{MayBeAbort: true}, Broken, true},
+		"in an outage":       {partition, harness.Crash{MayBeAbort: true, Outage: true}, Held, true},
+		"under an init":      {diskError, harness.Crash{}, Broken, false},
+		"on another node":    {diskError, harness.Crash{MayBeAbort: true, Node: 1}, Broken, false},
+		"a logged abort":     {diskError, harness.Crash{MayBeAbort: true, DiskError: "EIO"}, Held, false},
+		"without any excuse": {partition, harness.Crash{MayBeAbort: true}, Broken, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.crash.At = 2e9
+			in := Input{
+				History: &history.History{Faults: []history.Fault{{Nodes: []int{0}, Start: 1e9, End: 3e9}}},
+				Account: &harness.Account{Nodes: 2, Planned: []harness.PlannedFault{c.fault}, Crashes: []harness.Crash{c.crash}},
+			}
+
+			r := system.CheckNoCrash(in, Budget{})
+			require.Equal(t, c.want, r.Verdict)
+			require.Equal(t, c.advised, strings.Contains(r.Reason, "tini --"), r.Reason)
 		})
 	}
 }

@@ -204,6 +204,9 @@ type Crash struct {
 	Status int `json:"status,omitempty"`
 	// Signal is the Linux number of the signal that ended the process, or 0.
 	Signal int `json:"signal,omitempty"`
+	// MayBeAbort reports that Signal is SIGSEGV, but that the process may have called abort instead. For the
+	// first process of a container, nothing distinguishes the two.
+	MayBeAbort bool `json:"may_be_abort,omitempty"`
 	// Panicked reports that the world recovered a panic or a trap of the node.
 	// A program's panic is in Log; see [LastWords].
 	Panicked bool `json:"panicked,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,8 +27,10 @@ type env struct {
 	// keyNames are the workload's keys, and then those of a script. The list only grows.
 	keyNames atomic.Pointer[[]string]
 
+	warningsMu sync.Mutex // the tasks of faults warn too
+	warnings   []string
+
 	// Only the goroutine of Run, and a task that it awaits, may add to these.
-	warnings     []string
 	stalls       []Loss // of the harness itself
 	inspectError string
 }
@@ -77,7 +80,16 @@ func (e *env) sleepUntil(ctx context.Context, at int64) error {
 // warn adds a line to [Account.Warnings].
 func (e *env) warn(format string, args ...any) {
 	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join separates errors by newlines
+
+	e.warningsMu.Lock()
+	defer e.warningsMu.Unlock()
 	e.warnings = append(e.warnings, text)
+}
+
+func (e *env) warningsSoFar() []string {
+	e.warningsMu.Lock()
+	defer e.warningsMu.Unlock()
+	return slices.Clone(e.warnings)
 }
 
 // wholeContexts returns [Account.WholeContexts].

@@ -105,6 +105,28 @@ func bySignal(c Crash) bool {
 	return fatal || strings.HasPrefix(line, "SIG")
 }
 
+// faulted reports whether the processor refused an instruction of the process. SIGTRAP does not count, because the
+// abort of a container's first process ends with it on arm64.
+func faulted(c Crash) bool {
+	const sigill, sigbus, sigfpe, sigsegv = 4, 7, 8, 11
+	switch c.Signal {
+	case sigill, sigbus, sigfpe, sigsegv:
+		return !c.MayBeAbort
+	}
+
+	// The Go runtime names the signal, and then exits with an ordinary status.
+	_, line := LastWords(c.Log)
+	name, _, _ := strings.Cut(line, ":")
+	return slices.Contains([]string{"SIGILL", "SIGBUS", "SIGFPE", "SIGSEGV"}, name)
+}
+
+// redactCrash removes the secrets from the texts of a crash.
+func (e *env) redactCrash(c *Crash) {
+	c.How = e.secrets.Text(c.How)
+	c.Log = e.secrets.Text(c.Log)
+	c.Fatal = e.secrets.Text(c.Fatal)
+}
+
 const (
 	// skewGrace is how long a clock fault counts after its end, which is another jump. Isolation has no grace period,
 	// because many bugs end a node just when it rejoins.
@@ -163,6 +185,16 @@ func (l *fenceLog) started(node int, at int64) (started int64) {
 		}
 	}
 	return started
+}
+
+// partitionedSince reports whether a fault that spares the clients has cut links at any moment after a time.
+func (l *fenceLog) partitionedSince(at int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return slices.ContainsFunc(l.faults, func(f *fenceFault) bool {
+		return f.Partition != nil && f.End > at && !slices.ContainsFunc(f.Partition.Links, Link.OfClients)
+	})
 }
 
 // of returns a condition of a node at a time that is not forbidden, or "" if the node has no such reason to stop.

@@ -22,9 +22,10 @@ type outage struct {
 	crashes *crashLog
 	ready   *readiness
 
-	actions []Action        // nil: the system needs none, and nothing is tracked
-	user    context.Context // the run's context; done if the user interrupts the run
-	begin   int64           // of the fault phase
+	actions    []Action        // nil: the system needs none, and nothing is tracked
+	needsPeers bool            // some action does
+	user       context.Context // the run's context; done if the user interrupts the run
+	begin      int64           // of the fault phase
 
 	mu      sync.Mutex
 	active  int   // faults in force that the actions have to wait for
@@ -57,12 +58,16 @@ func (o *outage) lastFailure() (err error) {
 	return err
 }
 
-// tracks reports whether a fault and the actions exclude each other. Actions reach the nodes over the clients' links,
-// and the nodes must reach each other to form a cluster.
+// tracks reports whether a fault and the actions exclude each other. Actions reach the nodes over the clients' links.
 func (o *outage) tracks(f Fault) bool {
 	_, changes := f.(Reconfiguration) // it may need a working cluster in order to end
+	if o.actions == nil || changes {
+		return false
+	}
+
 	_, partitions := f.(Partitioning)
-	return o.actions != nil && !changes && (!onLinks(f) || StrikesClients(f) || partitions || severs(f))
+	cutsPeers := partitions || severs(f)
+	return !onLinks(f) || StrikesClients(f) || (cutsPeers && o.needsPeers)
 }
 
 // awaits reports whether an outage is open, and cannot end while a fault is in force. Such a fault can then neither
@@ -86,26 +91,14 @@ func (o *outage) crashesSoFar(ctx context.Context) ([]Crash, error) {
 		if c.At-o.start >= since && mayLackCluster(c) {
 			all[i].Outage = true
 		}
-
-		all[i].How = o.secrets.Text(c.How)
-		all[i].Log = o.secrets.Text(c.Log)
-		all[i].Fatal = o.secrets.Text(c.Fatal)
+		o.redactCrash(&all[i])
 	}
 	return all, err
 }
 
 // mayLackCluster reports whether a total outage can excuse an exit. A server may give up with an exception or, as
-// Galera does, by calling abort. A panic or another fatal signal is still a crash.
-func mayLackCluster(c Crash) bool {
-	return !c.Excused() && !panicked(c) && (!bySignal(c) || mayHaveAborted(c))
-}
-
-// mayHaveAborted reports whether a process may have called abort. For process 1 of a namespace, that call ends in
-// SIGSEGV, and nothing distinguishes it from a segmentation fault.
-func mayHaveAborted(c Crash) bool {
-	const sigabrt, sigsegv = 6, 11
-	return c.Signal == sigabrt || c.Signal == sigsegv
-}
+// Galera does, by calling abort, and the action may end it with any signal.
+func mayLackCluster(c Crash) bool { return !c.Excused() && !panicked(c) && !faulted(c) }
 
 // watch prepares for the fault phase.
 func (o *outage) watch(ctx context.Context, begin int64) {
@@ -113,6 +106,7 @@ func (o *outage) watch(ctx context.Context, begin int64) {
 	for _, a := range ActionsOf(o.world.System()) {
 		if a.AfterOutage {
 			o.actions = append(o.actions, a)
+			o.needsPeers = o.needsPeers || a.NeedsPeers
 		}
 	}
 }
@@ -227,6 +221,12 @@ func (o *outage) performAfterOutage(ctx context.Context, a Action) (id int) {
 	o.rec.FaultEffect(id, proof)
 	o.rec.FaultInForce(id, proof)
 	o.rec.FaultRecovery(id, o.proof("an action is not undone", nil), o.now())
+
+	if !o.needsPeers && o.crashes.fences.partitionedSince(record.Start) {
+		o.warn("the action %s ran during a partition; if the nodes must reach each other for it, "+
+			"give it needs-peers: true (in Go, Action.NeedsPeers)", a.Name)
+	}
+
 	o.locked(func() {
 		if err != nil && o.failure == nil {
 			o.failure = fmt.Errorf("the action %s, which follows a total outage, has failed: %w", a.Name, err)

@@ -51,7 +51,7 @@ func (m *manifest) build(ctx context.Context, interrupted bool) *Account {
 		RecoverWithin: m.test.RecoverWithin,
 		Rejoins:       m.ready.all(),
 		Interrupted:   interrupted || m.stopping.stopped,
-		Warnings:      append(m.ready.timeoutWarnings(), m.warnings...),
+		Warnings:      append(m.ready.timeoutWarnings(), m.warningsSoFar()...),
 		ClientWarning: m.clientWarning(), ValueForms: m.clients.heedForms,
 		WholeContexts: m.wholeContexts(),
 		SessionTokens: HasSessionTokens(m.world.System()),
@@ -155,10 +155,11 @@ func (m *manifest) plannedFault(e *episode) PlannedFault {
 
 // redactAccount removes the secrets from the texts that the system or the world put in a manifest.
 func (m *manifest) redactAccount(a *Account) {
-	texts := []*string{&a.Unwatched, &a.ClientWarning}
 	for i := range a.Crashes {
-		texts = append(texts, &a.Crashes[i].How, &a.Crashes[i].Log, &a.Crashes[i].Fatal)
+		m.redactCrash(&a.Crashes[i])
 	}
+
+	texts := []*string{&a.Unwatched, &a.ClientWarning}
 	for i := range a.Losses {
 		texts = append(texts, &a.Losses[i].What)
 	}

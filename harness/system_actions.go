@@ -20,11 +20,14 @@ type Action struct {
 	Restarts bool
 	// AfterOutage means that the system cannot recover from a total outage without the action. It is
 	// then scheduled, without being requested, as soon as the faults that stopped all nodes are healed,
-	// and any others that act on nodes or cut links.
+	// and any others that act on nodes or on the clients' links.
 	// Healing has restarted the nodes by then; they may hang, or may have exited, which is no crash.
 	// Nodes that are down when the action returns are started. Nodes that serve no clients need not
 	// have been stopped. The action implies Restarts, and is never drawn for an entry without a name.
 	AfterOutage bool
+	// NeedsPeers makes the actions after an outage wait for partitions too, because the nodes must reach
+	// each other to form a cluster. Otherwise they are performed during a partition.
+	NeedsPeers bool
 }
 
 // ActionKind is the kind of the faults that perform an [Action].

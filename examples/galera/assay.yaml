@@ -91,6 +91,7 @@ actions:
     doc: start a new cluster from the node that has the most transactions
     # Runs by itself after a fault that stopped every node. Starting from any other node would lose commits.
     after-outage: true
+    needs-peers: true # a node that cannot reach the new cluster aborts
     do:
       - {stop: true, on: all}
       - {start: position, on: all}

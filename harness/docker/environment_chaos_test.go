@@ -110,6 +110,44 @@ func TestStopUnderAnInit(t *testing.T) {
 	}
 }
 
+func TestAnInitDistinguishesASegmentationFaultFromAnAbort(t *testing.T) {
+	testsize.Long(t)
+	t.Parallel()
+	tini := need.Program(t, "tini-static")
+
+	for name, c := range map[string]struct {
+		local      bool
+		entrypoint []string
+		mayBeAbort bool
+	}{
+		"docker":           {false, []string{"/testnode"}, true},
+		"docker with tini": {false, []string{"/tini", "--", "/testnode"}, false},
+		"local":            {true, []string{"/testnode"}, true},
+		"local with tini":  {true, []string{"/tini", "--", "/testnode"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx := t.Context()
+			image, err := testSystem{}.Image(ctx, runtime.GOARCH)
+			require.NoError(t, err)
+			image.Files = append(image.Files, docker.File{Path: "/tini", Source: tini})
+			image.Entrypoint = c.entrypoint
+			w := start(t, docker.Config{Local: c.local, System: fixed{image: image}, Nodes: 1})
+
+			_, err = get(ctx, w.Addr(0), "/end", url.Values{"how": {"sigsegv"}})
+			require.Error(t, err)
+			eventually(t, "it ends", func() bool {
+				s, err := w.Status(ctx, 0)
+				return err == nil && !s.Up
+			})
+
+			crashes, err := w.Crashes(ctx)
+			require.NoError(t, err)
+			require.Len(t, crashes, 1)
+			require.Equal(t, c.mayBeAbort, crashes[0].MayBeAbort)
+		})
+	}
+}
+
 func TestStopSignalOfTheImage(t *testing.T) {
 	testsize.Long(t)
 	t.Parallel()

@@ -109,7 +109,7 @@ func (e *engine) Inspect(ctx context.Context, id string) (backend.State, error) 
 		return backend.State{}, translate(id, err)
 	}
 	s := backend.State{
-		ID: c.ID, Running: c.State.Running, Paused: c.State.Paused, PID: c.State.Pid,
+		ID: c.ID, Program: c.Path, Running: c.State.Running, Paused: c.State.Paused, PID: c.State.Pid,
 		ExitCode: c.State.ExitCode, OOMKilled: c.State.OOMKilled, Published: map[int]string{},
 	}
 	if s.Started, err = time.Parse(time.RFC3339Nano, c.State.StartedAt); err != nil {

@@ -188,6 +188,7 @@ func TestErrors(t *testing.T) {
 		head + "workload: regster":                             `:5: unknown workload of the driver redis "regster"`,
 		head + "workload: watch":                               ":5: the driver redis, as configured, lacks operations that the workload watch needs",
 		head + "vars: {name: x}":                               ":5: name has a meaning in templates already",
+		head + "actions: {a: {needs-peers: true}}":             ":5: the action a has needs-peers, which requires after-outage",
 		head + "actions: {a: {doc: x}}":                        ":5: the action a has no steps",
 		head + "actions: {a: [{start: b}]}":                    `:5: unknown variant "b"`,
 		head + "setup: {query: x, on: bd}":                     `:5: on: unknown role or node "bd"`,

@@ -41,7 +41,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
-		res.Code, res.Detail, res.Reason = code.Crash, signature(&crashed[0]), crashes(crashed)
+		res.Code, res.Detail, res.Reason = code.Crash, signature(&crashed[0]), crashes(crashed)+abortAdvice(in, crashed)
 	case a.Unwatched != "":
 		res.Code, res.Reason = code.NoEvidence, "crash detection failed: "+a.Unwatched
 	case len(doubted) > 0:
@@ -53,6 +53,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("processes stopped only because of faults (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
+		res.Reason += abortAdvice(in, a.Crashes)
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("no process crashed on %s", textfmt.Plural(a.Nodes, "node"))

@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +24,12 @@ type HeedsArgs struct {
 // masks say nothing: a signal appears unblocked while sigtimedwait(2) waits for it.
 var inits = []string{"tini", "docker-init", "dumb-init", "catatonit", "podman-init"}
 
+// IsInit reports whether a program, given by its name or path, runs the server as its child.
+func IsInit(program string) bool {
+	name := path.Base(program)
+	return slices.ContainsFunc(inits, func(init string) bool { return name == init || strings.HasPrefix(name, init+"-") })
+}
+
 // heeds reports whether a node's server has a handler for a signal, or blocks it in order to
 // read it from a descriptor. The server is the main process or, if that is an init, its child.
 func heeds(a HeedsArgs) (bool, error) {
@@ -36,7 +43,7 @@ func heeds(a HeedsArgs) (bool, error) {
 		if err != nil {
 			return false, fmt.Errorf("signals of process %d: %w", p.PID, err)
 		}
-		if slices.ContainsFunc(inits, func(init string) bool { return name == init || strings.HasPrefix(name, init+"-") }) {
+		if IsInit(name) {
 			if child, ok := p.OldestChild(); ok {
 				p = child
 				continue

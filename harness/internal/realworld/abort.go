@@ -2,7 +2,12 @@
 
 package realworld
 
-import "regexp"
+import (
+	"regexp"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+)
 
 // The exit statuses of a process that a signal has ended.
 const (
@@ -10,16 +15,22 @@ const (
 	segvStatus  = 139
 )
 
+// mayBeAbort reports whether the exit status of a container's program can stand for an abort and for a segmentation
+// fault alike.
+//
+// The kernel discards the SIGABRT that process 1 of a namespace sends to itself. The C library's abort then executes an
+// invalid instruction. The child of an init is an ordinary process.
+func mayBeAbort(status int, program string) bool {
+	return status == segvStatus && !agent.IsInit(program)
+}
+
 // reportsAbort matches the message of a handler of SIGABRT.
 var reportsAbort = regexp.MustCompile(`\bSIGABRT\b|\bsignal:? 6\b`)
 
 // intendedStatus returns the status with which a process would have ended outside a container, given its log.
-//
-// The kernel discards the SIGABRT that process 1 of a namespace sends to itself. The C library's abort then executes an
-// invalid instruction, so a deliberate abort looks like a segmentation fault.
-func intendedStatus(status int, log []byte) int {
-	if status == segvStatus && reportsAbort.Match(log) {
+func intendedStatus(c *harness.Crash, log []byte) int {
+	if c.MayBeAbort && reportsAbort.Match(log) {
 		return abortStatus
 	}
-	return status
+	return c.Status
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 func TestAbortOfProcessOneIsNoSegmentationFault(t *testing.T) {
@@ -17,9 +19,18 @@ func TestAbortOfProcessOneIsNoSegmentationFault(t *testing.T) {
 		"handler for signal 64 installed":                            segvStatus,
 		"":                                                           segvStatus,
 	} {
-		require.Equal(t, want, intendedStatus(segvStatus, []byte(log)), log)
+		require.Equal(t, want, intendedStatus(&harness.Crash{Status: segvStatus, MayBeAbort: true}, []byte(log)), log)
 	}
 
-	const killed = 137
-	require.Equal(t, killed, intendedStatus(killed, []byte("got signal 6")))
+	underInit := &harness.Crash{Status: segvStatus}
+	require.Equal(t, segvStatus, intendedStatus(underInit, []byte("got signal 6")))
+}
+
+func TestOnlyTheSegmentationFaultOfProcessOneMayBeAnAbort(t *testing.T) {
+	require.True(t, mayBeAbort(segvStatus, "/usr/sbin/mariadbd"))
+	require.True(t, mayBeAbort(segvStatus, ""), "the program is unknown")
+
+	require.False(t, mayBeAbort(segvStatus, "tini"))
+	require.False(t, mayBeAbort(segvStatus, "/usr/bin/tini-static"))
+	require.False(t, mayBeAbort(statusKilled, "/usr/sbin/mariadbd"))
 }

@@ -117,9 +117,12 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 	c.How = "exited with status " + strconv.Itoa(e.ExitCode)
 	c.Status, c.Signal = e.ExitCode, signalOf(e.ExitCode)
 	o := backend.LogPart{Since: c.since, Until: c.until, Lines: crashLines}
-	if s, err := ev.runtime.Inspect(ctx, e.ID); err == nil && !s.Running {
+	s, err := ev.runtime.Inspect(ctx, e.ID)
+	if err == nil && !s.Running {
 		c.How, c.oomKilled = ending(s), s.OOMKilled
 	}
+	c.MayBeAbort = mayBeAbort(e.ExitCode, s.Program)
+
 	log, err := ev.runtime.ReadLog(ctx, e.ID, o)
 	log = logline.Strip(log)
 	ev.watcher.mu.Lock()
@@ -142,7 +145,7 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 		return
 	}
 
-	status := intendedStatus(e.ExitCode, log)
+	status := intendedStatus(&c.Crash, log)
 	ev.diskFaults.blameDisk(ctx, c, status)
 	ev.limits.blameLimit(c, status)
 }

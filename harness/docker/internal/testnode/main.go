@@ -112,6 +112,8 @@ func end(_ http.ResponseWriter, r *http.Request) {
 	case "exit":
 		log.Print("exit: 7")
 		os.Exit(7)
+	case "sigsegv": // An engine reports that signal as this status.
+		os.Exit(139)
 	case "panic":
 		go panic("testnode was asked to") // the server would catch it
 	case "memory":

@@ -11,6 +11,7 @@ import (
 type State struct {
 	ID         string
 	Labels     map[string]string
+	Program    string                // the first word of its command
 	StopSignal string                // see [linuxsig.ParseStop]
 	Published  map[int]string        // the host:port at which this process reaches each port of [Spec.Publish]
 	Addrs      map[string]netip.Addr // by network; only a [Daemon] reports them

@@ -93,6 +93,9 @@ func (r *localRuntime) Create(ctx context.Context, s backend.Spec) (_ *backend.C
 		Groups: !s.Agent, CPUs: s.CPUs, Memory: s.Memory,
 	}
 	state := backend.State{ID: s.Name, Labels: s.Labels, StopSignal: cmp.Or(s.StopSignal, image.StopSignal)}
+	if args := c.Process.Args; len(args) > 0 {
+		state.Program = args[0]
+	}
 	if len(s.Files) > 0 {
 		c.Files, err = backend.FilesTar(s.Files)
 	}

@@ -137,11 +137,12 @@ func TestHuntsDrawActions(t *testing.T) {
 // become ready, and node 1 refuses to start. Its value is the state of one run.
 type clustered struct {
 	store
-	world     *sim.World
-	lost      bool // all data nodes were down, and nobody has bootstrapped since
-	refuseAll bool // node 1 also refuses to start once the action has run
-	failing   bool // the action fails
-	acted     int
+	world      *sim.World
+	lost       bool // all data nodes were down, and nobody has bootstrapped since
+	refuseAll  bool // node 1 also refuses to start once the action has run
+	failing    bool // the action fails
+	needsPeers bool
+	acted      int
 }
 
 func (s *clustered) Boot(h sim.Host) (sim.Node, error) {
@@ -161,8 +162,8 @@ func (s *clustered) Serves(_ context.Context, w *sim.World, _ int) error {
 	return nil
 }
 
-func (*clustered) Actions() []harness.Action {
-	return []harness.Action{{Name: "bootstrap", Target: "replica", AfterOutage: true}}
+func (s *clustered) Actions() []harness.Action {
+	return []harness.Action{{Name: "bootstrap", Target: "replica", AfterOutage: true, NeedsPeers: s.needsPeers}}
 }
 
 func (s *clustered) Act(ctx context.Context, w harness.World, _ string, _ int) (string, error) {
@@ -193,14 +194,26 @@ func TestATotalOutageIsFollowedByItsAction(t *testing.T) {
 	}
 }
 
-func TestTheActionAfterAnOutageWaitsForAPartition(t *testing.T) {
-	faults := requireHeld(t, specOf(&clustered{}, 5, "partition:n1@500ms-4s,kill:all@1s-2s")).Run.History.Faults
-	require.Len(t, faults, 3)
+func TestTheActionAfterAnOutageWaitsForAPartitionOnlyIfItNeedsPeers(t *testing.T) {
+	for _, needsPeers := range []bool{false, true} {
+		run := requireHeld(t, specOf(&clustered{needsPeers: needsPeers}, 5, "partition:n1@500ms-4s,kill:all@1s-2s")).Run
+		require.Len(t, run.History.Faults, 3)
 
-	partition, action := faults[0], faults[2]
-	require.Equal(t, "partition", partition.Kind)
-	require.Equal(t, "action", action.Kind)
-	require.GreaterOrEqual(t, action.Start, partition.End)
+		partition, action := run.History.Faults[0], run.History.Faults[2]
+		require.Equal(t, "partition", partition.Kind)
+		require.Equal(t, "action", action.Kind)
+		require.Equal(t, needsPeers, action.Start >= partition.End)
+
+		warnings := strings.Join(run.Account.Warnings, "\n")
+		require.Equal(t, !needsPeers, strings.Contains(warnings, "needs-peers: true"), warnings)
+	}
+}
+
+// If the action waited, the cluster would be down throughout the partition, which would then be untested.
+func TestAClusterCanRecoverFromAnOutageIntoAPartition(t *testing.T) {
+	s := specOf(&clustered{}, 5, "kill:all@1s-2s,partition:n2@1500ms-5s")
+	s.RejectMasked = true
+	requireHeld(t, s)
 }
 
 // The action has to wait for the kill of the primary, whose healing is planned after that of the replicas.

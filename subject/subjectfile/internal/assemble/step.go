@@ -254,6 +254,10 @@ func (s *step) once(ctx context.Context, t cluster.Target, in scope) (string, er
 
 func (a *assembler) actions() (all []cluster.Action, err error) {
 	for _, e := range a.system.Actions {
+		if e.Value.NeedsPeers && !e.Value.AfterOutage {
+			return nil, &Error{Line: e.Line, Err: fmt.Errorf("the action %s has needs-peers, which requires after-outage", e.Name)}
+		}
+
 		do, err := a.steps(e.Value.Do, acting)
 		if err != nil {
 			return nil, err
@@ -264,7 +268,7 @@ func (a *assembler) actions() (all []cluster.Action, err error) {
 		restarts := slices.ContainsFunc(e.Value.Do, func(s format.Step) bool { return s.Stop || s.Start != "" })
 		all = append(all, cluster.Action{Do: do, Action: harness.Action{
 			Name: e.Name, Doc: e.Value.Doc, Target: e.Value.Target, Restarts: restarts,
-			AfterOutage: e.Value.AfterOutage,
+			AfterOutage: e.Value.AfterOutage, NeedsPeers: e.Value.NeedsPeers,
 		}})
 	}
 	return all, nil

@@ -414,6 +414,8 @@ type Action struct {
 	Target string `yaml:"target"`
 	// Whether the action runs after every fault that stopped all nodes, without being requested.
 	AfterOutage bool `yaml:"after-outage"`
+	// Whether such an action waits until partitions are healed.
+	NeedsPeers bool `yaml:"needs-peers"`
 }
 
 // Invariant is a set of facts, each of which must have one value on all nodes and at all times.
