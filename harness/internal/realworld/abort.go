@@ -5,7 +5,6 @@ package realworld
 import (
 	"regexp"
 
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
@@ -19,18 +18,19 @@ const (
 // fault alike.
 //
 // The kernel discards the SIGABRT that process 1 of a namespace sends to itself. The C library's abort then executes an
-// invalid instruction. The child of an init is an ordinary process.
-func mayBeAbort(status int, program string) bool {
-	return status == segvStatus && !agent.IsInit(program)
+// invalid instruction. The child of an init is an ordinary process, but its handler of SIGABRT may itself fail while it
+// prints a backtrace.
+func mayBeAbort(status int, program string, log []byte) bool {
+	return status == segvStatus && (!agent.IsInit(program) || reportsAbort.Match(log))
 }
 
 // reportsAbort matches the message of a handler of SIGABRT.
 var reportsAbort = regexp.MustCompile(`\bSIGABRT\b|\bsignal:? 6\b`)
 
 // intendedStatus returns the status with which a process would have ended outside a container, given its log.
-func intendedStatus(c *harness.Crash, log []byte) int {
-	if c.MayBeAbort && reportsAbort.Match(log) {
+func intendedStatus(status int, log []byte) int {
+	if status == segvStatus && reportsAbort.Match(log) {
 		return abortStatus
 	}
-	return c.Status
+	return status
 }

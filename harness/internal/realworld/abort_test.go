@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/assay-chaos/assay/harness"
 )
 
 func TestAbortOfProcessOneIsNoSegmentationFault(t *testing.T) {
@@ -19,18 +17,19 @@ func TestAbortOfProcessOneIsNoSegmentationFault(t *testing.T) {
 		"handler for signal 64 installed":                            segvStatus,
 		"":                                                           segvStatus,
 	} {
-		require.Equal(t, want, intendedStatus(&harness.Crash{Status: segvStatus, MayBeAbort: true}, []byte(log)), log)
+		require.Equal(t, want, intendedStatus(segvStatus, []byte(log)), log)
 	}
 
-	underInit := &harness.Crash{Status: segvStatus}
-	require.Equal(t, segvStatus, intendedStatus(underInit, []byte("got signal 6")))
+	const killed = 137
+	require.Equal(t, killed, intendedStatus(killed, []byte("got signal 6")))
 }
 
-func TestOnlyTheSegmentationFaultOfProcessOneMayBeAnAbort(t *testing.T) {
-	require.True(t, mayBeAbort(segvStatus, "/usr/sbin/mariadbd"))
-	require.True(t, mayBeAbort(segvStatus, ""), "the program is unknown")
+func TestWhichSegmentationFaultsMayBeAborts(t *testing.T) {
+	require.True(t, mayBeAbort(segvStatus, "/usr/sbin/mariadbd", nil))
+	require.True(t, mayBeAbort(segvStatus, "", nil), "the program is unknown")
+	require.True(t, mayBeAbort(segvStatus, "tini", []byte("got signal 6 ;\nFatal signal 11 while backtracing")))
 
-	require.False(t, mayBeAbort(segvStatus, "tini"))
-	require.False(t, mayBeAbort(segvStatus, "/usr/bin/tini-static"))
-	require.False(t, mayBeAbort(statusKilled, "/usr/sbin/mariadbd"))
+	require.False(t, mayBeAbort(segvStatus, "tini", nil))
+	require.False(t, mayBeAbort(segvStatus, "/usr/bin/tini-static", []byte("got signal 11 ;")))
+	require.False(t, mayBeAbort(statusKilled, "/usr/sbin/mariadbd", nil))
 }

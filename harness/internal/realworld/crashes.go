@@ -121,10 +121,10 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 	if err == nil && !s.Running {
 		c.How, c.oomKilled = ending(s), s.OOMKilled
 	}
-	c.MayBeAbort = mayBeAbort(e.ExitCode, s.Program)
 
 	log, err := ev.runtime.ReadLog(ctx, e.ID, o)
 	log = logline.Strip(log)
+	c.MayBeAbort = mayBeAbort(e.ExitCode, s.Program, log)
 	ev.watcher.mu.Lock()
 	c.read = true
 	ev.watcher.mu.Unlock()
@@ -145,7 +145,7 @@ func (ev *events) tellCrash(c *crash, e backend.Event) {
 		return
 	}
 
-	status := intendedStatus(&c.Crash, log)
+	status := intendedStatus(e.ExitCode, log)
 	ev.diskFaults.blameDisk(ctx, c, status)
 	ev.limits.blameLimit(c, status)
 }
